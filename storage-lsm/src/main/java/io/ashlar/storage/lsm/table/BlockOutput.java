@@ -13,6 +13,9 @@ final class BlockOutput {
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
   static final int APPEND_BYTES = 64 << 10;
 
+  /** After so many incompressible blocks in a row, only one in so many is tried. */
+  static final int SAMPLING = 8;
+
   private final AppendableFile file;
   private final long uniqueId;
   private final CRC32C fileChecksum = new CRC32C();
@@ -23,6 +26,9 @@ final class BlockOutput {
   private final ByteSink pending;
 
   private long appended;
+
+  /** The number of blocks since the last one that was stored compressed. */
+  private int plainBlocks;
 
   /**
    * Starts a file.
@@ -43,13 +49,15 @@ final class BlockOutput {
 
   /**
    * Writes a block. It is compressed unless that saves less than an eighth, which would not be
-   * worth the decompression.
+   * worth the decompression. A failed attempt costs as much as a successful one, so in a long run
+   * of random or already compressed data only some blocks are tried.
    *
    * @return its length in the file, starting at the previous {@link #position}
    */
   int write(byte kind, ByteSink unpacked, CompressionCodec codec) {
     int length = unpacked.size();
-    boolean tryToPack = codec.id() != Codecs.none().id();
+    boolean isPromising = plainBlocks < SAMPLING || plainBlocks % SAMPLING == 0;
+    boolean tryToPack = isPromising && codec.id() != Codecs.none().id();
     pending.reserve(
         TableLayout.BLOCK_HEADER_BYTES
             + (tryToPack ? Math.max(length, codec.maxCompressedLength(length)) : length));
@@ -58,6 +66,7 @@ final class BlockOutput {
     int body = header + TableLayout.BLOCK_HEADER_BYTES;
     int packed = tryToPack ? codec.compress(unpacked.array(), 0, length, target, body) : length;
     boolean worthIt = packed < length - (length >>> 3);
+    plainBlocks = worthIt ? 0 : plainBlocks + 1;
     if (!worthIt) {
       packed = length;
       System.arraycopy(unpacked.array(), 0, target, body, length);
