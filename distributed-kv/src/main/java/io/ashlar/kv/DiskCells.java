@@ -40,6 +40,7 @@ final class DiskCells implements CellStore {
   private static final int MOST_REUSED = 1 << 20;
 
   private final LsmStore store;
+  private final RecentCells recent;
   private final HybridLogicalClock clock;
   private final Executor loop;
   private final Executor writer;
@@ -81,6 +82,7 @@ final class DiskCells implements CellStore {
    * Creates the cells of an open store.
    *
    * @param store stays open
+   * @param cacheBytes the memory for recently written cells
    * @param clock its latest timestamp is stored with each batch
    * @param loop the node's thread
    * @param writer a thread that may block
@@ -89,12 +91,14 @@ final class DiskCells implements CellStore {
    */
   DiskCells(
       LsmStore store,
+      long cacheBytes,
       HybridLogicalClock clock,
       Executor loop,
       Executor writer,
       Runnable endOfTurn,
       BiConsumer<byte[], byte[]> onLost) {
     this.store = store;
+    this.recent = new RecentCells(cacheBytes);
     this.clock = clock;
     this.loop = loop;
     this.writer = writer;
@@ -113,7 +117,8 @@ final class DiskCells implements CellStore {
   @Override
   public byte @Nullable [] get(byte[] key) {
     Pending waiting = pending.isEmpty() ? null : pending.get(wrap(key));
-    return waiting != null ? waiting.cell : store.get(key);
+    byte[] cell = waiting != null ? waiting.cell : recent.get(key);
+    return cell != null ? cell : store.get(key);
   }
 
   @Override
@@ -205,7 +210,10 @@ final class DiskCells implements CellStore {
       Pending waiting = pending.get(key);
       if (waiting != null && waiting.batch == batch) {
         pending.remove(key);
-        if (refusal != null) {
+        if (refusal == null) {
+          recent.put(key.bytes, waiting.cell);
+        } else {
+          recent.invalidate(key.bytes); // The store may have any earlier cell, or this one.
           onLost.accept(key.bytes, waiting.cell);
         }
       }

@@ -39,7 +39,7 @@ public final class KvNodeBuilder {
   int partitions = 256;
   int maxCalls = 1 << 12;
   Duration maxClockSkew = Duration.ofSeconds(5);
-  long storeMemory = 64 << 20;
+  long storeMemory = 128 << 20;
   InstantSource clock = InstantSource.system();
   LongSupplier ticker = System::nanoTime;
   RandomGenerator random = new SecureRandom();
@@ -156,7 +156,8 @@ public final class KvNodeBuilder {
   }
 
   /**
-   * Sets the memory of the store on disk. Default: 64 MiB.
+   * Sets the memory of the store on disk. A quarter of it caches recently written values. Default:
+   * 128 MiB.
    *
    * @param bytes at least 8 MiB
    * @return this builder

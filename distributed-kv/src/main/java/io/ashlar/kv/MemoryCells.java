@@ -2,9 +2,7 @@ package io.ashlar.kv;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +10,7 @@ import org.jspecify.annotations.Nullable;
  * which happens only while a node copies, so that the usual accesses need no order.
  */
 final class MemoryCells implements CellStore {
-  private final List<Map<ByteKey, byte[]>> partitions = new ArrayList<>();
-
-  /** The key of the last access. A cell is usually read before it is replaced. */
-  private ByteKey last = new ByteKey(new byte[0]);
+  private final List<CellTable> partitions = new ArrayList<>();
 
   /** The keys of the partition whose pages are being read, as they were at the first page. */
   private byte[][] sorted = {};
@@ -24,7 +19,7 @@ final class MemoryCells implements CellStore {
 
   MemoryCells(int partitions) {
     for (int i = 0; i < partitions; i++) {
-      this.partitions.add(new HashMap<>());
+      this.partitions.add(new CellTable());
     }
   }
 
@@ -32,26 +27,18 @@ final class MemoryCells implements CellStore {
     return partitions.size();
   }
 
-  private Map<ByteKey, byte[]> partitionOf(byte[] key) {
+  private CellTable partitionOf(byte[] key) {
     return partitions.get(KeyLayout.partition(key));
-  }
-
-  @SuppressWarnings("ReferenceEquality") // an equal key in another array is wrapped again
-  private ByteKey wrap(byte[] key) {
-    if (last.bytes != key) {
-      last = new ByteKey(key);
-    }
-    return last;
   }
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return partitionOf(key).get(wrap(key));
+    return partitionOf(key).get(key);
   }
 
   @Override
   public void put(byte[] key, byte[] cell, boolean sync) {
-    partitionOf(key).put(wrap(key), cell);
+    partitionOf(key).put(key, cell);
   }
 
   @Override
@@ -88,10 +75,7 @@ final class MemoryCells implements CellStore {
 
   private void sort(int partition) {
     sortedPartition = partition;
-    sorted =
-        partitions.get(partition).keySet().stream()
-            .map(key -> key.bytes)
-            .sorted(Arrays::compareUnsigned)
-            .toArray(byte[][]::new);
+    sorted = partitions.get(partition).keys();
+    Arrays.sort(sorted, Arrays::compareUnsigned);
   }
 }

@@ -36,7 +36,9 @@ final class NodeDisk {
     ownWriter = newWriter(loop.settings.name);
     Executor given = loop.settings.writer;
     writer = given == null ? ownWriter : given;
-    cells = new DiskCells(store, clock, loop.executor, writer, loop::endTurn, loop::lost);
+    long cacheBytes = cacheBytes(loop.settings);
+    cells =
+        new DiskCells(store, cacheBytes, clock, loop.executor, writer, loop::endTurn, loop::lost);
   }
 
   /**
@@ -47,8 +49,8 @@ final class NodeDisk {
    */
   static NodeDisk open(Path directory, HybridLogicalClock clock, NodeLoop loop) {
     KvNodeBuilder settings = loop.settings;
-    LsmOptionsBuilder options =
-        LsmOptions.builder().memoryBytes(settings.storeMemory).clock(settings.clock);
+    long memoryBytes = settings.storeMemory - cacheBytes(settings);
+    LsmOptionsBuilder options = LsmOptions.builder().memoryBytes(memoryBytes).clock(settings.clock);
     LsmStore store = LsmStore.open(directory, settings.storeOptions.apply(options).build());
     try {
       clock.restore(NodeRecord.clock(store));
@@ -66,6 +68,10 @@ final class NodeDisk {
       store.close();
       throw e;
     }
+  }
+
+  private static long cacheBytes(KvNodeBuilder settings) {
+    return settings.storeMemory / 4;
   }
 
   private static ExecutorService newWriter(String name) {
