@@ -23,8 +23,9 @@ public final class PutRate implements Counting {
     try (LocalCluster cluster = StoreConformance.start(adapter)) {
       StoreNode node = cluster.first();
       LoopFigures.fill(node);
+      // The compiler shares two cores with a dozen threads, and needs about 15 s for its work.
       return Map.of(
-          LoopFigures.PUT_64, LoopFigures.rate(node, Request.PUT, 3 * second, 3 * second / 2));
+          LoopFigures.PUT_64, LoopFigures.rate(node, Request.PUT, 18 * second, 2 * second));
     }
   }
 }
