@@ -383,6 +383,9 @@ final class Replica {
    * Merges cells that were copied from another node. Ignores those of buckets that this node does
    * not take part in.
    *
+   * <p>A version from the future never moves the clock. It is still merged if this node may have
+   * lost data: the wrong clock may be its own, and the version one that it had confirmed.
+   *
    * @param answer learns whether all of them are written
    */
   void copy(List<Page.Entry> entries, CellStore.Answer answer) {
@@ -392,7 +395,8 @@ final class Replica {
       if (space == null) {
         continue;
       }
-      if (isMalformed(space, entry.cell) || !observe(space.rules.timestamp(entry.cell))) {
+      if (isMalformed(space, entry.cell)
+          || (!observe(space.rules.timestamp(entry.cell)) && space.readable)) {
         missing = true;
       } else {
         merge(space, entry.key, entry.cell);

@@ -187,4 +187,19 @@ class OutcomesTest {
     assertThat(call(nodes, "n1", life -> life.last().withQuorums(1, 1).getAsync("k")).join())
         .isEqualTo("v");
   }
+
+  /** The node skipped all versions as being from the future, and answered reads without them. */
+  @Test
+  void nodeWithASlowClockCopiesWhatItHasLost() {
+    SimulatedNodes nodes = start(3);
+    call(nodes, "n0", life -> life.last().putAsync("k", "v")).join();
+    simulation.node("n1").crash(CrashKind.POWER_LOSS);
+    simulation.node("n1").clock().jump(Duration.ofHours(-1));
+    simulation.node("n1").restart();
+    assertThat(simulation.runUntil(nodes::areHealthy, Duration.ofSeconds(10))).isTrue();
+
+    assertThat(call(nodes, "n1", life -> life.last().withQuorums(1, 1).getAsync("k")).join())
+        .isEqualTo("v");
+    assertThat(nodes.node(1).coordinator.clock.latest()).isZero();
+  }
 }
