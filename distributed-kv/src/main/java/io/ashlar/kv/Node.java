@@ -68,7 +68,8 @@ final class Node implements Messages {
     this.ticker = settings.ticker;
     this.onBucket = onBucket;
     this.hasDisk = settings.directory != null;
-    replica = new Replica(neighbours, partitions, memoryActor, clock, wallClock, out, safeguards);
+    replica =
+        new Replica(neighbours, partitions, memoryActor, clock, wallClock, ticker, out, safeguards);
     coordinator =
         new Coordinator(
             neighbours,

@@ -11,6 +11,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +38,8 @@ final class Replica {
   private final Safeguards safeguards;
   private final MemoryCells memory;
   private final long memoryActor;
-
-  /**
-   * The greatest timestamp that a lost version can have. Lost versions were written before this
-   * start of the node, and clocks differ by a limited time only.
-   */
-  private final long latestLost;
+  private final LongSupplier ticker;
+  private final long startNanos;
 
   private final Map<Integer, Keyspace> keyspaces = new HashMap<>();
 
@@ -60,6 +58,7 @@ final class Replica {
       long memoryActor,
       HybridLogicalClock clock,
       InstantSource wallClock,
+      LongSupplier ticker,
       Messages out,
       Safeguards safeguards) {
     this.neighbours = neighbours;
@@ -70,8 +69,8 @@ final class Replica {
     this.out = out;
     this.safeguards = safeguards;
     this.memory = new MemoryCells(partitions);
-    this.latestLost =
-        HybridLogicalClock.timestamp(wallClock.millis() + neighbours.maxSkewMillis, 0);
+    this.ticker = ticker;
+    this.startNanos = ticker.getAsLong();
   }
 
   /** Adds the cells on disk. */
@@ -164,13 +163,25 @@ final class Replica {
   private long newer(Keyspace space, byte[] cell, byte[] stored) {
     if (!space.readable
         && !space.spec.siblings()
-        && Long.compareUnsigned(space.rules.timestamp(cell), latestLost) <= 0
+        && mayHaveLostNewerThan(space.rules.timestamp(cell))
         && safeguards.admitsLostVersions()) {
       return Messages.UNKNOWN;
     }
     return stored == cell || space.rules.digest(stored) == space.rules.digest(cell)
         ? 0
         : space.rules.timestamp(stored);
+  }
+
+  /**
+   * Returns whether a lost version can have a greater timestamp. Lost versions were written before
+   * this start of the node, and clocks differ by a limited time only. The time of the start is
+   * computed from the present time of day, because the clock may have been corrected since.
+   */
+  private boolean mayHaveLostNewerThan(long timestamp) {
+    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(ticker.getAsLong() - startNanos);
+    long startMillis = wallClock.millis() - elapsedMillis;
+    return elapsedMillis <= neighbours.maxSkewMillis
+        || HybridLogicalClock.millis(timestamp) - startMillis <= neighbours.maxSkewMillis;
   }
 
   /** Calls back once a cell is written, unless the request has ended with its connection. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.version.LastWriteWins;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,9 +130,26 @@ class CatchUpTest {
     assertThat(lone.newer).isEqualTo(Messages.UNKNOWN);
 
     lone.now = Instant.ofEpochSecond(2);
+    lone.elapsed = Duration.ofSeconds(2);
     node.store(0, 9, key, cell(HybridLogicalClock.timestamp(lone.now.toEpochMilli(), 0)));
 
     assertThat(lone.newer).isZero();
+  }
+
+  /** The node started with a slow clock. After the correction, each timestamp seemed to be new. */
+  @Test
+  void correctedClockDoesNotEndTheWaitForLostVersions() {
+    byte[] key = LoneNode.key(lone.open(Storage.MEMORY));
+    lone.now = Instant.ofEpochSecond(3_600);
+    byte[] early = cell(HybridLogicalClock.timestamp(lone.now.toEpochMilli(), 0));
+    node.store(0, 8, key, early);
+    assertThat(lone.newer).isEqualTo(Messages.UNKNOWN);
+
+    lone.now = lone.now.plusSeconds(2);
+    lone.elapsed = Duration.ofSeconds(2);
+    node.store(0, 9, key, early);
+
+    assertThat(lone.newer).as("answer to a delayed write").isEqualTo(Messages.UNKNOWN);
   }
 
   /**

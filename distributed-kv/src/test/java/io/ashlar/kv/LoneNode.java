@@ -18,6 +18,9 @@ final class LoneNode {
   /** The time of day. */
   Instant now = Instant.EPOCH;
 
+  /** The time since the start. */
+  Duration elapsed = Duration.ZERO;
+
   final Node node = newNode();
 
   private Node newNode() {
@@ -37,7 +40,7 @@ final class LoneNode {
             .member("b", "b:1")
             .member("c", "c:1")
             .clock(() -> now)
-            .ticker(() -> 0);
+            .ticker(() -> elapsed.toNanos());
     Neighbours neighbours = new Neighbours(0, List.of("a", "b", "c"), Duration.ofSeconds(1));
     HybridLogicalClock clock = new HybridLogicalClock(settings.clock, Duration.ofSeconds(1));
     return new Node(settings, neighbours, clock, out, 1, new KvStats(), spec -> {}, () -> {});
