@@ -186,8 +186,8 @@ final class Coordinator {
     Operation operation = find(call);
     if (operation instanceof ForwardedWrite && failure == null) {
       operation.succeed(null);
-    } else if (operation instanceof ForwardedWrite && failure != null) {
-      operation.fail(failure);
+    } else if (operation instanceof ForwardedWrite forwarded && failure != null) {
+      forwarded.failed(failure);
     }
   }
 

@@ -31,6 +31,20 @@ final class ForwardedWrite extends Operation {
     }
   }
 
+  /** The chosen replica reports a failure. If its clock is wrong, it has written nothing. */
+  void failed(KvException failure) {
+    if (failure instanceof ClockSkewException) {
+      for (int copy = chosen + 1; copy < copies(); copy++) {
+        if (coordinator.neighbours.isReachable(node(copy))) {
+          chosen = copy;
+          coordinator.out.write(node(chosen), number, request);
+          return;
+        }
+      }
+    }
+    fail(failure);
+  }
+
   @Override
   void disconnected(int copy) {
     if (copy == chosen) {

@@ -70,8 +70,9 @@ final class WriteOperation extends Operation {
       fail(
           new ClockSkewException(
               coordinator.describe(this)
-                  + ": nothing was written, because the time of day of this node differs too much"
-                  + " from that of the others; correct the clock"));
+                  + ": nothing was written, because the time of day of "
+                  + coordinator.neighbours.names.get(coordinator.neighbours.self)
+                  + " differs too much from that of the others; correct the clock"));
     } else {
       try {
         send();

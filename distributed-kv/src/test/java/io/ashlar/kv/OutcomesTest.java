@@ -107,6 +107,19 @@ class OutcomesTest {
     assertThat(call(nodes, "n0", life -> life.last().putAsync("k", "w"))).isCompleted();
   }
 
+  /** Nodes with a correct clock gave their writes to that replica, and reported its failure. */
+  @Test
+  void writeIsGivenToAnotherReplicaIfOneHasAWrongClock() {
+    SimulatedNodes nodes = start(5);
+    simulation.node("n0").clock().jump(Duration.ofHours(1));
+
+    for (int i = 0; i < 100; i++) {
+      String key = "k" + i / 4;
+      String name = "n" + (1 + i % 4);
+      assertThat(call(nodes, name, life -> life.last().putAsync(key, "v"))).isCompleted();
+    }
+  }
+
   @Test
   void callsBeyondTheLimitAreRefused() {
     SimulatedNodes nodes = start(3);
