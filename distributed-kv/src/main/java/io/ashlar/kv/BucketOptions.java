@@ -131,6 +131,7 @@ public final class BucketOptions {
       throw new IllegalArgumentException(
           "timeToLive=" + timeToLive + " of bucket " + name + ", but siblings do not expire");
     }
+    int unused = readQuorumOf(actualCopies); // throws before the bucket exists
     return new BucketSpec(
         name, siblings, actual, actualCopies, quorum("writeQuorum", writeQuorum, actualCopies));
   }

@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import io.ashlar.rpc.codec.Format;
 import io.ashlar.rpc.transport.Listener;
 import io.ashlar.rpc.transport.TcpTransport;
 import io.ashlar.rpc.transport.Transport;
@@ -131,9 +132,10 @@ public final class KvNode implements AutoCloseable {
    */
   public <K, V> Bucket<K, V> bucket(
       String bucket, Class<K> keyType, Class<V> valueType, BucketOptions options) {
+    Format<K> keys = Formats.of(keyType);
+    Format<V> values = Formats.of(valueType);
     Keyspace space = open(bucket, false, options);
-    return new Bucket<>(
-        new BucketAccess<>(this, space, Formats.of(keyType), Formats.of(valueType)), options);
+    return new Bucket<>(new BucketAccess<>(this, space, keys, values), options);
   }
 
   /**
@@ -167,11 +169,13 @@ public final class KvNode implements AutoCloseable {
    */
   public <K, V> SiblingBucket<K, V> siblingBucket(
       String bucket, Class<K> keyType, Class<V> valueType, BucketOptions options) {
+    Format<K> keys = Formats.of(keyType);
+    Format<V> values = Formats.of(valueType);
     Keyspace space = open(bucket, true, options);
-    return new SiblingBucket<>(
-        new BucketAccess<>(this, space, Formats.of(keyType), Formats.of(valueType)), options);
+    return new SiblingBucket<>(new BucketAccess<>(this, space, keys, values), options);
   }
 
+  /** Defines a bucket permanently and on all nodes, so other arguments are checked first. */
   private Keyspace open(String bucket, boolean siblings, BucketOptions options) {
     KvNodeBuilder settings = settings();
     BucketSpec spec =

@@ -405,4 +405,22 @@ class KvNodeTest {
                 + " timeToLive=PT1H]");
     assertThat(options.storage(Storage.MEMORY)).asString().contains("storage=MEMORY");
   }
+
+  /** The bucket was defined on all nodes, and the corrected call failed because it existed. */
+  @Test
+  void refusedBucketIsNotDefined() {
+    try (LocalCluster cluster = inMemory()) {
+      KvNode a = cluster.start("a");
+      BucketOptions wrong = BucketOptions.ofDefaults().copies(2).readQuorum(3);
+      assertThatThrownBy(() -> a.bucket("last", String.class, String.class, wrong))
+          .hasMessageContaining("readQuorum=3");
+      assertThatThrownBy(() -> a.bucket("last", String.class, Thread.class, wrong.readQuorum(1)))
+          .hasMessageContaining("Thread");
+      assertThatThrownBy(() -> a.siblingBucket("last", String.class, Thread.class))
+          .hasMessageContaining("Thread");
+
+      assertThat(a.bucket("last", String.class, String.class, wrong.copies(3)))
+          .hasToString("Bucket[last, R=3, W=2]");
+    }
+  }
 }
