@@ -49,6 +49,14 @@ final class KvStats {
 
   private final AtomicLongArray counts = new AtomicLongArray(SIZE * OperationKind.values().length);
 
+  /** The calls of each kind that were refused before they reached the node's thread. */
+  private final AtomicLongArray refused = new AtomicLongArray(OperationKind.values().length);
+
+  /** Counts a call as overloaded, without a duration. May be called by any thread. */
+  void addRefused(OperationKind kind) {
+    refused.incrementAndGet(kind.index);
+  }
+
   void add(OperationKind kind, @Nullable KvException failure, long nanos) {
     int first = kind.index * SIZE;
     int bits = Long.SIZE - Long.numberOfLeadingZeros(Math.max(nanos, 0));
@@ -63,15 +71,13 @@ final class KvStats {
   }
 
   long count(OperationKind kind, Outcome outcome) {
-    return counts.get(kind.index * SIZE + outcome.index);
+    long ended = counts.get(kind.index * SIZE + outcome.index);
+    return outcome == Outcome.OVERLOADED ? ended + refused.get(kind.index) : ended;
   }
 
+  /** Returns how many calls have a duration. */
   long total(OperationKind kind) {
-    long total = 0;
-    for (Outcome outcome : Outcome.values()) {
-      total += count(kind, outcome);
-    }
-    return total;
+    return countUpTo(kind, BUCKETS - 1);
   }
 
   long totalNanos(OperationKind kind) {

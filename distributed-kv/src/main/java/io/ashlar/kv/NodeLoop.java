@@ -266,6 +266,7 @@ final class NodeLoop {
     }
     String refusal = admission.refusal(operation.size());
     if (refusal != null) {
+      stats.addRefused(operation.kind());
       operation.result.completeExceptionally(
           new OverloadedException(Duration.ofMillis(TICK_MILLIS), settings.name + refusal));
       return;

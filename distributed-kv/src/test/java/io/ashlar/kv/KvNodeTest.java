@@ -423,4 +423,31 @@ class KvNodeTest {
           .hasToString("Bucket[last, R=3, W=2]");
     }
   }
+
+  /** Calls that the node refused at once were not counted, so the meter showed no overload. */
+  @Test
+  void metersCountRefusedCalls() {
+    try (LocalCluster cluster = new LocalCluster(builder -> builder.maxCalls(2), "a")) {
+      KvNode a = cluster.start("a");
+      Bucket<String, String> bucket = a.bucket("last", String.class, String.class);
+      SimpleMeterRegistry registry = new SimpleMeterRegistry();
+      new KvMetrics(a).bindTo(registry);
+
+      Runnable fiveWrites =
+          () -> {
+            for (int i = 0; i < 5; i++) {
+              CompletableFuture<?> unused = bucket.putAsync("k", "v");
+            }
+          };
+      CompletableFuture.runAsync(fiveWrites, a.loop().executor).join();
+
+      assertThat(
+              registry
+                  .get("ashlar.kv.calls")
+                  .tags("call", "write", "outcome", "overloaded")
+                  .functionCounter()
+                  .count())
+          .isEqualTo(3);
+    }
+  }
 }
