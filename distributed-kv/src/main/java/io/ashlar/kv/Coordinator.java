@@ -31,7 +31,7 @@ final class Coordinator {
   final HybridLogicalClock clock;
   final Messages out;
   final Safeguards safeguards;
-  private final InstantSource wallClock;
+  final InstantSource wallClock;
   private final LongSupplier ticker;
   private final KvStats stats;
   private final @Nullable Operation[] ring;

@@ -17,6 +17,9 @@ final class InspectOperation extends Operation {
   private int waiting;
   private int hurries;
 
+  /** The time of day by which values have expired. */
+  private long startMillis;
+
   InspectOperation(Coordinator coordinator, Keyspace space, byte[] key, int quorum) {
     super(coordinator, space, key, quorum);
     cells = new byte[copies()] @Nullable [];
@@ -25,6 +28,7 @@ final class InspectOperation extends Operation {
 
   @Override
   void start() {
+    startMillis = coordinator.wallClock.millis();
     for (int copy = 0; copy < copies(); copy++) {
       boolean connected = coordinator.neighbours.isConnected(node(copy));
       states[copy] = connected ? "does not answer" : "is not connected";
@@ -117,14 +121,18 @@ final class InspectOperation extends Operation {
     return HybridLogicalClock.toString(space.rules.timestamp(cell))
         + " by "
         + coordinator.neighbours.names.get(author)
-        + (LastWriteWins.isTombstone(cell) ? ", deleted" : "");
+        + (LastWriteWins.isTombstone(cell) ? ", deleted" : hasValue(cell) ? "" : ", expired");
+  }
+
+  private boolean hasValue(byte[] cell) {
+    return LastWriteWins.valueOf(cell, startMillis) != null;
   }
 
   private String reason(byte[] newest) {
     if (space.spec.siblings()) {
       return "the values that no writer has replaced: " + describe(newest);
     }
-    String what = LastWriteWins.isTombstone(newest) ? "no value, because" : "its value, because";
+    String what = hasValue(newest) ? "its value, because" : "no value, because";
     return what + " the last version is that of " + describe(newest);
   }
 

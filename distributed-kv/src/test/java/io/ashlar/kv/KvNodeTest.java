@@ -238,6 +238,7 @@ class KvNodeTest {
       now.updateAndGet(time -> time.plusSeconds(60));
 
       assertThat(bucket.get("k")).isNull();
+      assertThat(bucket.explain("k").reason()).startsWith("no value").endsWith("expired");
     }
   }
 
