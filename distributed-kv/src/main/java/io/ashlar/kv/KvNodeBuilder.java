@@ -262,8 +262,9 @@ public final class KvNodeBuilder {
   }
 
   /**
-   * Starts the node. It accepts calls immediately. Those of the first seconds wait until enough
-   * other nodes are there.
+   * Starts the node. It accepts calls immediately. During the first three seconds, calls wait until
+   * enough other nodes are connected. This wait adds to their timeout, but ends at the caller's
+   * {@link io.ashlar.resilience.Deadline}.
    *
    * @return the node, which must be closed
    * @throws IllegalArgumentException if this node is not one of the members

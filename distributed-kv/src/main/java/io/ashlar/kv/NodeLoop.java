@@ -164,9 +164,35 @@ final class NodeLoop {
     boolean late = settings.ticker.getAsLong() - startNanos > TIMEOUT.toNanos();
     if (!started && (late || !settings.holdsEarlyCalls || node.isReady())) {
       started = true;
-      early.forEach(this::begin);
+      early.forEach(this::beginHeld);
       early.clear();
     }
+  }
+
+  /** Keeps a call until the node has started, or until the caller's deadline. */
+  private void hold(Operation operation) {
+    early.add(operation);
+    Deadline deadline = operation.callerDeadline;
+    if (deadline != null && deadline.leftNanos() < 2 * TIMEOUT.toNanos()) {
+      Future<?> unused =
+          executor.schedule(
+              () -> expireHeld(operation), deadline.leftNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void expireHeld(Operation operation) {
+    if (early.remove(operation)) {
+      operation.release();
+      operation.result.completeExceptionally(new DeadlineExceededException(settings.name));
+    }
+  }
+
+  private void beginHeld(Operation operation) {
+    Deadline deadline = operation.callerDeadline;
+    if (deadline != null) {
+      operation.timeoutNanos = Math.min(operation.timeoutNanos, deadline.leftNanos());
+    }
+    begin(operation);
   }
 
   private void begin(Operation operation) {
@@ -217,7 +243,7 @@ final class NodeLoop {
       if (started) {
         begin(next);
       } else {
-        early.add(next);
+        hold(next);
       }
     }
     endTurn();
@@ -273,6 +299,7 @@ final class NodeLoop {
     }
     operation.admission = admission;
     operation.timeoutNanos = timeoutNanos;
+    operation.callerDeadline = deadline;
     submitted.add(operation);
     if (ended) {
       refuseAll();

@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import io.ashlar.resilience.Deadline;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ abstract class Operation {
 
   /** How long the operation may take once it has begun. */
   long timeoutNanos;
+
+  /** Also limits the wait for the start of the node. */
+  @Nullable Deadline callerDeadline;
 
   /** Learns of the end, if a caller on this node has begun the call. */
   @Nullable Admission admission;

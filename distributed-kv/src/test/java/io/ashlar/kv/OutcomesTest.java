@@ -2,6 +2,8 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Simulation;
@@ -214,5 +216,27 @@ class OutcomesTest {
     assertThat(call(nodes, "n1", life -> life.last().withQuorums(1, 1).getAsync("k")).join())
         .isEqualTo("v");
     assertThat(nodes.node(1).coordinator.clock.latest()).isZero();
+  }
+
+  /** The call waited three seconds for the other nodes, and only then did its time begin. */
+  @Test
+  void callThatWaitsForTheStartOfTheClusterEndsAtItsDeadline() {
+    SimulatedNodes nodes = start(3);
+    simulation.network().partition(List.of("n0"), List.of("n1", "n2"));
+    do {
+      simulation.node("n0").crash(CrashKind.PROCESS_KILL);
+      simulation.node("n0").restart();
+      simulation.runUntil(() -> nodes.life("n0") != null, Duration.ofSeconds(1));
+    } while (!nodes.life("n0").node().settings().holdsEarlyCalls);
+    Duration before = simulation.elapsed();
+    Deadline deadline =
+        Deadline.after(Duration.ofMillis(100), simulation.node("n0").clock().ticker());
+
+    CompletableFuture<?> call =
+        call(nodes, "n0", life -> deadline.call(() -> life.last().putAsync("k", "v")));
+
+    assertThat(simulation.elapsed().minus(before)).isLessThan(Duration.ofMillis(200));
+    assertThat(failure(call)).isInstanceOf(DeadlineExceededException.class);
+    assertThat(nodes.life("n0").node().loop().admission.inFlight()).isZero();
   }
 }
