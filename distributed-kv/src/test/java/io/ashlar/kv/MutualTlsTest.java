@@ -1,0 +1,55 @@
+package io.ashlar.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.rpc.transport.TcpTransport;
+import io.ashlar.rpc.transport.Tls;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes over connections on which both sides present a certificate. */
+class MutualTlsTest {
+  @TempDir Path directory;
+
+  private TcpTransport transport(String name, X509Bundle authority) throws Exception {
+    X509Bundle identity =
+        new CertificateBuilder()
+            .ecp256()
+            .subject("CN=" + name)
+            .addSanDnsName("localhost")
+            .buildIssuedBy(authority);
+    Path certificate =
+        Files.writeString(directory.resolve(name + ".crt"), identity.getCertificatePathPEM());
+    Path key = Files.writeString(directory.resolve(name + ".key"), identity.getPrivateKeyPEM());
+    Path trusted =
+        Files.writeString(directory.resolve(name + ".pem"), authority.getRootCertificatePEM());
+    Tls tls = Tls.ofIdentity(certificate, key).withTrust(trusted).withMutual();
+    return TcpTransport.builder().tls(tls).build();
+  }
+
+  @Test
+  void nodesReplicateOverMutualTls() throws Exception {
+    X509Bundle authority =
+        new CertificateBuilder()
+            .ecp256()
+            .subject("CN=authority")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    try (TcpTransport first = transport("a", authority);
+        TcpTransport second = transport("b", authority);
+        LocalCluster cluster = new LocalCluster(UnaryOperator.identity(), "a", "b")) {
+      KvNode a = cluster.add(cluster.builder("a").transport(first).build());
+      KvNode b = cluster.add(cluster.builder("b").transport(second).build());
+      String large = "v".repeat(100_000); // several TLS records
+
+      a.bucket("last", String.class, String.class).put("k", large);
+
+      assertThat(b.bucket("last", String.class, String.class).get("k")).isEqualTo(large);
+    }
+  }
+}
