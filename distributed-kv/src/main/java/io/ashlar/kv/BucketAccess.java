@@ -1,6 +1,7 @@
 package io.ashlar.kv;
 
 import io.ashlar.rpc.codec.Format;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -88,6 +89,7 @@ record BucketAccess<K, V>(KvNode node, Keyspace space, Format<K> keys, Format<V>
       node.submit(operation);
       return operation.result;
     });
-    return operation.explanation(String.valueOf(key));
+    return operation.explanation(
+        key instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : String.valueOf(key));
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
  * meant to be read.
  *
  * @param bucket the name of the bucket
- * @param key the key as text
+ * @param key the key as text; a {@code byte[]} in hexadecimal
  * @param partition the partition of the key
  * @param readQuorum how many replicas a read compares
  * @param copies the replicas, in the order in which they are asked

@@ -151,6 +151,7 @@ class KvNodeTest {
         }
         assertThat(plain.get(key)).containsExactly(2);
         assertThat(safe.get(key)).containsExactly(3);
+        assertThat(safe.explain(key).key()).isEqualTo("01");
         nodes.forEach(KvNode::close);
       }
       String a = cluster.members.get("a");
