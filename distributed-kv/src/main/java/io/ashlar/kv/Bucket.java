@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Of two writes that take place at the same time, both succeed and one is lost. If that matters,
  * use a {@link SiblingBucket}. A write that begins after another one has succeeded always wins over
- * it, provided that more than half of the replicas confirm each write. Clocks that differ do not
- * change that.
+ * it, provided that more than half of the replicas confirm each write. That holds even if the
+ * second writer has the slower clock.
+ *
+ * <p>Keys are compared by their encoded bytes, not by {@code equals}. A key must not contain a set
+ * or a map, whose order can vary.
  *
  * <p>The blocking methods wait for at most three seconds, or until the caller's {@link
  * io.ashlar.resilience.Deadline}. The asynchronous ones fail their future with the same exceptions.

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The blocking methods wait for at most three seconds, or until the caller's {@link
  * io.ashlar.resilience.Deadline}. Thread-safe.
  *
+ * <p>Keys are compared by their encoded bytes, as in a {@link Bucket}.
+ *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
