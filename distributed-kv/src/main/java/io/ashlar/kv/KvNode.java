@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
  * <h2>Threads</h2>
  *
  * All methods are thread-safe. One thread carries out all calls of the node. Futures are completed
- * by that thread, so what follows them must not block: use {@code thenApplyAsync} and the like. The
+ * by that thread, so dependent stages must not block: use {@code thenApplyAsync} and the like. The
  * thread is a daemon and does not keep the process running. While one or two calls are in progress,
- * it looks for answers for some microseconds before it sleeps.
+ * it polls for answers for a few microseconds before it sleeps.
  */
 public final class KvNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
@@ -246,9 +246,9 @@ public final class KvNode implements AutoCloseable {
   }
 
   /**
-   * Leaves the cluster for a while: calls in progress fail, and everything that was confirmed is on
-   * disk, whatever the bucket's {@link Storage}, except for buckets in memory. Takes some seconds
-   * at most. Idempotent.
+   * Stops the node, which remains a member of the cluster. Calls in progress fail. All confirmed
+   * writes are synced to disk, except for those of buckets in memory. Takes a few seconds at most.
+   * Idempotent.
    */
   @Override
   public void close() {

@@ -108,8 +108,8 @@ public final class KvNodeBuilder {
   }
 
   /**
-   * Sets where this node accepts connections. Default: its address among the members. In a
-   * container, or where the host name means a loopback address, that is not the right one.
+   * Sets where this node accepts connections. Default: its address among the members. Set it in a
+   * container, or if the host name resolves to a loopback address.
    *
    * @param address a local address, such as {@code "0.0.0.0:7000"}
    * @return this builder
@@ -144,8 +144,8 @@ public final class KvNodeBuilder {
   /**
    * Sets the directory of this node's data. Default: none, and all buckets are in memory.
    *
-   * <p>Do not restore it from a backup: the node would take old data for complete. With an empty
-   * directory, it copies everything from the others.
+   * <p>Do not restore it from a backup: the node would treat the old data as complete. With an
+   * empty directory, it copies everything from the others.
    *
    * @param path a directory that belongs to this node alone; created if it does not exist
    * @return this builder
@@ -171,7 +171,7 @@ public final class KvNodeBuilder {
   }
 
   /**
-   * Sets into how many partitions the keys are divided. Default: 256, enough for some dozen nodes.
+   * Sets the number of partitions. Default: 256, enough for a few dozen nodes.
    *
    * @param count from 1 to 65,535, the same on all nodes
    * @return this builder
@@ -251,7 +251,7 @@ public final class KvNodeBuilder {
   }
 
   /**
-   * Sets the source of chance, which identifies the lives of the node.
+   * Sets the random number generator that creates an identifier for each start of the node.
    *
    * @param source by default a {@link SecureRandom}
    * @return this builder

@@ -3,7 +3,7 @@ package io.ashlar.kv;
 import java.time.Duration;
 
 /**
- * The node has as many calls as it may have at a time, or no replica can write to its disk now. The
+ * The node has reached its limit of concurrent calls, or no replica can write to its disk now. The
  * call had no effect.
  */
 public final class OverloadedException extends KvException {

@@ -138,7 +138,7 @@ public final class SiblingBucket<K, V> {
   }
 
   /**
-   * Deletes values without waiting for it.
+   * Deletes values without waiting for the result.
    *
    * @param key the key
    * @param context from a read of the same key

@@ -20,8 +20,8 @@ import java.util.TreeMap;
  *
  * <p>A node increments its own counter for each event, sends its clock with each message, and
  * merges the clocks that it receives. An event happened before another one if none of its counters
- * is greater and at least one is less. If each clock has a greater counter, neither event has known
- * of the other.
+ * is greater and at least one is less. If each clock has a greater counter, the events are
+ * concurrent.
  *
  * <p>The store itself keeps dotted version vectors, which do the same for the values of a key and
  * do not grow with the number of clients.
@@ -40,7 +40,7 @@ public final class VectorClock {
     EQUAL,
     /** The event happened after the other one. */
     AFTER,
-    /** Neither event has known of the other. */
+    /** Neither event happened before the other. */
     CONCURRENT
   }
 
