@@ -250,6 +250,11 @@ final class Coordinator {
   }
 
   /** Returns whether this node's time of day contradicts that of the others. */
+  boolean isSkewed() {
+    return isSkewed(ticker.getAsLong());
+  }
+
+  /** The same for a caller that has just read the ticker. */
   boolean isSkewed(long now) {
     return safeguards.checksClocks() && neighbours.isSkewed(wallClock.millis(), now);
   }

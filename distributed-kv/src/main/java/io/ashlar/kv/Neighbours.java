@@ -140,6 +140,11 @@ final class Neighbours {
     return node == self || (neighbours[node].connected && !neighbours[node].suspicious);
   }
 
+  /** Returns whether a node has sent its time of day over the present connection. */
+  boolean hasSentTime(int node) {
+    return node == self || neighbours[node].beats > 0;
+  }
+
   /** Returns whether another node can be expected to answer reads. */
   boolean isReadable(int node) {
     return isReachable(node) && neighbours[node].readable;
@@ -171,7 +176,7 @@ final class Neighbours {
             ? "this node"
             : !neighbour.connected
                 ? "not connected"
-                : neighbour.suspicious
+                : neighbour.suspicious || !hasSentTime(node)
                     ? "silent"
                     : neighbour.readable ? "reachable" : "reachable, but copying data";
     return names.get(node) + " (" + state + ")";

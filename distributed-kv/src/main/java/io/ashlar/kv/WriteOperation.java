@@ -62,7 +62,7 @@ final class WriteOperation extends Operation {
   void start() {
     int reachable = 0;
     for (int copy = 0; copy < copies(); copy++) {
-      reachable += coordinator.neighbours.isReachable(node(copy)) ? 1 : 0;
+      reachable += counts(node(copy)) ? 1 : 0;
     }
     if (reachable < quorum) {
       fail(coordinator.notEnough(this, reachable));
@@ -80,6 +80,12 @@ final class WriteOperation extends Operation {
         fail(e);
       }
     }
+  }
+
+  /** Without the time of day of another replica, this node could not notice a wrong clock. */
+  private boolean counts(int node) {
+    return coordinator.neighbours.isReachable(node)
+        && (space.spec.siblings() || coordinator.neighbours.hasSentTime(node));
   }
 
   private void send() {
@@ -124,7 +130,9 @@ final class WriteOperation extends Operation {
     repeated = true;
     confirmed = 0;
     refused = 0;
-    if (coordinator.replica.observe(newest)) {
+    if (coordinator.isSkewed()) {
+      fail(uncertain("; a clock has jumped during the write: check the clocks"));
+    } else if (coordinator.replica.observe(newest)) {
       coordinator.renumber(this);
       send();
     } else {

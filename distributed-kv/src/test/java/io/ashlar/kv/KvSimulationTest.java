@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.SimulatedCluster.Clocks;
 import io.ashlar.kv.SimulatedCluster.Setting;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SweepPlan;
@@ -16,6 +17,15 @@ class KvSimulationTest {
             .check()
             .demanding("read", "write", "siblings", "data destroyed")
             .sweep(SweepPlan.ofProperties(FIRST, 300, 100_000)));
+  }
+
+  @Test
+  void replicasConvergeAfterOneClockWasWrongByAnHour() {
+    System.out.println(
+        Setting.ofDefaults()
+            .with(Clocks.WRONG)
+            .check()
+            .sweep(SweepPlan.ofProperties(FIRST + 1_000, 30, 10_000)));
   }
 
   @Test

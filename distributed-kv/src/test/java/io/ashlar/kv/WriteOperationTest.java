@@ -140,4 +140,32 @@ class WriteOperationTest {
         .hasMessageContaining("check the clocks");
     assertThat(HybridLogicalClock.millis(node.coordinator.clock.latest())).isZero();
   }
+
+  /** The repeated write had a timestamp from the future, which the other replicas never took. */
+  @Test
+  void writeIsNotRepeatedAfterTheClockHasJumped() {
+    Operation write = write();
+    lone.now = lone.now.plus(Duration.ofHours(1));
+    node.stored(0, write.number, 0);
+    node.stored(1, write.number, 5);
+
+    assertThat(HybridLogicalClock.millis(node.coordinator.clock.latest())).isZero();
+    assertThat(failure(write)).isInstanceOf(WriteUncertainException.class);
+  }
+
+  /** The node wrote with a wrong clock, because no other node had contradicted it yet. */
+  @Test
+  void replicaCountsOnlyAfterItHasSentItsTime() {
+    Keyspace space = lone.open(Storage.MEMORY);
+    lone.now = lone.now.plus(Duration.ofHours(1));
+    node.connected(1, true);
+    WriteRequest request =
+        new WriteRequest(LoneNode.key(space), new byte[] {1}, null, Long.MAX_VALUE, 2);
+    Operation write = node.coordinator.writing(space, request);
+
+    node.coordinator.begin(write, 1_000);
+
+    assertThat(node.coordinator.clock.latest()).isZero();
+    assertThat(failure(write)).isInstanceOf(NotEnoughReplicasException.class);
+  }
 }
