@@ -14,6 +14,7 @@ import io.ashlar.storage.lsm.state.DiskReserve;
 import io.ashlar.storage.lsm.state.Disposal;
 import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.FilterMemory;
+import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.Health;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.MemorySource;
@@ -30,6 +31,7 @@ import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.Version;
+import io.ashlar.storage.lsm.version.VersionEdit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +60,9 @@ final class Engine implements AutoCloseable {
   private static final int LEAST_LOG_STEP = 4 << 10;
 
   private static final int MOST_LOG_STEP = 1 << 20;
+
+  /** The number of log segments without writes at which opening the store deletes them. */
+  private static final int MOST_EMPTY_SEGMENTS = 4;
 
   /** The interval at which the store checks whether it is idle. */
   private static final long TIDY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -125,6 +130,10 @@ final class Engine implements AutoCloseable {
         nextLog = log.segment();
         parts.add((AutoCloseable) () -> noteEnd(log, manifest));
       }
+      List<FrozenMemTable> replayed = replay.frozen(options.comparator, nextLog);
+      if (log != null && replayed.isEmpty() && nextLog - oldestLog >= MOST_EMPTY_SEGMENTS) {
+        releaseEmptySegments(log, manifest);
+      }
       MemTable active = memTables.create();
       tree =
           parts.add(
@@ -134,7 +143,7 @@ final class Engine implements AutoCloseable {
                   manifest,
                   files,
                   new MemorySource(options.comparator, active, replay.lastSequence()),
-                  replay.frozen(options.comparator, nextLog)));
+                  replayed));
       parts.add(disposal); // Closed before the tree, whose resources are then released immediately.
       reads =
           new Reads(tree, options.comparator, options.mergeOperator, clock, publication::visible);
@@ -200,6 +209,16 @@ final class Engine implements AutoCloseable {
         directory,
         Math.max(manifest.logNumber(), LogPosition.segment(manifest.logEnd()) + 1),
         new LogOptions(mapped, stepBytes, LsmOptions.MEMTABLES));
+  }
+
+  /**
+   * Deletes the log segments of earlier runs, which contain no writes. Each run begins a segment,
+   * and without writes there is no flush that releases it.
+   */
+  private void releaseEmptySegments(WriteAheadLog log, Manifest manifest) {
+    directory.force(); // The manifest must not name a segment that a power loss can remove.
+    manifest.commit(VersionEdit.builder().logNumber(log.segment()).build());
+    log.release(log.segment());
   }
 
   private static void noteEnd(WriteAheadLog log, Manifest manifest) {

@@ -3,24 +3,30 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.state.FilterMemory;
 import io.ashlar.storage.lsm.state.OpenTable;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.random.SeededRandom;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +103,34 @@ class EverydayTroubleTest {
 
     try (LsmStore store = LsmStore.open(directory, options)) {
       assertThat(tables(store)).isLessThan(20);
+    }
+  }
+
+  /** Red when only a flush releases old log segments: there are as many as openings. */
+  @Test
+  void openingsWithoutWritesLeaveFewFiles() throws IOException {
+    LsmOptions options = options().recoveryMode(RecoveryMode.ABSOLUTE).build();
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      store.put(key(1), VALUE);
+    }
+    List<CrashFileSystem> images = new ArrayList<>();
+    disk.onOperation(operation -> {
+      if (operation.kind() == OperationKind.DELETE) {
+        images.add(disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1)));
+      }
+    });
+
+    for (int i = 0; i < 30; i++) {
+      LsmStore.open(directory, options).close();
+    }
+
+    try (Stream<Path> files = Files.list(directory)) {
+      assertThat(files).hasSizeLessThan(12);
+    }
+    for (CrashFileSystem image : images) {
+      try (LsmStore store = LsmStore.open(image.getPath("/db"), options().build())) {
+        assertThat(store.get(key(1))).as("after a power loss").isEqualTo(VALUE);
+      }
     }
   }
 
