@@ -170,21 +170,15 @@ public final class LsmStore implements LsmView, AutoCloseable {
     WriteBatch batch = new WriteBatch().delete(from);
     BooleanSupplier upToTheLastKey =
         () -> {
-          byte[] last = lastKey(from); // No other write can add a greater key meanwhile.
-          batch.clear();
-          if (last != null) {
-            batch.deleteRange(from, last).delete(last);
+          byte[] last = engine.reads.greatestKey(); // No write can add a greater one meanwhile.
+          if (last == null || compare(last, from) < 0) {
+            return false;
           }
-          return last != null;
+          batch.clear();
+          batch.deleteRange(from, last).delete(last);
+          return true;
         };
     engine.writeSide().write(batch, writeOptions, upToTheLastKey);
-  }
-
-  private byte @Nullable [] lastKey(byte[] from) {
-    try (LsmIterator iterator = iterator(ReadOptions.ofDefaults().from(from))) {
-      iterator.seekToLast();
-      return iterator.isValid() ? iterator.key() : null;
-    }
   }
 
   /**

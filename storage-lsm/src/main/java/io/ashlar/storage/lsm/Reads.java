@@ -22,6 +22,7 @@ import io.ashlar.storage.lsm.version.MergingCursor;
 import io.ashlar.storage.lsm.version.RangeTombstones;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -158,6 +159,29 @@ final class Reads {
       throw new IllegalArgumentException(
           "a prefix needs the default order of keys, the store has " + order.name());
     }
+  }
+
+  /**
+   * Returns the greatest key that has an entry, whether or not it has a value, or null if there is
+   * none. Reads no file, and does not depend on the clock.
+   */
+  byte @Nullable [] greatestKey() {
+    List<byte[]> keys = new ArrayList<>();
+    ReadState state = tree.enter();
+    try {
+      state.tables.all().forEach(table -> keys.add(table.file.keys().largest()));
+      for (MemorySource source : state.memTables().toList()) {
+        Cursor last = source.entries.cursor();
+        last.seekToLast();
+        if (last.isValid()) {
+          int from = last.keyOffset();
+          keys.add(Arrays.copyOfRange(last.key(), from, from + last.keyLength()));
+        }
+      }
+    } finally {
+      state.leave();
+    }
+    return keys.stream().max((a, b) -> order.compare(a, 0, a.length, b, 0, b.length)).orElse(null);
   }
 
   /** Implements {@link LsmStore#estimate}. */

@@ -453,6 +453,24 @@ class EverydayTroubleTest {
     }
   }
 
+  /** Red when the range ends at the last key that an iterator shows. */
+  @Test
+  void anOpenRangeDeletesWhatSeemedToHaveExpired() {
+    Instant start = now;
+    try (LsmStore store = LsmStore.open(directory, options().build())) {
+      store.put(key(1), VALUE);
+      store.put(key(3), VALUE, Duration.ofHours(1));
+      store.flush();
+      store.put(key(2), VALUE, Duration.ofHours(1));
+      now = start.plus(Duration.ofDays(365));
+
+      store.deleteRange(key(0), null);
+
+      now = start;
+      assertThat(entries(store)).isZero();
+    }
+  }
+
   private static int entries(LsmStore store) {
     int[] entries = {0};
     store.typed(Codec.bytes(), Codec.bytes()).forEach((key, value) -> entries[0]++);
