@@ -80,6 +80,7 @@ final class Repair {
               store.files,
               () -> new long[0],
               options.clock::millis,
+              options.clock::millis,
               options.mergeOperator,
               null,
               bytes -> {});

@@ -146,6 +146,7 @@ final class WriteSide implements AutoCloseable {
         engine.files,
         engine.snapshots::sequences,
         engine.clock::confirmedMillis,
+        engine.clock::latestPlausibleMillis,
         options.mergeOperator,
         options.compactionFilter,
         bytes -> {

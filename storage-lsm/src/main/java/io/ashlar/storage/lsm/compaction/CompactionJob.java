@@ -39,6 +39,7 @@ public final class CompactionJob {
   private final TableAccess tables;
   private final Supplier<long[]> snapshots;
   private final LongSupplier clockMillis;
+  private final LongSupplier flushMillis;
   private final @Nullable MergeOperator operator;
   private final @Nullable CompactionFilter filter;
   private final LongConsumer pace;
@@ -51,6 +52,7 @@ public final class CompactionJob {
    * @param snapshots returns the sequence numbers of open snapshots, ascending. A snapshot must
    *     read its number and enter this list in one atomic step
    * @param clockMillis the time that determines when values expire, in milliseconds since 1970
+   * @param flushMillis the time that a flush records in its table, in the same unit
    * @param operator folds operands, or null if the store has no merge operator
    * @param filter drops values, or null to keep all. Flushes do not use it
    * @param pace regularly receives the number of bytes written. It may block to slow down writing
@@ -60,6 +62,7 @@ public final class CompactionJob {
       TableAccess tables,
       Supplier<long[]> snapshots,
       LongSupplier clockMillis,
+      LongSupplier flushMillis,
       @Nullable MergeOperator operator,
       @Nullable CompactionFilter filter,
       LongConsumer pace) {
@@ -67,6 +70,7 @@ public final class CompactionJob {
     this.tables = tables;
     this.snapshots = snapshots;
     this.clockMillis = clockMillis;
+    this.flushMillis = flushMillis;
     this.operator = operator;
     this.filter = filter;
     this.pace = pace;
@@ -87,7 +91,8 @@ public final class CompactionJob {
     CompactionMerge.Rules rules =
         new CompactionMerge.Rules(
             snapshots.get(), OlderEntries.everywhere(order), nowMillis, operator, null);
-    OutputTables.Target target = new OutputTables.Target(0, false, Long.MAX_VALUE, nowMillis);
+    OutputTables.Target target =
+        new OutputTables.Target(0, false, Long.MAX_VALUE, flushMillis.getAsLong());
     return write(VersionEdit.builder(), memtables, deletions, rules, target, cancelled);
   }
 

@@ -29,6 +29,7 @@ class CompactionJobTest {
           tables,
           () -> snapshots.stream().mapToLong(Long::longValue).toArray(),
           () -> 7,
+          () -> 7,
           null,
           null,
           pace::add);
