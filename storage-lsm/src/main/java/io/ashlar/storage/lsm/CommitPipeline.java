@@ -52,6 +52,9 @@ final class CommitPipeline {
   /** The memory that a memtable may allocate in addition to a copy of a batch. */
   private static final int MEMTABLE_STEP_BYTES = 256 << 10;
 
+  /** The copies of a smaller value take only a small part of the heap. */
+  private static final long HUGE_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
   private final Tree tree;
   private final WriteAheadLog log;
   private final Publication publication;
@@ -152,7 +155,7 @@ final class CommitPipeline {
           position = commitAlone(batch, last, options.durability());
           froze = true;
         } else {
-          requireMemory(batch.sizeBytes());
+          requireMemory(batch);
           position = append(batch, options.durability());
         }
         lastSequence = last;
@@ -235,10 +238,30 @@ final class CommitPipeline {
    * copy. The memory is allocated and given up at once: the copy takes its place.
    */
   @SuppressWarnings("ReachabilityFenceUsage") // It only keeps the compiler from removing this.
-  private static void requireMemory(int batchBytes) {
-    if (batchBytes > SMALL_BATCH_BYTES) {
-      Reference.reachabilityFence(new byte[batchBytes + MEMTABLE_STEP_BYTES]);
+  private static void requireMemory(WriteBatch batch) {
+    if (batch.sizeBytes() > SMALL_BATCH_BYTES) {
+      byte[] copy = new byte[batch.sizeBytes() + MEMTABLE_STEP_BYTES];
+      requireMemoryToFlush(batch);
+      Reference.reachabilityFence(copy);
     }
+  }
+
+  /**
+   * Makes the write fail if there is too little memory to flush its largest value. Such a flush
+   * would fail in every later run, too, and block all writes. A flush makes three copies of a
+   * value. One of them takes the place of the batch, so two are allocated here.
+   */
+  @SuppressWarnings("ReachabilityFenceUsage") // It only keeps the compiler from removing this.
+  private static void requireMemoryToFlush(WriteBatch batch) {
+    if (batch.sizeBytes() < HUGE_BYTES) {
+      return;
+    }
+    int largest = 0;
+    BatchReader change = batch.reader();
+    while (change.next()) {
+      largest = Math.max(largest, change.valueLength());
+    }
+    Reference.reachabilityFence(new byte[2][largest + MEMTABLE_STEP_BYTES]);
   }
 
   /**
@@ -248,6 +271,7 @@ final class CommitPipeline {
    */
   private long commitAlone(WriteBatch batch, long last, Durability durability) {
     MemoryRun sorted = memTables.sort(batch.reader(), batch.sizeBytes());
+    requireMemoryToFlush(batch);
     MemTable next = memTables.create();
     long segment = log.roll();
     log.prepare(); // Once the batch is in the log, the write must not fail for lack of disk space.

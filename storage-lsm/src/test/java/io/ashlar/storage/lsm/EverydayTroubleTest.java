@@ -359,6 +359,38 @@ class EverydayTroubleTest {
     }
   }
 
+  /** Red when a write needs less memory than its flush, which then fails in every later run. */
+  @Test
+  void aValueThatCannotBeFlushedIsRefused(@TempDir Path real) {
+    try (ChildJvm child =
+        ChildJvm.builder(GrowingValues.class)
+            .jvmArguments("-Xmx64m", "-XX:+UseG1GC")
+            .arguments(real.toString())
+            .start()) {
+      assertThat(child.awaitExit()).isZero();
+      assertThat(child.acknowledged()).containsExactly("flushed", "refused");
+    }
+  }
+
+  /** Puts a value that fits into the heap eight times, and one that fits only three times. */
+  static final class GrowingValues {
+    private GrowingValues() {}
+
+    public static void main(String[] arguments) {
+      try (LsmStore store = LsmStore.open(Path.of(arguments[0]))) {
+        for (int bytes : new int[] {7 << 20, 16 << 20}) {
+          try {
+            store.put(key(bytes), noise(1, bytes));
+            store.flush();
+            System.out.println("flushed");
+          } catch (OutOfMemoryError e) {
+            System.out.println("refused");
+          }
+        }
+      }
+    }
+  }
+
   // A bound that holds for large data, too
 
   /** Red when all filters are in memory: the cache has nothing then. */
