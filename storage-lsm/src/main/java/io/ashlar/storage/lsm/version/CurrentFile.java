@@ -38,17 +38,30 @@ final class CurrentFile {
     return number;
   }
 
-  /** Durably makes a manifest the current one. Its own name must already be durable. */
-  static void write(StoreDirectory directory, long number) {
+  /** Creates the next file, still empty. If that fails, the current one remains valid. */
+  static AppendableFile createNext(StoreDirectory directory) {
     Path next = next(directory);
-    byte[] line = line(number).getBytes(StandardCharsets.UTF_8);
     try {
       Files.deleteIfExists(next);
-      try (AppendableFile file = AppendableFile.create(next)) {
-        file.append(line, 0, line.length);
-        file.force();
-      }
-      Files.move(next, directory.current(), StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new StorageException("cannot delete " + next, e);
+    }
+    return AppendableFile.create(next);
+  }
+
+  /**
+   * Durably makes a manifest the current one. Its own name must already be durable.
+   *
+   * @param next the file from {@link #createNext}, which this method closes
+   */
+  static void write(StoreDirectory directory, AppendableFile next, long number) {
+    byte[] line = line(number).getBytes(StandardCharsets.UTF_8);
+    try (next) {
+      next.append(line, 0, line.length);
+      next.force();
+    }
+    try {
+      Files.move(next.path(), directory.current(), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       throw new StorageException("cannot replace " + directory.current(), e);
     }

@@ -152,8 +152,7 @@ public final class Manifest implements AutoCloseable {
     Manifest manifest = new Manifest(directory, found.apply(names.build()));
     manifest.nextNumber = Math.max(manifest.nextNumber, firstUnseen(directory));
     try {
-      manifest.begin(
-          manifest.state, AppendableFile.create(directory.manifest(manifest.nextNumber)));
+      manifest.begin(manifest.state, manifest.create());
       manifest.deleteStrangers();
     } catch (RuntimeException | Error e) {
       manifest.failure = e;
@@ -338,7 +337,7 @@ public final class Manifest implements AutoCloseable {
   private void store(VersionEdit edit) {
     VersionEdit complete = edit.toBuilder().nextFileNumber(nextNumber + RESERVED_NUMBERS).build();
     ManifestState next = state.apply(complete);
-    AppendableFile created = records != null && records.size() < limit ? null : createNext();
+    NewFiles created = records != null && records.size() < limit ? null : createNext();
     try {
       if (!edit.added().isEmpty()) {
         directory.force();
@@ -365,15 +364,34 @@ public final class Manifest implements AutoCloseable {
   }
 
   /**
-   * Creates the next file. If that is impossible at the moment, returns null, and the old file
+   * Creates the next files. If that is impossible at the moment, returns null, and the old manifest
    * grows further.
    */
-  private @Nullable AppendableFile createNext() {
+  private @Nullable NewFiles createNext() {
     try {
-      return AppendableFile.create(directory.manifest(nextNumber));
+      return create();
     } catch (StorageException e) {
       LOG.debug("the manifest grows beyond {} bytes", limit, e);
       return null;
+    }
+  }
+
+  /** The empty files of the next manifest and of the {@code CURRENT} that will name it. */
+  private record NewFiles(AppendableFile manifest, AppendableFile current) {
+    void close() {
+      manifest.close();
+      current.close();
+    }
+  }
+
+  /** Creates both files at once, so that no later step needs a file descriptor. */
+  private NewFiles create() {
+    AppendableFile current = CurrentFile.createNext(directory);
+    try {
+      return new NewFiles(AppendableFile.create(directory.manifest(nextNumber)), current);
+    } catch (RuntimeException | Error e) {
+      current.close();
+      throw e;
     }
   }
 
@@ -381,19 +399,21 @@ public final class Manifest implements AutoCloseable {
    * Fills a new file with one edit that contains the complete state, and makes it the current
    * manifest.
    */
-  private void begin(ManifestState next, AppendableFile created) {
+  private void begin(ManifestState next, NewFiles created) {
     long number = nextNumber++;
     ManifestState reserved =
         next.apply(VersionEdit.builder().nextFileNumber(nextNumber + RESERVED_NUMBERS).build());
     AppendableFile old = file;
-    file = created;
-    records = new RecordWriter(created, number);
-    if (old != null) {
-      old.close();
+    file = created.manifest;
+    records = new RecordWriter(created.manifest, number);
+    try (AppendableFile current = created.current) {
+      if (old != null) {
+        old.close();
+      }
+      append(records, reserved.toEdit());
+      directory.force();
+      CurrentFile.write(directory, current, number);
     }
-    append(records, reserved.toEdit());
-    directory.force();
-    CurrentFile.write(directory, number);
     limit = Math.max(SMALLEST_LIMIT, 4 * records.size());
     state = reserved;
     if (old != null) {

@@ -327,4 +327,30 @@ class ManifestTest {
       return Entry.ORDER.compare(b, bOffset, bLength, a, aOffset, aLength);
     }
   }
+
+  /** Red when the new CURRENT file is created only after the old manifest was closed. */
+  @Test
+  void goesOnIfTheNextCurrentFileCannotBeCreated() {
+    String longKey = "z".repeat(60_000);
+    try (Manifest manifest = Manifest.create(directory, Entry.ORDER, null)) {
+      List<Long> first = directory.numbers(FileKind.MANIFEST);
+      disk.inject(
+          FileFault.tooManyOpenFiles(),
+          operation ->
+              operation.kind() == OperationKind.CREATE
+                  && operation.toString().contains("CURRENT.next"));
+      for (int i = 0; i < 20; i++) {
+        manifest.commit(adding(SomeFiles.file(table(directory, manifest).number(), "a", longKey)));
+      }
+      assertThat(directory.numbers(FileKind.MANIFEST)).isEqualTo(first);
+
+      disk.clearFaults();
+      manifest.commit(adding(table(directory, manifest)));
+
+      assertThat(directory.numbers(FileKind.MANIFEST)).hasSize(1).isNotEqualTo(first);
+    }
+    try (Manifest manifest = recover(directory)) {
+      assertThat(manifest.current().files()).hasSize(21);
+    }
+  }
 }
