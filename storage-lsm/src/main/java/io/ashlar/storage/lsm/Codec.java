@@ -61,12 +61,25 @@ public interface Codec<T> {
   }
 
   /**
-   * Returns a codec for text in UTF-8, which is sorted by code points.
+   * Returns a codec for text in UTF-8, which is sorted by code points. It refuses text with an
+   * unpaired surrogate, which UTF-8 cannot represent, with an {@link IllegalArgumentException}.
    *
    * @return the codec
    */
   static Codec<String> strings() {
-    return of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8));
+    return of(Codec::utf8, bytes -> new String(bytes, UTF_8));
+  }
+
+  private static byte[] utf8(String text) {
+    int index = 0;
+    while (index < text.length()) {
+      int point = text.codePointAt(index);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        throw new IllegalArgumentException("the text has an unpaired surrogate at index " + index);
+      }
+      index += Character.charCount(point);
+    }
+    return text.getBytes(UTF_8);
   }
 
   /**

@@ -206,6 +206,20 @@ class ConditionalWriteTest {
     }
   }
 
+  /** Red when the codec replaces the surrogate by a question mark, as {@code getBytes} does. */
+  @Test
+  void aTextWithHalfASurrogatePairDoesNotOverwriteAnotherKey() {
+    TypedStore<String, Integer> counts = store.typed(Codec.strings(), Codec.ints());
+    String bird = "owl" + Character.toString(0x1F989);
+    counts.put("owl?", 1);
+    counts.put(bird, 2);
+
+    assertThatIllegalArgumentException().isThrownBy(() -> counts.put(bird.substring(0, 4), 3));
+
+    assertThat(counts.get("owl?")).isEqualTo(1);
+    assertThat(counts.get(bird)).isEqualTo(2);
+  }
+
   @Test
   void deletesAllKeysWithAPrefix() {
     for (byte[] key : new byte[][] {{1}, {2}, {2, 0}, {2, -1, -1}, {3}, {-1}, {-1, -1}}) {
