@@ -6,6 +6,7 @@ import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.SegmentHeader;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class LogReader implements AutoCloseable {
   private long limit;
 
   private byte[] record = {};
+  private boolean closed;
 
   LogReader(WriteAheadLog log, StoreDirectory directory, long position) {
     this.log = log;
@@ -52,12 +54,16 @@ public final class LogReader implements AutoCloseable {
    * @return false if there is none yet
    * @throws StorageException if the record was released, or cannot be read
    * @throws CorruptionException if the record is damaged
+   * @throws IllegalStateException if the reader is closed
    */
   public boolean next() {
+    if (closed) {
+      throw new IllegalStateException("the reader is closed");
+    }
     try {
       return advance();
     } catch (CorruptionException e) {
-      requireKept(LogPosition.segment(position)); // The file of a released segment is truncated.
+      requireKept(LogPosition.segment(position)); // Released records look like damage.
       throw e;
     }
   }
@@ -102,19 +108,28 @@ public final class LogReader implements AutoCloseable {
   /** Opens the current segment, or reads it again from the current position. */
   private RecordReader reopen() {
     limit = log.written();
-    if (file == null) {
-      long segment = LogPosition.segment(position);
-      if (segment == 0) {
-        segment = directory.numbers(FileKind.LOG).get(0);
-        position = LogPosition.of(segment, 0);
-      }
-      requireKept(segment);
-      file = ReadableFile.open(directory.log(segment));
-    }
+    ReadableFile open = file != null ? file : openFirst();
     RecordReader fresh =
-        new RecordReader(file, LogPosition.segment(position), LogPosition.offset(position));
+        new RecordReader(open, LogPosition.segment(position), LogPosition.offset(position));
     reader = fresh;
     return fresh;
+  }
+
+  /** Opens the segment of the position, or the next one if the position ends a released segment. */
+  private ReadableFile openFirst() {
+    if (LogPosition.segment(position) == 0) {
+      position = LogPosition.of(directory.numbers(FileKind.LOG).get(0), 0);
+    }
+    Path path = directory.log(LogPosition.segment(position));
+    if (Files.exists(path)) {
+      file = ReadableFile.open(path);
+      return file;
+    }
+    long next = following();
+    if (next < 0) {
+      throw damaged();
+    }
+    return enter(next);
   }
 
   private void requireKept(long segment) {
@@ -135,7 +150,6 @@ public final class LogReader implements AutoCloseable {
    */
   private long following() {
     long segment = LogPosition.segment(position);
-    requireKept(segment);
     long newest = LogPosition.segment(limit);
     return directory.numbers(FileKind.LOG).stream()
         .filter(number -> number > segment && number <= newest)
@@ -144,7 +158,7 @@ public final class LogReader implements AutoCloseable {
   }
 
   /** Continues in the next segment, if it begins where the current one ends. */
-  private void enter(long next) {
+  private ReadableFile enter(long next) {
     ReadableFile opened = ReadableFile.open(directory.log(next));
     SegmentHeader header = new RecordReader(opened, next).header();
     if (header == null
@@ -153,9 +167,10 @@ public final class LogReader implements AutoCloseable {
       opened.close();
       throw damaged();
     }
-    close();
+    closeFile();
     file = opened;
     position = LogPosition.of(next, 0);
+    return opened;
   }
 
   /**
@@ -179,6 +194,11 @@ public final class LogReader implements AutoCloseable {
   /** Closes the file. Idempotent. */
   @Override
   public void close() {
+    closed = true;
+    closeFile();
+  }
+
+  private void closeFile() {
     if (file != null) {
       file.close();
       file = null;

@@ -114,6 +114,38 @@ class LogReaderTest {
     }
   }
 
+  /** Red when the segment of the position must exist, although no record after it was released. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void continuesAfterAReleaseIfItHasCaughtUp(int spares) {
+    try (WriteAheadLog log = open(new LogOptions(false, 512, spares));
+        LogReader reader = log.read(0)) {
+      for (int i = 0; i < 5; i++) {
+        long position = reader.position();
+        log.append(record(i));
+
+        assertThat(readAll(reader)).containsExactly(i);
+        try (LogReader resumed = log.read(position)) {
+          assertThat(readAll(resumed)).containsExactly(i);
+        }
+        log.release(log.roll());
+      }
+    }
+  }
+
+  /** Red when the reader opens its file again, which then stays open. */
+  @Test
+  void refusesToReadAfterItWasClosed() {
+    try (WriteAheadLog log = open(SMALL)) {
+      log.append(record(0));
+      LogReader reader = log.read(0);
+
+      reader.close();
+
+      assertThatExceptionOfType(IllegalStateException.class).isThrownBy(reader::next);
+    }
+  }
+
   @Test
   void reportsADamagedRecord() throws IOException {
     try (WriteAheadLog log = open(SMALL)) {
