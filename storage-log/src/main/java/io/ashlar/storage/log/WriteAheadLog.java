@@ -342,9 +342,14 @@ public final class WriteAheadLog implements AutoCloseable {
    * @throws StorageException if the records may not be durable because a force failed. From then on
    *     no record can become durable or be appended: the content of the disk is unknown, and a
    *     second force would only appear to succeed
+   * @throws IllegalArgumentException if the position is beyond the last record
    * @throws IllegalStateException if the log is closed
    */
   public void sync(long position) {
+    if (position > written) {
+      throw new IllegalArgumentException(
+          LogPosition.describe(position) + " is beyond the last record");
+    }
     commits.await(position);
   }
 

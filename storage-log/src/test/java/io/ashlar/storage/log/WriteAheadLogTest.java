@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,17 @@ class WriteAheadLogTest {
   }
 
   // Positions and sizes
+
+  /** Red when the position is not checked: the caller then forces the disk in an endless loop. */
+  @Test
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void refusesToSyncBeyondTheLastRecord() {
+    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+      long position = append(log, "a");
+
+      assertThatThrownBy(() -> log.sync(position + 1)).isInstanceOf(IllegalArgumentException.class);
+    }
+  }
 
   @Test
   void positionsGrowOverSegments() {
