@@ -71,6 +71,9 @@ final class Segment implements AutoCloseable {
   private long mappedForced;
   private boolean nameForced;
 
+  /** Set by the forcing thread, or by another one after the last force of this segment. */
+  private volatile boolean closed;
+
   /**
    * Creates a segment on an open file.
    *
@@ -293,7 +296,13 @@ final class Segment implements AutoCloseable {
    */
   void shrink(long size) {
     try {
-      file.truncate(size);
+      if (closed) {
+        try (SteadyChannel again = SteadyChannel.openToWrite(file.path())) {
+          again.truncate(size);
+        }
+      } else {
+        file.truncate(size);
+      }
     } catch (StorageException e) {
       // Only space is lost. Windows refuses to truncate a mapped file.
     }
@@ -302,6 +311,9 @@ final class Segment implements AutoCloseable {
   /** Closes the file without forcing it. Idempotent. */
   @Override
   public void close() {
-    file.close();
+    if (!closed) {
+      closed = true;
+      file.close();
+    }
   }
 }

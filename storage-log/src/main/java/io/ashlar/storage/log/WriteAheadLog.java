@@ -392,6 +392,9 @@ public final class WriteAheadLog implements AutoCloseable {
       if (LogPosition.of(number, end) > synced || segment.isErased()) {
         segment.force(end);
       }
+      if (!isLast) {
+        segment.close(); // It is complete and durable, and may be kept for a long time.
+      }
     }
     return target;
   }

@@ -16,6 +16,7 @@ import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -65,6 +66,37 @@ class WriteAheadLogTest {
 
       assertThatThrownBy(() -> log.sync(position + 1)).isInstanceOf(IllegalArgumentException.class);
     }
+  }
+
+  /** Red when each segment keeps its two descriptors until it is released. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void durableSegmentsKeepNoFileOpen(@TempDir Path real) throws IOException {
+    try (WriteAheadLog log = WriteAheadLog.open(real, SMALL, (bytes, offset, length) -> {})) {
+      for (int i = 0; i < 20; i++) {
+        log.roll();
+        log.sync(append(log, "a"));
+      }
+
+      assertThat(openFilesIn(real.toRealPath())).isLessThan(10);
+      log.release(10);
+    }
+
+    assertThat(Logs.look(real, 10, RecoveryMode.ABSOLUTE)).hasSize(12);
+  }
+
+  private static int openFilesIn(Path folder) throws IOException {
+    int open = 0;
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors.toList()) {
+        try {
+          open += Files.readSymbolicLink(descriptor).startsWith(folder) ? 1 : 0;
+        } catch (NoSuchFileException e) {
+          // Another thread has closed it.
+        }
+      }
+    }
+    return open;
   }
 
   @Test
