@@ -163,7 +163,7 @@ public final class LogRecovery {
     if (clean && !followed && !isGone) {
       return null;
     }
-    String damage = place + (followed ? ", but behind that" : ", and nowhere behind that");
+    String damage = place + (followed ? ", but records follow" : ", and no record follows");
     if (mode == RecoveryMode.ABSOLUTE || (mode == RecoveryMode.TOLERATE_TAIL && followed)) {
       throw new CorruptionException(damage);
     }

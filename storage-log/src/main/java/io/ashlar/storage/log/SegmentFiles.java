@@ -72,7 +72,7 @@ final class SegmentFiles {
     try {
       return !Integer.valueOf(1).equals(Files.getAttribute(file, "unix:nlink"));
     } catch (IOException e) {
-      throw new StorageException("cannot tell how many names " + file + " has", e);
+      throw new StorageException("cannot read the link count of " + file, e);
     }
   }
 

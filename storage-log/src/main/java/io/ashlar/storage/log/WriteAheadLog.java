@@ -191,7 +191,7 @@ public final class WriteAheadLog implements AutoCloseable {
     try {
       return Files.size(file);
     } catch (IOException e) {
-      throw new StorageException("cannot tell the size of " + file, e);
+      throw new StorageException("cannot read the size of " + file, e);
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * The write-ahead log: the records of all writes that are not yet in tables.
+ * A write-ahead log: records that survive a kill of the process and a power loss.
  *
  * <p>A log is a chain of files, its segments. {@link io.ashlar.storage.log.WriteAheadLog} appends
  * records to the newest one and makes them durable. {@link io.ashlar.storage.log.LogRecovery} reads

@@ -117,7 +117,7 @@ class LogRecoveryTest {
     writeUnsynced();
     damage('f');
 
-    assertCorrupt(RecoveryMode.ABSOLUTE, "of segment 3, and nowhere behind that");
+    assertCorrupt(RecoveryMode.ABSOLUTE, "of segment 3, and no record follows");
   }
 
   @Test
@@ -127,7 +127,7 @@ class LogRecoveryTest {
     assertThat(look(RecoveryMode.TOLERATE_TAIL)).isEqualTo("abcde");
 
     damage('b');
-    assertCorrupt(RecoveryMode.TOLERATE_TAIL, "of segment 1, but behind that");
+    assertCorrupt(RecoveryMode.TOLERATE_TAIL, "of segment 1, but records follow");
   }
 
   @Test
@@ -149,7 +149,7 @@ class LogRecoveryTest {
     damage('c');
 
     assertThat(result(RecoveryMode.POINT_IN_TIME).damage())
-        .endsWith("of segment 2, but behind that");
+        .endsWith("of segment 2, but records follow");
     assertThat(result(RecoveryMode.SKIP_CORRUPT))
         .isEqualTo(new LogRecovery.Result(5, "the log in / is not valid in 1 places"));
   }
@@ -279,7 +279,7 @@ class LogRecoveryTest {
       assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, NOBODY).damage())
           .isNull();
       assertThat(LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, NOBODY).damage())
-          .isEqualTo("the log in / is not valid at byte 0 of segment 7, and nowhere behind that");
+          .isEqualTo("the log in / is not valid at byte 0 of segment 7, and no record follows");
       assertThatThrownBy(() -> LogRecovery.replay(directory, 7, 0, RecoveryMode.ABSOLUTE, NOBODY))
           .isInstanceOf(CorruptionException.class);
     }

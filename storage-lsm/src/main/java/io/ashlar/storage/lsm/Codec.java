@@ -24,7 +24,7 @@ public interface Codec<T> {
   /**
    * Converts bytes back to an object.
    *
-   * @param bytes what {@link #encode} has returned
+   * @param bytes a result of {@link #encode}
    * @return an equal object
    */
   T decode(byte[] bytes);

@@ -231,7 +231,7 @@ final class Engine implements AutoCloseable {
   /** Returns the write side. Throws an exception if the store is closed or read-only. */
   WriteSide writeSide() {
     if (writeSide == null) {
-      throw new UnsupportedOperationException("the store in " + directory + " is only read");
+      throw new UnsupportedOperationException("the store in " + directory + " is read-only");
     }
     tree.requireOpen();
     return writeSide;

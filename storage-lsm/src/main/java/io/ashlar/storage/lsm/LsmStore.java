@@ -251,7 +251,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
     }
   }
 
-  // Writing what depends on the present state
+  // Conditional writes
 
   /**
    * Applies all changes of a batch atomically, unless one of the given keys has changed since a
@@ -291,8 +291,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Replaces the value of a key by the result of a function of it, atomically. The new value does
-   * not expire, even if the old one would have.
+   * Atomically computes a new value for a key from its current value. The new value does not
+   * expire, even if the old one would have.
    *
    * @param key the key
    * @param function receives the present value, or null if there is none, and returns the new one,

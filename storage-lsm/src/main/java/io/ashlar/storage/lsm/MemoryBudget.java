@@ -16,8 +16,8 @@ import io.ashlar.storage.lsm.table.BlockCache;
  * <p>Each store reserves a fixed part for its memtables. All of these parts together may take half
  * of the budget. The indexes of tables take what they need, about 35 bytes for each block, or 1 %
  * of the data. So do open iterators, for data read ahead and for flushed memtables that they
- * retain. Filters take up to half of the rest: if they need more, the tables of the last level do
- * without. What is left is a block cache shared by all stores according to use. A closed store
+ * retain. Filters take up to half of the rest: if they need more, those of the last level are not
+ * loaded. The remainder is a block cache shared by all stores according to use. A closed store
  * returns its part. Thread-safe.
  *
  * <p>Only indexes and iterators can exceed the budget. The store then logs a warning.

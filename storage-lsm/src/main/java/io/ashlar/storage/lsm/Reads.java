@@ -157,7 +157,7 @@ final class Reads {
   void requirePrefixes() {
     if (!order.equals(KeyComparator.bytewise())) {
       throw new IllegalArgumentException(
-          "a prefix needs the default order of keys, the store has " + order.name());
+          "a prefix needs the default comparator, the store has " + order.name());
     }
   }
 

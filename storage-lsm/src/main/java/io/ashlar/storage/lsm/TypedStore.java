@@ -6,8 +6,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of an {@link LsmStore} whose keys and values have other types than byte arrays.
- * Thread-safe. All methods behave like those of the store.
+ * A view of an {@link LsmStore} with keys and values of types other than byte arrays. Thread-safe.
+ * All methods behave like those of the store.
  *
  * <pre>{@code
  * TypedStore<String, Long> visits = store.typed(Codec.strings(), Codec.longs());
@@ -75,7 +75,7 @@ public final class TypedStore<K, V> {
   }
 
   /**
-   * Replaces the value of a key by the result of a function of it, atomically.
+   * Atomically computes a new value for a key from its current value.
    *
    * @param key the key
    * @param function receives the present value or null, and returns the new one, or null to delete

@@ -75,7 +75,7 @@ record UserOrder(KeyComparator order) implements KeyComparator {
   private IllegalArgumentException refused(
       String why, byte[] bytes, int offset, int length, @Nullable RuntimeException cause) {
     return new IllegalArgumentException(
-        "the order of keys " + name() + " " + why + " " + Printable.text(bytes, offset, length),
+        "the comparator " + name() + " " + why + " " + Printable.text(bytes, offset, length),
         cause);
   }
 }

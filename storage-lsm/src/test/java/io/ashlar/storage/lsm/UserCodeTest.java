@@ -95,7 +95,7 @@ class UserCodeTest {
 
       assertThatIllegalArgumentException()
           .isThrownBy(() -> store.put(new byte[3], number(2)))
-          .withMessage("the order of keys number.v1 cannot compare 0x000000");
+          .withMessage("the comparator number.v1 cannot compare 0x000000");
       assertThatIllegalArgumentException()
           .isThrownBy(() -> store.write(new WriteBatch().deleteRange(number(1), new byte[3])));
       store.put(number(2), number(2));

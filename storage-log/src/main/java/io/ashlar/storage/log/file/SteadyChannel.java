@@ -177,7 +177,7 @@ public final class SteadyChannel implements AutoCloseable {
 
   /** Returns the file's size in bytes. */
   public long size() {
-    return steadily("tell the size of", FileChannel::size);
+    return steadily("read the size of", FileChannel::size);
   }
 
   /**
@@ -240,7 +240,7 @@ public final class SteadyChannel implements AutoCloseable {
    * @param size the new size in bytes
    */
   public void truncate(long size) {
-    steadily("cut", open -> open.truncate(size).size());
+    steadily("truncate", open -> open.truncate(size).size());
   }
 
   /**

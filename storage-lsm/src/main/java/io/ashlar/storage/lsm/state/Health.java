@@ -33,7 +33,7 @@ public final class Health {
       }
       failure = cause;
     }
-    LOG.error("{}: {}; the store is read-only until it is opened anew", name, what, cause);
+    LOG.error("{}: {}; the store is read-only until it is reopened", name, what, cause);
   }
 
   /** Returns the error that made the store read-only, or null. */

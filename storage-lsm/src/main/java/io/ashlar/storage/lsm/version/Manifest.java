@@ -327,7 +327,7 @@ public final class Manifest implements AutoCloseable {
 
   private void requireWritable() {
     if (records == null) {
-      throw new IllegalStateException("the manifest in " + directory + " is closed or only read");
+      throw new IllegalStateException("the manifest in " + directory + " is closed or read-only");
     }
     if (failure != null) {
       throw new StorageException("the manifest in " + directory + " has failed before", failure);

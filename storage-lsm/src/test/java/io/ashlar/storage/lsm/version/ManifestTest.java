@@ -253,7 +253,7 @@ class ManifestTest {
     Manifest manifest = recover(StoreDirectory.readOnly(directory.path()));
 
     assertThat(manifest.current().files()).containsExactly(file);
-    assertThatThrownBy(() -> manifest.commit(adding(file))).hasMessageContaining("only read");
+    assertThatThrownBy(() -> manifest.commit(adding(file))).hasMessageContaining("read-only");
     assertThatThrownBy(manifest::newFileNumber).isInstanceOf(IllegalStateException.class);
     manifest.close();
     assertThat(disk.operationCount(OperationKind.WRITE)).isEqualTo(operations);
