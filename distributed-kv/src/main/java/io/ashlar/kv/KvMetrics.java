@@ -67,7 +67,7 @@ public final class KvMetrics implements MeterBinder {
         .tags(tags)
         .description("Other nodes with a connection")
         .register(registry);
-    Gauge.builder(PREFIX + "readable", node, n -> n.loop().status.readable() ? 1 : 0)
+    Gauge.builder(PREFIX + "readable", node, n -> n.isReadable() ? 1 : 0)
         .tags(tags)
         .description("Whether the node has all its data")
         .register(registry);

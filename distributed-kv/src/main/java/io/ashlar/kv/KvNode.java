@@ -246,6 +246,17 @@ public final class KvNode implements AutoCloseable {
   }
 
   /**
+   * Returns whether this node has copied everything that it may have lost, and so takes part in
+   * reads. In a rolling restart, wait for this before you stop the next node. The result can be one
+   * heartbeat old.
+   *
+   * @return false while the node copies data after its start
+   */
+  public boolean isReadable() {
+    return loop.status.readable();
+  }
+
+  /**
    * Stops the node, which remains a member of the cluster. Calls in progress fail. All confirmed
    * writes are synced to disk, except for those of buckets in memory. Takes a few seconds at most.
    * Idempotent.

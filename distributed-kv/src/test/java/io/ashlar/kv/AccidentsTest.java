@@ -156,6 +156,21 @@ class AccidentsTest {
     }
   }
 
+  @Test
+  void emptyNodeIsReadableOnceItHasCopiedFromTheOthers() {
+    try (LocalCluster cluster = inMemory("a", "b", "c")) {
+      KvNode a = cluster.start("a");
+      a.bucket("last", String.class, String.class);
+      cluster.start("b");
+      Awaitility.await().until(() -> a.loop().status.connected() == 1);
+      assertThat(a.isReadable()).isFalse();
+
+      cluster.start("c");
+
+      Awaitility.await().until(a::isReadable);
+    }
+  }
+
   /** Both counted as one replica, so that neither had all writes. */
   @Test
   void secondProcessWithTheNameOfANodeReplacesTheFirst() {
