@@ -372,7 +372,8 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets the clock that determines when values expire.
+   * Sets the clock that determines when values expire. The store trusts the time that it reads when
+   * it is opened. If the clock is ahead then, values may be dropped before they expire.
    *
    * @param source default: the system clock. If it is set back by up to a minute while the store is
    *     open, the store treats it as standing still
