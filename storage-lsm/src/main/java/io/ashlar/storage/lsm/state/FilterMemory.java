@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.table.BloomFilter;
+import io.ashlar.storage.lsm.table.ReadBuffer;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
@@ -20,6 +21,9 @@ public final class FilterMemory {
 
   /** Held while filters are loaded and dropped. */
   private final ReentrantLock fitting = new ReentrantLock();
+
+  /** Guarded by {@link #fitting}. Grows to the size of the largest filter. */
+  private final ReadBuffer buffer = new ReadBuffer(bytes -> {});
 
   private boolean hasWarned;
 
@@ -56,9 +60,9 @@ public final class FilterMemory {
     }
   }
 
-  private static void load(OpenTable table) {
+  private void load(OpenTable table) {
     try {
-      table.filter = table.reader.readFilter();
+      table.filter = table.reader.readFilter(buffer);
     } catch (StorageException | OutOfMemoryError e) {
       LOG.debug("lookups do without a filter, which cannot be read now", e);
     }

@@ -124,11 +124,11 @@ public final class TableReader implements AutoCloseable {
    * Reads the Bloom filter, which excludes most keys without entries. Range tombstones may cover an
    * excluded key nevertheless.
    *
+   * @param buffer the buffer to use until this method returns
    * @return a filter that the table does not retain. If the table has none, it excludes no key
    */
-  public BloomFilter readFilter() {
-    ByteSource lines =
-        readIfThere(TableLayout.FILTER, footer.filter(), new ReadBuffer(bytes -> {}));
+  public BloomFilter readFilter(ReadBuffer buffer) {
+    ByteSource lines = readIfThere(TableLayout.FILTER, footer.filter(), buffer);
     return lines == null ? BloomFilter.NONE : BloomFilter.read(lines);
   }
 

@@ -67,7 +67,7 @@ class TableAllocationTest {
     try (TableReader table = SampleTable.open(path, SampleTable.options())) {
       Cursor cursor = table.cursor(ReadPurpose.QUERY);
       FoundEntry found = new FoundEntry();
-      BloomFilter filter = table.readFilter();
+      BloomFilter filter = SampleTable.filter(table);
       // The first rounds read the blocks and let the JVM link and compile what it calls.
       for (int round = 0; round < 5; round++) {
         readAll(table, filter, cursor, found, entries);

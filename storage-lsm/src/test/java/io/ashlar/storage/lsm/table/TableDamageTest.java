@@ -73,7 +73,7 @@ class TableDamageTest {
         cursor.next();
       }
       assertThat(cursor.isValid()).isFalse();
-      assertThat(table.readFilter()).isNotEqualTo(BloomFilter.NONE); // scans do not need it
+      assertThat(SampleTable.filter(table)).isNotEqualTo(BloomFilter.NONE); // scans do not need it
       assertThat(table.rangeTombstones()).usingRecursiveComparison().isEqualTo(List.of(RANGE));
       return true;
     } catch (CorruptionException e) {

@@ -121,8 +121,8 @@ class TableTest {
     SampleTable.write(path, OPTIONS, List.of(put("a", 7, ""), put("a", 3, ""), put("b", 5, "")));
 
     try (TableReader table = SampleTable.open(path, OPTIONS)) {
-      assertThat(table.readFilter().mayContain(hash("a"))).isTrue();
-      assertThat(table.readFilter().mayContain(hash("b"))).isTrue();
+      assertThat(SampleTable.filter(table).mayContain(hash("a"))).isTrue();
+      assertThat(SampleTable.filter(table).mayContain(hash("b"))).isTrue();
       assertThat(get(table, "a", Trailer.MAX_SEQUENCE)).isNotNull();
     }
   }
@@ -136,7 +136,7 @@ class TableTest {
     TableSummary summary = SampleTable.write(path, OPTIONS, List.of(put("c", 5, "")), range);
 
     try (TableReader table = SampleTable.open(path, OPTIONS)) {
-      assertThat(table.readFilter().mayContain(hash("d"))).isFalse();
+      assertThat(SampleTable.filter(table).mayContain(hash("d"))).isFalse();
       assertThat(table.rangeTombstones())
           .singleElement()
           .satisfies(read -> {
