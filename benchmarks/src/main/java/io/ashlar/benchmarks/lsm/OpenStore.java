@@ -2,6 +2,8 @@ package io.ashlar.benchmarks.lsm;
 
 import io.ashlar.benchmarks.fork.TemporaryFolder;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
@@ -20,13 +22,26 @@ public abstract class OpenStore {
   /** Set once, before any measurement. */
   @Nullable StoreSubject opened;
 
+  private final Queue<StoreSubject.Walk> walks = new ConcurrentLinkedQueue<>();
+
   StoreSubject store() {
     return Objects.requireNonNull(opened, "not open");
+  }
+
+  /**
+   * Opens an iterator that is closed before the store. A state of its own could not ensure that,
+   * because JMH tears the store down first.
+   */
+  StoreSubject.Walk walk() {
+    StoreSubject.Walk walk = store().walk();
+    walks.add(walk);
+    return walk;
   }
 
   /** Closes the store and deletes its files. */
   @TearDown
   public void delete() {
+    walks.forEach(StoreSubject.Walk::close);
     store().close();
     folder.close();
   }

@@ -16,7 +16,6 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
@@ -82,13 +81,7 @@ public class StoreReadBenchmark {
     /** Opens the iterator. */
     @Setup
     public void open(Filled state) {
-      opened = state.store().walk();
-    }
-
-    /** Closes the iterator before the store. */
-    @TearDown
-    public void close() {
-      walk().close();
+      opened = state.walk();
     }
 
     StoreSubject.Walk walk() {
