@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -199,9 +200,21 @@ public record JmhCase(
     JsonNode allocation = result.path("secondaryMetrics").path("gc.alloc.rate.norm");
     Map<String, Double> values = new HashMap<>();
     values.put(TIME.name(), score(primary));
-    values.put(ALLOCATION.name(), score(allocation));
+    values.put(ALLOCATION.name(), withoutTearDown(allocation));
     shares.forEach(share -> values.put(share.metric().name(), share.of(result)));
     return new Measurement(values, withoutUser(text));
+  }
+
+  /**
+   * Returns the mean allocation of all iterations except the last, unless there is only one. JMH
+   * counts the allocations of the tear-down as a part of the last iteration.
+   */
+  private static double withoutTearDown(JsonNode allocation) {
+    JsonNode iterations = allocation.path("rawData").path(0);
+    return IntStream.range(0, iterations.size() - 1)
+        .mapToDouble(i -> iterations.get(i).doubleValue())
+        .average()
+        .orElseGet(() -> score(allocation));
   }
 
   /**

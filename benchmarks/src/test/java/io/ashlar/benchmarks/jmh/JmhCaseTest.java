@@ -193,6 +193,17 @@ class JmhCaseTest {
         .withMessageContaining(message);
   }
 
+  /** Closing a store made its lookups seem to allocate, if the machine was slow enough. */
+  @Test
+  void allocationsOfTheTearDownDoNotCount() throws IOException {
+    String secondary =
+        "\"gc.alloc.rate.norm\": {\"score\": 30.0, \"rawData\": [[8.0, 16.0, 66.0]]}";
+
+    Measurement measurement = JmhCase.parse(report(secondary), List.of());
+
+    assertThat(measurement.values()).containsEntry("allocation", 12.0);
+  }
+
   @Test
   void computesAShareFromTheCountsOfJmh() throws IOException {
     Share share = new Share(Metric.higherIsBetter("hit-ratio", "%"), "hits", "misses");
