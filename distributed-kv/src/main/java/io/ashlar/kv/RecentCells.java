@@ -17,7 +17,7 @@ final class RecentCells {
   private final CellTable cells = new CellTable();
   private final long maxBytes;
 
-  /** Has a fixed seed, so that a simulation can be repeated. */
+  /** The seed is fixed, so that a simulation can be repeated. */
   private final SplittableRandom victims = new SplittableRandom(0);
 
   RecentCells(long maxBytes) {
