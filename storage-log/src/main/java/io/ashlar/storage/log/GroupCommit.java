@@ -3,6 +3,7 @@ package io.ashlar.storage.log;
 import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -18,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * it succeeded or failed, the leader wakes every waiter whose outcome is decided and one of the
  * remaining ones. A woken thread checks for itself whether it is done or has to force.
  *
+ * <p>If the next force began immediately, busy threads would form two groups that take turns, and
+ * each call would wait for two forces. The leader therefore waits briefly until the callers that
+ * the last force has released are back. A single caller never waits, because it is the only one
+ * that is expected. Waiters also yield for a moment before they park: see {@link YieldingWait}.
+ *
  * <p>No wake-up is lost. A waiter enqueues itself <em>before</em> its last attempt to take the
  * lock. If that attempt fails, the lock's holder has yet to release the lock, and it scans the
  * queue after doing so.
@@ -28,17 +34,27 @@ final class GroupCommit {
   private record Waiter(Thread thread, long position) {}
 
   private final LongSupplier force;
+  private final YieldingWait briefly;
 
   /** Held while a force runs, and by {@link #exclusively}. */
   private final ReentrantLock forcing = new ReentrantLock();
 
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
-  /** Written by the holder of {@link #forcing}, like the two fields below. */
+  /** The number of calls that have begun to wait. It affects only when a force begins. */
+  private final AtomicLong calls = new AtomicLong();
+
+  /** Written by the holder of {@link #forcing}, like the fields below. */
   private volatile long synced;
 
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
+
+  /** The value of {@link #calls} when the last force began. */
+  private long servedCalls;
+
+  /** The value of {@link #calls} once each caller of the last force has called again. */
+  private long expectedCalls;
 
   /**
    * Creates a group commit.
@@ -46,10 +62,12 @@ final class GroupCommit {
    * @param synced the position up to which the log is durable
    * @param force makes everything written so far durable and returns the position up to which it
    *     did. It is called by one thread at a time, and never again once it has thrown
+   * @param briefly how threads wait before they force or park
    */
-  GroupCommit(long synced, LongSupplier force) {
+  GroupCommit(long synced, LongSupplier force, YieldingWait briefly) {
     this.synced = synced;
     this.force = force;
+    this.briefly = briefly;
   }
 
   /** Returns the position up to which the log is durable. */
@@ -64,7 +82,12 @@ final class GroupCommit {
    * @throws IllegalStateException if the log was closed before that
    */
   void await(long position) {
+    if (synced >= position) {
+      return;
+    }
+    calls.getAndIncrement();
     boolean queued = false;
+    boolean yielded = false;
     boolean interrupted = false;
     try {
       while (synced < position) {
@@ -74,6 +97,9 @@ final class GroupCommit {
         } else if (!queued) {
           waiters.add(new Waiter(Thread.currentThread(), position));
           queued = true;
+        } else if (!yielded) {
+          briefly.until(() -> synced >= position || !forcing.isLocked());
+          yielded = true;
         } else {
           LockSupport.park(this);
           interrupted |= Thread.interrupted();
@@ -104,7 +130,7 @@ final class GroupCommit {
   private void lead(long position) {
     try {
       if (synced < position && isUsable()) {
-        synced = force.getAsLong();
+        forceGroup();
       }
     } catch (Throwable e) {
       failure = e;
@@ -112,6 +138,15 @@ final class GroupCommit {
       forcing.unlock();
       wake();
     }
+  }
+
+  private void forceGroup() {
+    briefly.until(() -> calls.get() >= expectedCalls);
+    long served = calls.get();
+    long durable = force.getAsLong();
+    expectedCalls = calls.get() + (served - servedCalls); // Before any of them can return.
+    servedCalls = served;
+    synced = durable;
   }
 
   private void wake() {

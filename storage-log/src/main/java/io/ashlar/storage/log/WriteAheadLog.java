@@ -103,7 +103,9 @@ public final class WriteAheadLog implements AutoCloseable {
     this.options = options;
     this.inherited = new ArrayDeque<>(inherited);
     files = new SegmentFiles(directory, options.spares());
-    commits = new GroupCommit(LogPosition.of(firstNumber, 0), this::force);
+    // The real time, because it judges the real scheduler. One thread alone never waits for it.
+    YieldingWait briefly = new YieldingWait(System::nanoTime, Thread::yield);
+    commits = new GroupCommit(LogPosition.of(firstNumber, 0), this::force, briefly);
     current = begin(open(firstNumber), header);
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,23 @@ class GroupCommitTest {
   private final AtomicInteger forces = new AtomicInteger();
   private final Queue<Throwable> thrown = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
+
+  private final AtomicInteger yields = new AtomicInteger();
+
+  /** Runs in the next thread that yields. */
+  private final Queue<Runnable> duringYield = new ConcurrentLinkedQueue<>();
+
+  private GroupCommit commits(long synced, LongSupplier force) {
+    return new GroupCommit(synced, force, new YieldingWait(() -> 0, this::yieldOnce));
+  }
+
+  private void yieldOnce() {
+    yields.getAndIncrement();
+    Runnable action = duringYield.poll();
+    if (action != null) {
+      action.run();
+    }
+  }
 
   private void start(Runnable task) {
     Thread thread =
@@ -55,7 +73,7 @@ class GroupCommitTest {
 
   /** One force that is held until told, then any number of quick ones. */
   private GroupCommit heldAtFirst(CountDownLatch release) {
-    return new GroupCommit(
+    return commits(
         0,
         () -> {
           long target = written.get();
@@ -68,7 +86,7 @@ class GroupCommitTest {
 
   @Test
   void forcesOnlyWhatIsNotDurableYet() {
-    GroupCommit commits = new GroupCommit(5, () -> forces.incrementAndGet() + 9);
+    GroupCommit commits = commits(5, () -> forces.incrementAndGet() + 9);
 
     commits.await(5);
     assertThat(forces).hasValue(0);
@@ -97,12 +115,65 @@ class GroupCommitTest {
     assertThat(thrown).isEmpty();
   }
 
+  @Test
+  void singleCallerNeverYields() {
+    GroupCommit commits = commits(0, written::get);
+
+    for (int i = 0; i < 3; i++) {
+      commits.await(written.incrementAndGet());
+      commits.await(written.get());
+    }
+
+    assertThat(yields).hasValue(0);
+  }
+
+  /** Returns a group commit whose second and last force has served two callers. */
+  private GroupCommit afterAGroupOfTwo() throws InterruptedException {
+    CountDownLatch release = new CountDownLatch(1);
+    GroupCommit commits = heldAtFirst(release);
+    for (int i = 0; i < 3; i++) {
+      start(() -> commits.await(written.incrementAndGet()));
+      awaitAllParked();
+    }
+    release.countDown();
+    joinAll();
+    threads.clear();
+    yields.set(0);
+    return commits;
+  }
+
+  @Test
+  void leaderWaitsForTheCallersOfTheLastForce() throws InterruptedException {
+    GroupCommit commits = afterAGroupOfTwo();
+    duringYield.add(() -> {
+      start(() -> commits.await(written.incrementAndGet()));
+      awaitAllParked();
+    });
+
+    commits.await(written.incrementAndGet());
+    joinAll();
+
+    assertThat(commits.synced()).isEqualTo(5);
+    assertThat(forces).hasValue(3);
+  }
+
+  @Test
+  void leaderWaitsOnlyOnceForACallerThatDoesNotReturn() throws InterruptedException {
+    GroupCommit commits = afterAGroupOfTwo();
+
+    commits.await(written.incrementAndGet());
+    commits.await(written.incrementAndGet());
+
+    assertThat(commits.synced()).isEqualTo(5);
+    assertThat(yields).hasValue(YieldingWait.MOST_YIELDS);
+  }
+
   /** Red if {@code lead} wakes the others only after a force that succeeded. */
   @Test
   void groupLeaderFailingFailsAllWhoWaitAndLeavesNobodyHanging() throws InterruptedException {
     CountDownLatch release = new CountDownLatch(1);
     GroupCommit commits =
-        new GroupCommit(
+        commits(
             0,
             () -> {
               forces.incrementAndGet();
@@ -177,7 +248,7 @@ class GroupCommitTest {
   @Test
   void nobodyIsForgottenUnderLoad() throws InterruptedException {
     GroupCommit commits =
-        new GroupCommit(
+        commits(
             0,
             () -> {
               forces.incrementAndGet();
