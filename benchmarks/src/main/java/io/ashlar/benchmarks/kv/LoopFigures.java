@@ -36,7 +36,7 @@ public final class LoopFigures implements Counting {
       StoreNode node = cluster.first();
       fill(node);
       double puts = rate(node, Request.PUT, 4 * second, 3 * second / 2);
-      double gets = rate(node, Request.GET, 2 * second, second);
+      double gets = rate(node, Request.GET, 3 * second, 5 * second / 2);
       double put = median(() -> Request.PUT.make(node));
       double get = median(() -> Request.GET.make(node));
       try (TcpRoundTrip raw = TcpRoundTrip.open()) {
