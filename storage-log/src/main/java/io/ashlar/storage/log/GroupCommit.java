@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
  * it succeeded or failed, the leader wakes every waiter whose outcome is decided and one of the
  * remaining ones. A woken thread checks for itself whether it is done or has to force.
  *
- * <p>If the next force began immediately, busy threads would form two groups that take turns, and
- * each call would wait for two forces. The leader therefore waits briefly until the callers that
- * the last force has released are back. A single caller never waits, because it is the only one
- * that is expected. Waiters also yield for a moment before they park: see {@link YieldingWait}.
- *
  * <p>No wake-up is lost. A waiter enqueues itself <em>before</em> its last attempt to take the
  * lock. If that attempt fails, the lock's holder has yet to release the lock, and it scans the
  * queue after doing so.
+ *
+ * <p>If each force began immediately, busy threads would form two groups that take turns, and each
+ * call would wait for two forces. A call therefore begins with a {@link YieldingWait}, until the
+ * threads that the last force released have called again. A single thread never waits, because no
+ * other one is expected. A yielding thread holds no lock and is not in the queue, so it delays no
+ * other thread if it loses its processor.
  *
  * <p>Thread-safe.
  */
@@ -53,8 +54,8 @@ final class GroupCommit {
   /** The value of {@link #calls} when the last force began. */
   private long servedCalls;
 
-  /** The value of {@link #calls} once each caller of the last force has called again. */
-  private long expectedCalls;
+  /** An estimate of {@link #calls} once each thread of the last force has called again. */
+  private volatile long expectedCalls;
 
   /**
    * Creates a group commit.
@@ -86,8 +87,18 @@ final class GroupCommit {
       return;
     }
     calls.getAndIncrement();
+    if (!isTimeToForce()) {
+      briefly.until(() -> synced >= position || isTimeToForce());
+    }
+    leadOrFollow(position);
+  }
+
+  private boolean isTimeToForce() {
+    return !forcing.isLocked() && calls.get() >= expectedCalls;
+  }
+
+  private void leadOrFollow(long position) {
     boolean queued = false;
-    boolean yielded = false;
     boolean interrupted = false;
     try {
       while (synced < position) {
@@ -97,9 +108,6 @@ final class GroupCommit {
         } else if (!queued) {
           waiters.add(new Waiter(Thread.currentThread(), position));
           queued = true;
-        } else if (!yielded) {
-          briefly.until(() -> synced >= position || !forcing.isLocked());
-          yielded = true;
         } else {
           LockSupport.park(this);
           interrupted |= Thread.interrupted();
@@ -141,12 +149,11 @@ final class GroupCommit {
   }
 
   private void forceGroup() {
-    briefly.until(() -> calls.get() >= expectedCalls);
     long served = calls.get();
     long durable = force.getAsLong();
-    expectedCalls = calls.get() + (served - servedCalls); // Before any of them can return.
+    expectedCalls = calls.get() + (served - servedCalls);
     servedCalls = served;
-    synced = durable;
+    synced = durable; // Last, because the released threads call again and change the count.
   }
 
   private void wake() {

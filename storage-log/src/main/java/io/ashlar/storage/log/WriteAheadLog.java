@@ -103,7 +103,8 @@ public final class WriteAheadLog implements AutoCloseable {
     this.options = options;
     this.inherited = new ArrayDeque<>(inherited);
     files = new SegmentFiles(directory, options.spares());
-    // The real time, because it judges the real scheduler. One thread alone never waits for it.
+    // Uses real time, because it measures the scheduler of the operating system. A single thread
+    // never yields, so simulations stay deterministic.
     YieldingWait briefly = new YieldingWait(System::nanoTime, Thread::yield);
     commits = new GroupCommit(LogPosition.of(firstNumber, 0), this::force, briefly);
     current = begin(open(firstNumber), header);

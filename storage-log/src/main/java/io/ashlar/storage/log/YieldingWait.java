@@ -9,32 +9,33 @@ import java.util.function.LongSupplier;
  *
  * <p>On a fast disk, parking and waking a dozen threads takes as long as a force. A thread that
  * yields needs no wake-up. The number of yields is limited, so that a wait on an idle processor
- * wastes only some microseconds.
+ * wastes only some tens of microseconds.
  *
  * <p>Yielding is harmful if other work keeps the processors busy: each yield then gives away a
- * whole time slice, and a forced write takes ten times as long. After one slow wait, all waits
- * therefore return immediately for a while, and their callers park. RocksDB's writers adapt in a
- * similar way ({@code enable_write_thread_adaptive_yield}).
+ * whole time slice, and a forced write takes more than ten times as long. After one slow wait, all
+ * waits therefore return immediately for a while, and their callers park. The pause doubles as long
+ * as the machine stays busy. RocksDB's writers adapt in a similar way ({@code
+ * enable_write_thread_adaptive_yield}).
  *
  * <p>Thread-safe.
  */
 final class YieldingWait {
-  static final int MOST_YIELDS = 32;
+  static final int MOST_YIELDS = 64;
 
   /** Longer than the yields among waiting threads take, and shorter than a time slice. */
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** The length of a pause relative to the slow wait, so that slow waits cost at most a tenth. */
-  static final int PAUSE_FACTOR = 10;
-
-  /** Limits the pause after a wait during which the whole process was stopped. */
+  static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LongSupplier ticker;
   private final Runnable yielding;
 
-  /** The end of the last pause. Threads may overwrite each other's values, which are similar. */
+  /** The end of the last pause. Threads may overwrite each other's values, which is harmless. */
   private volatile long pausedUntil;
+
+  /** The length of the last pause, or 0 before the first one. */
+  private volatile long pauseNanos;
 
   /**
    * Creates a wait that is not paused.
@@ -50,21 +51,28 @@ final class YieldingWait {
 
   /** Yields until a condition holds. May return earlier, so the caller must not rely on it. */
   void until(BooleanSupplier condition) {
-    if (condition.getAsBoolean()) {
-      return;
-    }
     long start = ticker.getAsLong();
     if (start - pausedUntil < 0) {
       return;
     }
-    int yields = 0;
-    do {
+    for (int i = 0; i < MOST_YIELDS && !condition.getAsBoolean(); i++) {
       yielding.run();
-      long elapsed = ticker.getAsLong() - start;
-      if (elapsed > SLOW_NANOS) {
-        pausedUntil = start + elapsed + Math.min(PAUSE_FACTOR * elapsed, LONGEST_PAUSE_NANOS);
+      long now = ticker.getAsLong();
+      if (now - start > SLOW_NANOS) {
+        pause(start, now);
         return;
       }
-    } while (++yields < MOST_YIELDS && !condition.getAsBoolean());
+    }
+  }
+
+  private void pause(long start, long now) {
+    long sinceLastPause = start - pausedUntil;
+    if (sinceLastPause < 0) {
+      return; // Another thread has noticed the same delay.
+    }
+    long doubled = sinceLastPause < SHORTEST_PAUSE_NANOS ? 2 * pauseNanos : 0;
+    long length = Math.max(SHORTEST_PAUSE_NANOS, Math.min(doubled, LONGEST_PAUSE_NANOS));
+    pauseNanos = length;
+    pausedUntil = now + length;
   }
 }

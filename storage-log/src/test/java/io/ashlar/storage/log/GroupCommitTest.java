@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What threads that wait for a force do to each other; time limits only end what hangs. */
 @Timeout(30)
@@ -143,22 +145,39 @@ class GroupCommitTest {
   }
 
   @Test
-  void leaderWaitsForTheCallersOfTheLastForce() throws InterruptedException {
+  void yieldingThreadDelaysNoOtherThread() throws InterruptedException {
     GroupCommit commits = afterAGroupOfTwo();
-    duringYield.add(() -> {
-      start(() -> commits.await(written.incrementAndGet()));
-      awaitAllParked();
-    });
+    CountDownLatch processor = new CountDownLatch(1);
+    duringYield.add(() -> awaitLatch(processor));
+    start(() -> commits.await(written.incrementAndGet()));
+    awaitAllParked();
 
     commits.await(written.incrementAndGet());
+    processor.countDown();
     joinAll();
 
     assertThat(commits.synced()).isEqualTo(5);
-    assertThat(forces).hasValue(3);
+    assertThat(forces).as("one more for both threads").hasValue(3);
+    assertThat(yields).hasValue(1);
   }
 
   @Test
-  void leaderWaitsOnlyOnceForACallerThatDoesNotReturn() throws InterruptedException {
+  void waiterYieldsBeforeItParks() throws InterruptedException {
+    CountDownLatch release = new CountDownLatch(1);
+    GroupCommit commits = heldAtFirst(release);
+    for (int i = 0; i < 2; i++) {
+      start(() -> commits.await(written.incrementAndGet()));
+      awaitAllParked();
+    }
+
+    release.countDown();
+    joinAll();
+
+    assertThat(yields).hasValue(YieldingWait.MOST_YIELDS);
+  }
+
+  @Test
+  void forceWaitsOnlyOnceForACallerThatDoesNotReturn() throws InterruptedException {
     GroupCommit commits = afterAGroupOfTwo();
 
     commits.await(written.incrementAndGet());
@@ -245,15 +264,12 @@ class GroupCommitTest {
   /**
    * Red, by its time limit, if a waiter queues up after it has tried the lock, and parks at once.
    */
-  @Test
-  void nobodyIsForgottenUnderLoad() throws InterruptedException {
-    GroupCommit commits =
-        commits(
-            0,
-            () -> {
-              forces.incrementAndGet();
-              return written.get();
-            });
+  @ParameterizedTest(name = "yielding: {0}")
+  @ValueSource(booleans = {false, true})
+  void nobodyIsForgottenUnderLoad(boolean yielding) throws InterruptedException {
+    // A ticker that runs backwards never reaches the end of a pause.
+    LongSupplier ticker = yielding ? System::nanoTime : new AtomicLong()::decrementAndGet;
+    GroupCommit commits = new GroupCommit(0, written::get, new YieldingWait(ticker, Thread::yield));
     for (int i = 0; i < 8; i++) {
       start(() -> {
         for (int n = 0; n < 20_000; n++) {

@@ -1,13 +1,13 @@
 package io.ashlar.storage.log;
 
-import static io.ashlar.storage.log.YieldingWait.LONGEST_PAUSE_NANOS;
 import static io.ashlar.storage.log.YieldingWait.MOST_YIELDS;
-import static io.ashlar.storage.log.YieldingWait.PAUSE_FACTOR;
+import static io.ashlar.storage.log.YieldingWait.SHORTEST_PAUSE_NANOS;
 import static io.ashlar.storage.log.YieldingWait.SLOW_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Waits in virtual time, which begins shortly before the ticker overflows. */
@@ -49,25 +49,40 @@ class YieldingWaitTest {
     assertThat(yieldsUntil(NEVER)).isEqualTo(5);
   }
 
-  @Test
-  void pausesAfterAYieldHasGivenAwayATimeSlice() {
-    long slice = 2 * SLOW_NANOS;
-    nanosPerYield = slice;
+  /** Loses a time slice, and returns the milliseconds until a wait yields again. */
+  private long pauseAfterASlowYield() {
+    nanosPerYield = 3 * SLOW_NANOS;
     assertThat(yieldsUntil(NEVER)).isOne();
-    assertThat(yieldsUntil(NEVER)).isZero();
-
-    now += PAUSE_FACTOR * slice - 1;
-    assertThat(yieldsUntil(NEVER)).isZero();
-    now++;
-    assertThat(yieldsUntil(NEVER)).isOne();
+    nanosPerYield = 0;
+    long millis = 0;
+    for (; yieldsUntil(NEVER) == 0; millis++) {
+      now += TimeUnit.MILLISECONDS.toNanos(1);
+    }
+    return millis;
   }
 
   @Test
-  void pausesOnlyBrieflyAfterTheProcessWasStoppedForAnHour() {
-    nanosPerYield = TimeUnit.HOURS.toNanos(1);
-    wait.until(NEVER);
+  void pausesLongerAndLongerWhileYieldsGiveAwayTimeSlices() {
+    assertThat(LongStream.generate(this::pauseAfterASlowYield).limit(9))
+        .containsExactly(10L, 20L, 40L, 80L, 160L, 320L, 640L, 1_000L, 1_000L);
+  }
 
-    now += LONGEST_PAUSE_NANOS;
+  @Test
+  void beginsWithTheShortestPauseAfterAQuietTime() {
+    assertThat(pauseAfterASlowYield()).isEqualTo(10);
+    assertThat(pauseAfterASlowYield()).isEqualTo(20);
+
+    now += SHORTEST_PAUSE_NANOS;
+
+    assertThat(pauseAfterASlowYield()).isEqualTo(10);
+  }
+
+  @Test
+  void twoWaitsThatAreDelayedTogetherBeginOnePause() {
+    nanosPerYield = 3 * SLOW_NANOS;
+    wait.until(() -> yieldsUntil(NEVER) == 0); // The inner wait stands for another thread.
+
+    now += SHORTEST_PAUSE_NANOS;
 
     assertThat(yieldsUntil(NEVER)).isOne();
   }
