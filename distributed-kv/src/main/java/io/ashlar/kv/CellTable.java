@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,14 +88,13 @@ final class CellTable {
   }
 
   /**
-   * Removes an entry of a table that is not empty.
-   *
-   * @param choice any number; evenly distributed numbers remove entries from all over the table
+   * Removes a random entry of a table that is not empty. Each entry is equally likely. Taking the
+   * next entry after a random slot would spare those in clusters, which would grow to hundreds.
    */
-  void removeAny(int choice) {
-    int slot = wrap(choice);
+  void removeAny(RandomGenerator random) {
+    int slot = wrap(random.nextInt());
     while (entries[slot] == null) {
-      slot = wrap(slot + 1);
+      slot = wrap(random.nextInt());
     }
     removeAt(slot);
   }

@@ -68,7 +68,26 @@ class CellTableTest {
     }
 
     assertThat(Arrays.asList(table.keys())).containsExactlyInAnyOrderElementsOf(model.keySet());
-    model.keySet().forEach(key -> table.removeAny(random.nextInt()));
+    model.keySet().forEach(key -> table.removeAny(random));
     assertThat(table.bytes()).isZero();
+  }
+
+  @Test
+  void removesEachEntryEquallyOften() {
+    SeededRandom random = SeededRandom.of(1);
+    int[] removals = new int[4];
+    for (int i = 0; i < 4_000; i++) {
+      CellTable filled = new CellTable();
+      for (int key = 0; key < removals.length; key++) {
+        filled.put(key(key), new byte[0]);
+      }
+      filled.removeAny(random);
+      for (int key = 0; key < removals.length; key++) {
+        removals[key] += filled.get(key(key)) == null ? 1 : 0;
+      }
+    }
+
+    assertThat(Arrays.stream(removals).boxed())
+        .allSatisfy(n -> assertThat(n).isBetween(900, 1_100));
   }
 }
