@@ -136,7 +136,7 @@ final class Node implements Messages {
   boolean isReady() {
     int reachable = 0;
     for (int node = 0; node < neighbours.size(); node++) {
-      reachable += neighbours.isReachable(node) ? 1 : 0;
+      reachable += neighbours.isReachable(node) && neighbours.hasSentTime(node) ? 1 : 0;
     }
     boolean hasQuorum = 2 * reachable > neighbours.size();
     return hasQuorum && catchUp.isReadable() && catchUp.couldReadNewBuckets();

@@ -182,9 +182,13 @@ final class NodeLoop {
 
   private void expireHeld(Operation operation) {
     if (early.remove(operation)) {
-      operation.release();
-      operation.result.completeExceptionally(new DeadlineExceededException(settings.name));
+      expire(operation);
     }
+  }
+
+  private void expire(Operation operation) {
+    operation.release();
+    operation.result.completeExceptionally(new DeadlineExceededException(settings.name));
   }
 
   private void beginHeld(Operation operation) {
@@ -192,7 +196,11 @@ final class NodeLoop {
     if (deadline != null) {
       operation.timeoutNanos = Math.min(operation.timeoutNanos, deadline.leftNanos());
     }
-    begin(operation);
+    if (operation.timeoutNanos > 0) {
+      begin(operation);
+    } else {
+      expire(operation);
+    }
   }
 
   private void begin(Operation operation) {

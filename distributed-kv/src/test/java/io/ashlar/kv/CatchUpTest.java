@@ -54,6 +54,17 @@ class CatchUpTest {
     }
   }
 
+  @Test
+  void restartedNodeIsReadyOnceAnotherNodeHasSentItsTime() {
+    node.catchUp.kept(true, true);
+
+    node.connected(1, true);
+    assertThat(node.isReady()).as("a write would be refused now").isFalse();
+
+    node.beat(1, 0, true);
+    assertThat(node.isReady()).isTrue();
+  }
+
   private static byte[] cell(long timestamp) {
     return LastWriteWins.value(timestamp, 1, new byte[] {7}, LastWriteWins.NEVER);
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -219,8 +220,8 @@ class OutcomesTest {
   }
 
   /** The call waited three seconds for the other nodes, and only then did its time begin. */
-  @Test
-  void callThatWaitsForTheStartOfTheClusterEndsAtItsDeadline() {
+  /** Starts three nodes, and restarts the first one so that it waits for the others. */
+  private SimulatedNodes restartAlone() {
     SimulatedNodes nodes = start(3);
     simulation.network().partition(List.of("n0"), List.of("n1", "n2"));
     do {
@@ -228,6 +229,31 @@ class OutcomesTest {
       simulation.node("n0").restart();
       simulation.runUntil(() -> nodes.life("n0") != null, Duration.ofSeconds(1));
     } while (!nodes.life("n0").node().settings().holdsEarlyCalls);
+    return nodes;
+  }
+
+  @Test
+  void heldWriteIsNotSentAfterItsDeadline() {
+    SimulatedNodes nodes = restartAlone();
+    AtomicLong ticker = new AtomicLong();
+    Deadline deadline = Deadline.after(Duration.ofMinutes(1), ticker::get);
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    nodes.execute(
+        "n0", () -> calls.add(deadline.call(() -> nodes.life("n0").last().putAsync("k", "v"))));
+    simulation.runFor(Duration.ofMillis(10));
+
+    ticker.set(Duration.ofMinutes(1).toNanos());
+    simulation.network().heal();
+    simulation.runFor(Duration.ofSeconds(5));
+
+    assertThat(calls.get(0)).isCompletedExceptionally();
+    assertThat(failure(calls.get(0))).isInstanceOf(DeadlineExceededException.class);
+    assertThat(call(nodes, "n1", life -> life.last().getAsync("k")).join()).isNull();
+  }
+
+  @Test
+  void callThatWaitsForTheStartOfTheClusterEndsAtItsDeadline() {
+    SimulatedNodes nodes = restartAlone();
     Duration before = simulation.elapsed();
     Deadline deadline =
         Deadline.after(Duration.ofMillis(100), simulation.node("n0").clock().ticker());
