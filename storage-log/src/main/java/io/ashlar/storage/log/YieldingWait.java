@@ -1,6 +1,7 @@
 package io.ashlar.storage.log;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -12,9 +13,9 @@ import java.util.function.LongSupplier;
  * wastes only some tens of microseconds.
  *
  * <p>Yielding is harmful if other work keeps the processors busy: each yield then gives away a
- * whole time slice, and a forced write takes more than ten times as long. After one slow wait, all
- * waits therefore return immediately for a while, and their callers park. The pause doubles as long
- * as the machine stays busy. RocksDB's writers adapt in a similar way ({@code
+ * whole time slice, and a forced write takes more than ten times as long. If slow waits follow each
+ * other closely, all waits therefore return immediately for a while, and their callers park. This
+ * pause doubles as long as the machine stays busy. RocksDB's writers adapt in a similar way ({@code
  * enable_write_thread_adaptive_yield}).
  *
  * <p>Thread-safe.
@@ -25,16 +26,25 @@ final class YieldingWait {
   /** Longer than the yields among waiting threads take, and shorter than a time slice. */
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /**
+   * After this many fast waits, a slow one begins no pause. Its cause is probably a garbage
+   * collection or the hypervisor, which delay a parked thread just as much.
+   */
+  static final int ENOUGH_FAST_WAITS = 32;
+
+  private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LongSupplier ticker;
   private final Runnable yielding;
 
+  /** The number of waits since the last slow one. */
+  private final AtomicLong fastWaits = new AtomicLong();
+
   /** The end of the last pause. Threads may overwrite each other's values, which is harmless. */
   private volatile long pausedUntil;
 
-  /** The length of the last pause, or 0 before the first one. */
+  /** The length of the pause after the last slow wait, which may be 0. */
   private volatile long pauseNanos;
 
   /**
@@ -59,19 +69,19 @@ final class YieldingWait {
       yielding.run();
       long now = ticker.getAsLong();
       if (now - start > SLOW_NANOS) {
-        pause(start, now);
+        recordSlowWait(start, now);
         return;
       }
     }
+    fastWaits.getAndIncrement();
   }
 
-  private void pause(long start, long now) {
-    long sinceLastPause = start - pausedUntil;
-    if (sinceLastPause < 0) {
+  private void recordSlowWait(long start, long now) {
+    if (start - pausedUntil < 0) {
       return; // Another thread has noticed the same delay.
     }
-    long doubled = sinceLastPause < SHORTEST_PAUSE_NANOS ? 2 * pauseNanos : 0;
-    long length = Math.max(SHORTEST_PAUSE_NANOS, Math.min(doubled, LONGEST_PAUSE_NANOS));
+    long doubled = Math.max(SHORTEST_PAUSE_NANOS, Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
+    long length = fastWaits.getAndSet(0) < ENOUGH_FAST_WAITS ? doubled : 0;
     pauseNanos = length;
     pausedUntil = now + length;
   }

@@ -1,7 +1,7 @@
 package io.ashlar.storage.log;
 
+import static io.ashlar.storage.log.YieldingWait.ENOUGH_FAST_WAITS;
 import static io.ashlar.storage.log.YieldingWait.MOST_YIELDS;
-import static io.ashlar.storage.log.YieldingWait.SHORTEST_PAUSE_NANOS;
 import static io.ashlar.storage.log.YieldingWait.SLOW_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,13 +68,16 @@ class YieldingWaitTest {
   }
 
   @Test
-  void beginsWithTheShortestPauseAfterAQuietTime() {
+  void toleratesOneSlowWaitAmongManyFastOnes() {
     assertThat(pauseAfterASlowYield()).isEqualTo(10);
     assertThat(pauseAfterASlowYield()).isEqualTo(20);
 
-    now += SHORTEST_PAUSE_NANOS;
+    for (int i = 0; i < ENOUGH_FAST_WAITS; i++) {
+      wait.until(NEVER);
+    }
 
-    assertThat(pauseAfterASlowYield()).isEqualTo(10);
+    assertThat(pauseAfterASlowYield()).isZero();
+    assertThat(pauseAfterASlowYield()).as("the next one in a row").isEqualTo(10);
   }
 
   @Test
@@ -82,7 +85,7 @@ class YieldingWaitTest {
     nanosPerYield = 3 * SLOW_NANOS;
     wait.until(() -> yieldsUntil(NEVER) == 0); // The inner wait stands for another thread.
 
-    now += SHORTEST_PAUSE_NANOS;
+    now += TimeUnit.MILLISECONDS.toNanos(10);
 
     assertThat(yieldsUntil(NEVER)).isOne();
   }
