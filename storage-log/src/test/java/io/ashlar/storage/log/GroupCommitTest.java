@@ -152,11 +152,11 @@ class GroupCommitTest {
     start(() -> commits.await(written.incrementAndGet()));
     awaitAllParked();
 
-    commits.await(written.incrementAndGet());
+    start(() -> commits.await(written.incrementAndGet()));
+    await().until(() -> commits.synced() == 5);
     processor.countDown();
     joinAll();
 
-    assertThat(commits.synced()).isEqualTo(5);
     assertThat(forces).as("one more for both threads").hasValue(3);
     assertThat(yields).hasValue(1);
   }
