@@ -91,7 +91,7 @@ final class CellTable {
    * Removes a random entry of a table that is not empty. Each entry is equally likely. Taking the
    * next entry after a random slot would spare those in clusters, which would grow to hundreds.
    */
-  void removeAny(RandomGenerator random) {
+  void removeRandom(RandomGenerator random) {
     int slot = wrap(random.nextInt());
     while (entries[slot] == null) {
       slot = wrap(random.nextInt());

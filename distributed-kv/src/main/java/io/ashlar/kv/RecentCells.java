@@ -37,7 +37,7 @@ final class RecentCells {
     }
     cells.put(key, cell);
     while (cells.bytes() > maxBytes) {
-      cells.removeAny(victims);
+      cells.removeRandom(victims);
     }
   }
 

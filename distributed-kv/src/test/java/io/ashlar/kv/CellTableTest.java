@@ -68,7 +68,7 @@ class CellTableTest {
     }
 
     assertThat(Arrays.asList(table.keys())).containsExactlyInAnyOrderElementsOf(model.keySet());
-    model.keySet().forEach(key -> table.removeAny(random));
+    model.keySet().forEach(key -> table.removeRandom(random));
     assertThat(table.bytes()).isZero();
   }
 
@@ -81,7 +81,7 @@ class CellTableTest {
       for (int key = 0; key < removals.length; key++) {
         filled.put(key(key), new byte[0]);
       }
-      filled.removeAny(random);
+      filled.removeRandom(random);
       for (int key = 0; key < removals.length; key++) {
         removals[key] += filled.get(key(key)) == null ? 1 : 0;
       }

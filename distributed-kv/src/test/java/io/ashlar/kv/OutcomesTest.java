@@ -219,7 +219,6 @@ class OutcomesTest {
     assertThat(nodes.node(1).coordinator.clock.latest()).isZero();
   }
 
-  /** The call waited three seconds for the other nodes, and only then did its time begin. */
   /** Starts three nodes, and restarts the first one so that it waits for the others. */
   private SimulatedNodes restartAlone() {
     SimulatedNodes nodes = start(3);
@@ -251,6 +250,7 @@ class OutcomesTest {
     assertThat(call(nodes, "n1", life -> life.last().getAsync("k")).join()).isNull();
   }
 
+  /** The call waited three seconds for the other nodes, and only then did its time begin. */
   @Test
   void callThatWaitsForTheStartOfTheClusterEndsAtItsDeadline() {
     SimulatedNodes nodes = restartAlone();

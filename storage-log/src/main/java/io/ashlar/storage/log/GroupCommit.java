@@ -35,7 +35,7 @@ final class GroupCommit {
   private record Waiter(Thread thread, long position) {}
 
   private final LongSupplier force;
-  private final YieldingWait briefly;
+  private final YieldingWait yieldingWait;
 
   /** Held while a force runs, and by {@link #exclusively}. */
   private final ReentrantLock forcing = new ReentrantLock();
@@ -63,12 +63,12 @@ final class GroupCommit {
    * @param synced the position up to which the log is durable
    * @param force makes everything written so far durable and returns the position up to which it
    *     did. It is called by one thread at a time, and never again once it has thrown
-   * @param briefly how threads wait before they force or park
+   * @param yieldingWait how threads wait before they force or park
    */
-  GroupCommit(long synced, LongSupplier force, YieldingWait briefly) {
+  GroupCommit(long synced, LongSupplier force, YieldingWait yieldingWait) {
     this.synced = synced;
     this.force = force;
-    this.briefly = briefly;
+    this.yieldingWait = yieldingWait;
   }
 
   /** Returns the position up to which the log is durable. */
@@ -88,7 +88,7 @@ final class GroupCommit {
     }
     calls.getAndIncrement();
     if (!isTimeToForce()) {
-      briefly.until(() -> synced >= position || isTimeToForce());
+      yieldingWait.until(() -> synced >= position || isTimeToForce());
     }
     leadOrFollow(position);
   }

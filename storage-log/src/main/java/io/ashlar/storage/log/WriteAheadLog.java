@@ -105,8 +105,8 @@ public final class WriteAheadLog implements AutoCloseable {
     files = new SegmentFiles(directory, options.spares());
     // Uses real time, because it measures the scheduler of the operating system. A single thread
     // never yields, so simulations stay deterministic.
-    YieldingWait briefly = new YieldingWait(System::nanoTime, Thread::yield);
-    commits = new GroupCommit(LogPosition.of(firstNumber, 0), this::force, briefly);
+    YieldingWait yieldingWait = new YieldingWait(System::nanoTime, Thread::yield);
+    commits = new GroupCommit(LogPosition.of(firstNumber, 0), this::force, yieldingWait);
     current = begin(open(firstNumber), header);
   }
 

@@ -129,24 +129,24 @@ class GroupCommitTest {
     assertThat(yields).hasValue(0);
   }
 
-  /** Returns a group commit whose second and last force has served two callers. */
-  private GroupCommit afterAGroupOfTwo() throws InterruptedException {
+  /** Returns a group commit that has served one caller, and then a group that waited for it. */
+  private GroupCommit afterAGroupOf(int size) throws InterruptedException {
     CountDownLatch release = new CountDownLatch(1);
     GroupCommit commits = heldAtFirst(release);
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 1 + size; i++) {
       start(() -> commits.await(written.incrementAndGet()));
       awaitAllParked();
     }
     release.countDown();
     joinAll();
     threads.clear();
-    yields.set(0);
     return commits;
   }
 
   @Test
   void yieldingThreadDelaysNoOtherThread() throws InterruptedException {
-    GroupCommit commits = afterAGroupOfTwo();
+    GroupCommit commits = afterAGroupOf(2);
+    yields.set(0);
     CountDownLatch processor = new CountDownLatch(1);
     duringYield.add(() -> awaitLatch(processor));
     start(() -> commits.await(written.incrementAndGet()));
@@ -163,22 +163,15 @@ class GroupCommitTest {
 
   @Test
   void waiterYieldsBeforeItParks() throws InterruptedException {
-    CountDownLatch release = new CountDownLatch(1);
-    GroupCommit commits = heldAtFirst(release);
-    for (int i = 0; i < 2; i++) {
-      start(() -> commits.await(written.incrementAndGet()));
-      awaitAllParked();
-    }
-
-    release.countDown();
-    joinAll();
+    afterAGroupOf(1);
 
     assertThat(yields).hasValue(YieldingWait.MOST_YIELDS);
   }
 
   @Test
   void forceWaitsOnlyOnceForACallerThatDoesNotReturn() throws InterruptedException {
-    GroupCommit commits = afterAGroupOfTwo();
+    GroupCommit commits = afterAGroupOf(2);
+    yields.set(0);
 
     commits.await(written.incrementAndGet());
     commits.await(written.incrementAndGet());
