@@ -398,6 +398,11 @@ lsm:
     time:
       - {kind: ratio, peer: rocksdb, floor: 0.97, target: 1.05}
       - {kind: limit, peer: raw-log, floor: 0.91}
+  # The same goals. 0.91 of a plain file's speed is 1.098 times its time.
+  put-sync-paired:
+    times-plain-file:
+      - {kind: ratio, peer: rocksdb, floor: 0.97, target: 1.05}
+      - {kind: absolute, floor: 1.098}
   put-sync-16-threads:
     time:
       - {kind: ratio, peer: rocksdb, floor: 1.2, target: 2}

@@ -219,6 +219,15 @@ public final class LsmSuite {
     }
     count("ycsb", "the workloads A to F of YCSB, 2 threads", Workloads.class, workloads, two);
     cases.add(
+        counted(
+            "put-sync-paired",
+            "put of a random one of a million keys, forced to disk, in turns with a plain file;"
+                + " 1 thread",
+            ForcedPuts.class,
+            PutConformance.class,
+            List.of(Metric.lowerIsBetter(ForcedPuts.TIMES_PLAIN, "x")),
+            two));
+    cases.add(
         new ScheduledCase(
             counted(
                 "put-latency",

@@ -20,8 +20,10 @@ import org.openjdk.jmh.annotations.State;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class StoreWriteBenchmark {
+  /** Enough to fill some log files. */
+  static final int LOGGED_KEYS = 250_000;
+
   private static final int WRITES = 2_500_000;
-  private static final int LOGGED_KEYS = 250_000;
   private static final int BATCH = 100;
 
   /** An empty store. If each write is forced, it has some entries. */

@@ -47,6 +47,13 @@ class CountsTest {
   }
 
   @Test
+  void comparesForcedPutsWithAPlainFile() {
+    Map<String, Double> counts = new ForcedPuts(1_000, MOMENT, MOMENT).count(ASHLAR);
+
+    assertThat(counts.get(ForcedPuts.TIMES_PLAIN)).isPositive().isFinite();
+  }
+
+  @Test
   void measuresTheAllocationOfAPut() {
     assertThat(new PutAllocation().count(ASHLAR).get(PutAllocation.ALLOCATION))
         .isBetween(0.0, 50.0);
