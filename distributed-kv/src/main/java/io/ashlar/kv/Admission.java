@@ -12,8 +12,6 @@ final class Admission {
   /** Each value in progress is copied several times, once for each replica at least. */
   private static final long MOST_BYTES = 1 << 25;
 
-  private static final int FEW = 2;
-
   private final LoadShedder calls;
   private final AtomicLong bytes = new AtomicLong();
 
@@ -49,9 +47,7 @@ final class Admission {
     return calls.inFlight();
   }
 
-  /** Returns whether there are calls, and so few that their answers arrive one by one. */
-  boolean hasFewCalls() {
-    int count = calls.inFlight();
-    return count > 0 && count <= FEW;
+  boolean hasCalls() {
+    return calls.inFlight() > 0;
   }
 }

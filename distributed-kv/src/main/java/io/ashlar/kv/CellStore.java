@@ -19,6 +19,9 @@ interface CellStore {
   /** Returns the newest cell of a key, also if it is still being written. */
   byte @Nullable [] get(byte[] key);
 
+  /** Tells a prefetcher where {@link #get} will look for a key. */
+  void expect(byte[] key, Prefetcher prefetcher);
+
   /** Replaces the cell of a key. It is written at the end of the turn. */
   void put(byte[] key, byte[] cell, boolean sync);
 

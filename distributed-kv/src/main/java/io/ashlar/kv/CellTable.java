@@ -56,6 +56,18 @@ final class CellTable {
     return Arrays.copyOfRange(entry, start, start + (int) INT.get(entry, CELL_LENGTH));
   }
 
+  /** Reads the first slot of a hash for the {@link Prefetcher}. The result has no meaning. */
+  int touchSlot(int hash) {
+    int slot = wrap(hash);
+    return entries[slot] == null ? 0 : hashes[slot];
+  }
+
+  /** Reads the start, middle and end of the entry in that slot, which is all of a small one. */
+  int touchEntry(int hash) {
+    byte[] entry = entries[wrap(hash)];
+    return entry == null ? 0 : entry[entry.length / 2] + entry[entry.length - 1];
+  }
+
   /** Stores a copy of a cell. */
   void put(byte[] key, byte[] cell) {
     int hash = hash(key);
@@ -117,7 +129,7 @@ final class CellTable {
   }
 
   /** Returns the low half of the hash. All keys of a partition have similar high halves. */
-  private static int hash(byte[] key) {
+  static int hash(byte[] key) {
     return (int) KeyLayout.hash(key);
   }
 

@@ -43,6 +43,12 @@ final class Coordinator {
   long repairs;
 
   /**
+   * The node that a read of this turn has asked last, or -1. Further reads prefer it, because one
+   * batch costs fewer system calls than several.
+   */
+  int lastAsked = -1;
+
+  /**
    * Creates a coordinator without calls.
    *
    * @param capacity the greatest number of calls at a time, a power of two

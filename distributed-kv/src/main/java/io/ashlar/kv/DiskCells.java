@@ -122,6 +122,11 @@ final class DiskCells implements CellStore {
   }
 
   @Override
+  public void expect(byte[] key, Prefetcher prefetcher) {
+    recent.expect(key, prefetcher);
+  }
+
+  @Override
   public void put(byte[] key, byte[] cell, boolean sync) {
     ByteKey wrapped = wrap(key);
     Pending waiting = pending.get(wrapped);

@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  *
  * All methods are thread-safe. One thread carries out all calls of the node. Futures are completed
  * by that thread, so dependent stages must not block: use {@code thenApplyAsync} and the like. The
- * thread is a daemon and does not keep the process running. While one or two calls are in progress,
- * it polls for answers for a few microseconds before it sleeps.
+ * thread is a daemon and does not keep the process running. While calls are in progress, it polls
+ * for answers for up to 30 microseconds before it sleeps.
  */
 public final class KvNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
@@ -68,7 +68,7 @@ public final class KvNode implements AutoCloseable {
     Transport transport = given;
     if (transport == null) {
       String threads = "kv-" + settings.name;
-      transport = TcpTransport.builder().name(threads).spinWhile(admission::hasFewCalls).build();
+      transport = TcpTransport.builder().name(threads).spinWhile(admission::hasCalls).build();
     }
     try {
       NodeLoop loop = new NodeLoop(settings, transport, admission);

@@ -244,6 +244,9 @@ final class Links implements Messages {
   // Messages
 
   void received(int node, ByteInput batch) {
+    Replica replica = local().replica;
+    MessageFormat.peekKeys(batch, replica::expect);
+    replica.prefetch();
     MessageFormat.read(batch, node, local());
   }
 

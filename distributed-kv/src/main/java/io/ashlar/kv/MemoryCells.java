@@ -37,6 +37,11 @@ final class MemoryCells implements CellStore {
   }
 
   @Override
+  public void expect(byte[] key, Prefetcher prefetcher) {
+    prefetcher.add(partitionOf(key), key);
+  }
+
+  @Override
   public void put(byte[] key, byte[] cell, boolean sync) {
     partitionOf(key).put(key, cell);
   }

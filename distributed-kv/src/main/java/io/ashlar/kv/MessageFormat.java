@@ -6,6 +6,7 @@ import io.ashlar.rpc.codec.CodecException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes of {@link Messages}. {@code docs/formats/kv.md} specifies them. */
@@ -58,6 +59,37 @@ final class MessageFormat {
         default -> throw new CodecException("message type " + type + " is unknown");
       }
     }
+  }
+
+  /**
+   * Passes on the keys that the requests of a batch ask for, without consuming the batch. Stops at
+   * the first message that is neither such a request nor its answer.
+   */
+  static void peekKeys(ByteInput batch, Consumer<byte[]> keys) {
+    ByteInput in = new ByteInput(batch.array(), batch.position(), batch.remaining());
+    while (in.remaining() > 0) {
+      int type = in.readByte();
+      if (type < STORE || type > FETCHED) {
+        return;
+      }
+      in.readVarint(); // the call
+      if (type == STORE || type == FETCH) {
+        keys.accept(array(in));
+      }
+      switch (type) {
+        case STORE -> skipArray(in);
+        case STORED -> in.readVarint();
+        case FETCH -> in.skip(Long.BYTES);
+        default -> {
+          in.skip(1);
+          skipArray(in);
+        }
+      }
+    }
+  }
+
+  private static void skipArray(ByteInput in) {
+    in.skip(Math.max(in.readLength(), 0));
   }
 
   private static byte[] array(ByteInput in) {

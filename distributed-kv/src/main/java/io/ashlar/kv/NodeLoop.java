@@ -9,6 +9,7 @@ import io.ashlar.rpc.transport.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,12 @@ final class NodeLoop {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
   private static final long TICK_MILLIS = 10;
 
+  /**
+   * The most calls that one turn begins. The other nodes work on these while this one begins the
+   * next. With half as many, the further system calls cost more than that gains.
+   */
+  private static final int CALLS_PER_TURN = 32;
+
   final KvNodeBuilder settings;
   final Transport transport;
   final ScheduledExecutorService executor;
@@ -59,6 +66,7 @@ final class NodeLoop {
   private final List<Operation> early = new ArrayList<>();
   private boolean started;
   private boolean ticking;
+  private boolean drainsLater;
   private @Nullable Future<?> beating;
 
   /** Published for metrics at each beat. */
@@ -213,6 +221,7 @@ final class NodeLoop {
       disk.endTurn();
     }
     links.flush();
+    node.coordinator.lastAsked = -1;
     if (node.coordinator.isBusy() && !ticking) {
       ticking = true;
       Future<?> unused = executor.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -240,21 +249,61 @@ final class NodeLoop {
     }
   }
 
-  /** Begins the calls that were submitted. */
+  /** Begins some of the calls that were submitted, and leaves the others to a later turn. */
   private void drain() {
-    woken.set(false);
     if (ended) {
       refuseAll();
       return;
     }
-    for (Operation next = submitted.poll(); next != null; next = submitted.poll()) {
-      if (started) {
+    try {
+      prefetchSubmitted();
+      beginSubmitted();
+      endTurn();
+    } finally {
+      woken.set(false);
+      if (!submitted.isEmpty() && !drainsLater) {
+        drainLater();
+      }
+    }
+  }
+
+  private void prefetchSubmitted() {
+    Iterator<Operation> calls = submitted.iterator();
+    for (int i = 0; i < CALLS_PER_TURN && calls.hasNext(); i++) {
+      node.replica.expect(calls.next().key);
+    }
+    node.replica.prefetch();
+  }
+
+  private void beginSubmitted() {
+    for (int i = 0; i < CALLS_PER_TURN; i++) {
+      Operation next = submitted.poll();
+      if (next == null) {
+        return;
+      } else if (started) {
         begin(next);
       } else {
         hold(next);
       }
     }
-    endTurn();
+  }
+
+  /**
+   * Continues after the thread has looked at its connections and timers. A task that is executed
+   * instead of scheduled would come before them, and a steady stream of calls could starve them.
+   */
+  private void drainLater() {
+    drainsLater = true;
+    Runnable task =
+        () -> {
+          drainsLater = false;
+          drain();
+        };
+    try {
+      Future<?> unused = executor.schedule(task, 0, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      refuseAll();
+    }
   }
 
   /** Returns a bucket, which is defined now if it is new. */

@@ -60,7 +60,10 @@ final class ReadOperation extends Operation {
     for (int i = readsItself ? 1 : 0; i < quorum; i++) {
       boolean unused = askAnother();
     }
-    if (readsItself) {
+    if (readsItself && coordinator.replica.isKept(space, key)) {
+      fetched(self, true, null);
+    } else if (readsItself) {
+      // The replica answers once the cell is written.
       coordinator.out.fetch(coordinator.neighbours.self, number, key, digest);
     }
   }
@@ -83,18 +86,26 @@ final class ReadOperation extends Operation {
    */
   private boolean askAnother() {
     int next = -1;
-    for (int copy = copies() - 1; copy >= 0; copy--) {
-      int node = node(copy);
-      if ((asked & bit(copy)) == 0 && coordinator.neighbours.isConnected(node)) {
-        boolean better = next < 0 || coordinator.neighbours.isReadable(node);
-        next = better || !coordinator.neighbours.isReadable(node(next)) ? copy : next;
+    for (int copy = 0; copy < copies(); copy++) {
+      boolean available =
+          (asked & bit(copy)) == 0 && coordinator.neighbours.isConnected(node(copy));
+      if (available && (next < 0 || preference(node(copy)) > preference(node(next)))) {
+        next = copy;
       }
     }
     if (next >= 0) {
       asked |= bit(next);
+      coordinator.lastAsked = node(next);
       coordinator.out.fetch(node(next), number, key, digest);
     }
     return next >= 0;
+  }
+
+  private int preference(int node) {
+    if (!coordinator.neighbours.isReadable(node)) {
+      return 0;
+    }
+    return node == coordinator.lastAsked ? 2 : 1;
   }
 
   @Override

@@ -29,6 +29,11 @@ final class RecentCells {
     return cells.get(key);
   }
 
+  /** Tells a prefetcher where {@link #get} will look for a key. */
+  void expect(byte[] key, Prefetcher prefetcher) {
+    prefetcher.add(cells, key);
+  }
+
   /** Records the cell that the disk now has for a key. */
   void put(byte[] key, byte[] cell) {
     if (key.length + cell.length > maxBytes / LARGEST_SHARE) {

@@ -42,6 +42,7 @@ final class Replica {
   private final long startNanos;
 
   private final Map<Integer, Keyspace> keyspaces = new HashMap<>();
+  private final Prefetcher prefetcher = new Prefetcher();
 
   /** The bucket of the last access, because the next one is usually to the same. */
   private @Nullable Keyspace recent;
@@ -121,6 +122,24 @@ final class Replica {
   /** Returns the newest cell, which may not be written yet. */
   byte @Nullable [] newest(Keyspace space, byte[] key) {
     return cellsOf(space).get(key);
+  }
+
+  /** Returns whether the newest cell is written, so that a reader may see it. */
+  boolean isKept(Keyspace space, byte[] key) {
+    return cellsOf(space).isKept(key);
+  }
+
+  /** Announces an access to a key, which may be malformed or belong to other nodes. */
+  void expect(byte[] key) {
+    Keyspace space = heldSpace(key);
+    if (space != null) {
+      cellsOf(space).expect(key, prefetcher);
+    }
+  }
+
+  /** Speeds up the accesses that were announced. Has no other effect. */
+  void prefetch() {
+    prefetcher.load();
   }
 
   /** Answers {@link Messages#store}. */

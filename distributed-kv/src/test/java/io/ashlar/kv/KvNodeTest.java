@@ -13,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
@@ -337,6 +338,38 @@ class KvNodeTest {
           .isInstanceOf(CompletionException.class)
           .hasMessageContaining("use the asynchronous method");
       assertThat(bucket.get("k")).as("what the refused call has written").isNull();
+    }
+  }
+
+  /** Reads of its own copy need no message, so the node never looked at its connections again. */
+  @Test
+  void endlessChainOfLocalReadsDoesNotCutANodeOff() {
+    AtomicBoolean stop = new AtomicBoolean();
+    try (TcpTransport transport = TcpTransport.builder().threads(1).build();
+        LocalCluster cluster = new LocalCluster(UnaryOperator.identity(), "a", "b")) {
+      KvNode a = cluster.add(cluster.builder("a").transport(transport).build());
+      Bucket<String, String> here = a.bucket("last", String.class, String.class);
+      Bucket<String, String> there = cluster.start("b").bucket("last", String.class, String.class);
+      there.put("k", "before");
+
+      CompletableFuture.runAsync(
+              () -> readUntil(stop, here.withQuorums(1, 2)), transport.executor())
+          .join();
+      try {
+        for (int i = 0; i < 10; i++) {
+          there.put("k", "meanwhile");
+        }
+      } finally {
+        stop.set(true);
+      }
+
+      assertThat(here.get("k")).isEqualTo("meanwhile");
+    }
+  }
+
+  private static void readUntil(AtomicBoolean stop, Bucket<String, String> bucket) {
+    if (!stop.get()) {
+      CompletableFuture<?> unused = bucket.getAsync("k").thenRun(() -> readUntil(stop, bucket));
     }
   }
 

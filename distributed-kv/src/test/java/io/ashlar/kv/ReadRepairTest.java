@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.kv.version.LastWriteWins;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A read, message by message. */
 class ReadRepairTest {
@@ -29,16 +31,40 @@ class ReadRepairTest {
   void readWaitsUntilAQuorumHasTheNewestValue() {
     Operation read = read();
     int other = sent.get(0).equals("fetch to 1") ? 1 : 2;
-    assertThat(sent).containsExactly("fetch to " + other, "fetch to 0");
+    assertThat(sent).containsExactly("fetch to " + other);
 
     byte[] newest = LastWriteWins.value(5, 1, new byte[] {7}, NEVER);
-    node.fetched(0, read.number, true, null);
     node.fetched(other, read.number, false, newest);
     assertThat(sent).endsWith("store to 0");
     assertThat(read.result).isNotDone();
 
     node.stored(0, read.number, 0);
     assertThat(read.result).isCompletedWithValue(newest);
+  }
+
+  /** A value that a reader has seen must not vanish with the power. */
+  @Test
+  void ownCellCountsOnlyOnceItIsWritten() {
+    node.replica.attach(new SlowDisk(), 2);
+    Keyspace onDisk = node.open(new BucketSpec("synced", false, Storage.SYNC, 3, 2));
+    lone.connect(1);
+    lone.connect(2);
+
+    Operation read = new ReadOperation(node.coordinator, onDisk, LoneNode.key(onDisk), 1);
+    node.coordinator.begin(read, 1_000);
+
+    assertThat(read.result).isNotDone();
+    assertThat(sent).endsWith("fetch to 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void readAsksTheSameReplicaAsTheOneBeforeIt(int other) {
+    node.coordinator.lastAsked = other;
+
+    read();
+
+    assertThat(sent).containsExactly("fetch to " + other);
   }
 
   @Test
@@ -62,7 +88,6 @@ class ReadRepairTest {
     Operation read = read();
     int other = sent.get(0).equals("fetch to 1") ? 1 : 2;
     node.disconnected(3 - other);
-    node.fetched(0, read.number, true, null);
     node.fetched(other, read.number, false, null);
     assertThat(sent).endsWith("store to " + other);
 
@@ -92,7 +117,6 @@ class ReadRepairTest {
     for (int i = 0; i < 10_000; i++) {
       Operation fast = new ReadOperation(node.coordinator, space, key, 2);
       node.coordinator.begin(fast, 1_000);
-      node.fetched(0, fast.number, true, null);
       node.fetched(1, fast.number, true, null);
     }
 
@@ -105,7 +129,6 @@ class ReadRepairTest {
   void equalReplicasNeedNoRepair() {
     Operation read = read();
     node.fetched(sent.get(0).equals("fetch to 1") ? 1 : 2, read.number, true, null);
-    node.fetched(0, read.number, true, null);
 
     assertThat(read.result).isCompletedWithValue(null);
     assertThat(sent).noneMatch(message -> message.startsWith("store"));

@@ -71,14 +71,65 @@ class WireTest {
     assertThat(received).containsExactly("fetch[7, 300, [0, 5, 1, 2, 3, 4, 107], 1]");
   }
 
+  @Test
+  void keysOfRequestsAreFoundBetweenAnswers() {
+    byte[] bytes = {
+      MessageFormat.STORED,
+      1,
+      0,
+      MessageFormat.STORE,
+      2,
+      2,
+      'a',
+      3,
+      9,
+      9,
+      MessageFormat.FETCHED,
+      3,
+      1,
+      0,
+      MessageFormat.FETCHED,
+      4,
+      0,
+      2,
+      9,
+      MessageFormat.FETCH,
+      5,
+      2,
+      'b',
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      1,
+      MessageFormat.BEAT,
+      0,
+      1
+    };
+    ByteInput batch = new ByteInput(bytes, 0, bytes.length);
+    List<byte[]> keys = new ArrayList<>();
+
+    MessageFormat.peekKeys(batch, keys::add);
+    MessageFormat.read(batch, 7, target);
+
+    assertThat(keys).containsExactly(new byte[] {'a'}, new byte[] {'b'});
+    assertThat(received).hasSize(6);
+  }
+
   @Seeds(20)
   void anyBytesAreMessagesOrReported(SeededRandom random) {
+    LoneNode lone = new LoneNode();
     for (int i = 0; i < 2_000; i++) {
       byte[] bytes = new byte[1 + random.nextInt(60)];
       random.nextBytes(bytes);
       bytes[0] = (byte) (1 + random.nextInt(14));
       try {
-        MessageFormat.read(new ByteInput(bytes, 0, bytes.length), 0, target);
+        ByteInput batch = new ByteInput(bytes, 0, bytes.length);
+        MessageFormat.peekKeys(batch, lone.node.replica::expect);
+        MessageFormat.read(batch, 0, target);
       } catch (CodecException expected) {
         assertThat(expected).hasMessageMatching("(?s).+");
       }
