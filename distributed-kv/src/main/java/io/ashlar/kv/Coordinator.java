@@ -43,8 +43,8 @@ final class Coordinator {
   long repairs;
 
   /**
-   * The node that a read of this turn has asked last, or -1. Further reads prefer it, because one
-   * batch costs fewer system calls than several.
+   * The node most recently asked by a read in this turn, or -1. Further reads prefer it, because
+   * one batch costs fewer system calls than several.
    */
   int lastAsked = -1;
 
@@ -248,6 +248,11 @@ final class Coordinator {
         operation.hurry();
       }
     });
+  }
+
+  /** The messages so far have been sent, so the next read may choose any replica. */
+  void endTurn() {
+    lastAsked = -1;
   }
 
   /** Fails all operations. */

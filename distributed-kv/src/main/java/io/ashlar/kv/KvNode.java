@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  *
  * All methods are thread-safe. One thread carries out all calls of the node. Futures are completed
  * by that thread, so dependent stages must not block: use {@code thenApplyAsync} and the like. The
- * thread is a daemon and does not keep the process running. While calls are in progress, it polls
- * for answers for up to 30 microseconds before it sleeps.
+ * thread is a daemon and does not keep the process running. While calls are in progress, the thread
+ * of the default transport polls for answers for up to 30 microseconds before it sleeps.
  */
 public final class KvNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);

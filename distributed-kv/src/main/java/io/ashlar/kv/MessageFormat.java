@@ -62,8 +62,8 @@ final class MessageFormat {
   }
 
   /**
-   * Passes on the keys that the requests of a batch ask for, without consuming the batch. Stops at
-   * the first message that is neither such a request nor its answer.
+   * Passes the key of each STORE and FETCH to a consumer, without consuming the batch. Skips STORED
+   * and FETCHED, and stops at any other message.
    */
   static void peekKeys(ByteInput batch, Consumer<byte[]> keys) {
     ByteInput in = new ByteInput(batch.array(), batch.position(), batch.remaining());

@@ -40,7 +40,7 @@ final class NodeLoop {
 
   /**
    * The most calls that one turn begins. The other nodes work on these while this one begins the
-   * next. With half as many, the further system calls cost more than that gains.
+   * next. With 16, the extra system calls outweigh the gain.
    */
   private static final int CALLS_PER_TURN = 32;
 
@@ -221,7 +221,7 @@ final class NodeLoop {
       disk.endTurn();
     }
     links.flush();
-    node.coordinator.lastAsked = -1;
+    node.coordinator.endTurn();
     if (node.coordinator.isBusy() && !ticking) {
       ticking = true;
       Future<?> unused = executor.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -249,21 +249,17 @@ final class NodeLoop {
     }
   }
 
-  /** Begins some of the calls that were submitted, and leaves the others to a later turn. */
+  /** Begins the calls that were submitted. Calls that their callbacks submit may have to wait. */
   private void drain() {
+    woken.set(false);
     if (ended) {
       refuseAll();
       return;
     }
-    try {
+    for (int left = submitted.size(); left > 0; left -= CALLS_PER_TURN) {
       prefetchSubmitted();
       beginSubmitted();
       endTurn();
-    } finally {
-      woken.set(false);
-      if (!submitted.isEmpty() && !drainsLater) {
-        drainLater();
-      }
     }
   }
 
@@ -289,20 +285,18 @@ final class NodeLoop {
   }
 
   /**
-   * Continues after the thread has looked at its connections and timers. A task that is executed
-   * instead of scheduled would come before them, and a steady stream of calls could starve them.
+   * Drains after the thread has looked at its connections and timers. An executed task would come
+   * before them, so callbacks that keep submitting calls would starve them.
    */
   private void drainLater() {
-    drainsLater = true;
-    Runnable task =
-        () -> {
-          drainsLater = false;
-          drain();
-        };
-    try {
+    if (!drainsLater) {
+      Runnable task =
+          () -> {
+            drainsLater = false;
+            drain();
+          };
       Future<?> unused = executor.schedule(task, 0, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      refuseAll();
+      drainsLater = true;
     }
   }
 
@@ -360,12 +354,20 @@ final class NodeLoop {
     submitted.add(operation);
     if (ended) {
       refuseAll();
-    } else if (!woken.get() && woken.compareAndSet(false, true)) {
-      try {
+    } else {
+      wake();
+    }
+  }
+
+  private void wake() {
+    try {
+      if (thread == Thread.currentThread()) {
+        drainLater();
+      } else if (!woken.get() && woken.compareAndSet(false, true)) {
         executor.execute(this::drain);
-      } catch (RejectedExecutionException e) {
-        refuseAll(); // The given transport was closed before its node.
       }
+    } catch (RejectedExecutionException e) {
+      refuseAll(); // The given transport was closed before its node.
     }
   }
 
@@ -392,6 +394,7 @@ final class NodeLoop {
     if (beating != null) {
       beating.cancel(false);
     }
+    drain();
     failCalls();
     endTurn();
     links.close();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -364,6 +365,29 @@ class KvNodeTest {
       }
 
       assertThat(here.get("k")).isEqualTo("meanwhile");
+    }
+  }
+
+  @Test
+  void burstOfCallsIsBegunBeforeTheNodeCloses() {
+    try (TcpTransport transport = TcpTransport.builder().threads(1).build();
+        LocalCluster cluster = new LocalCluster(builder -> builder.transport(transport), "a")) {
+      KvNode a = cluster.start("a");
+      Bucket<Integer, String> bucket = a.bucket("last", Integer.class, String.class);
+      bucket.put(0, "started");
+      List<CompletableFuture<?>> puts = new ArrayList<>();
+
+      Runnable burst =
+          () -> {
+            for (int key = 0; key < 1_000; key++) {
+              puts.add(bucket.putAsync(key, "v"));
+            }
+            a.close();
+          };
+      CompletableFuture.runAsync(burst, transport.executor()).join();
+
+      assertThat(CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)))
+          .succeedsWithin(Duration.ofSeconds(10));
     }
   }
 

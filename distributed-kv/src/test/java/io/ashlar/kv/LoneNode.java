@@ -53,7 +53,12 @@ final class LoneNode {
 
   /** Returns a key of a bucket. */
   static byte[] key(Keyspace space) {
-    byte[] bytes = KeyLayout.withoutPartition(space.id, new byte[] {1});
+    return key(space, 1);
+  }
+
+  /** Returns one of 256 keys of a bucket. */
+  static byte[] key(Keyspace space, int number) {
+    byte[] bytes = KeyLayout.withoutPartition(space.id, new byte[] {(byte) number});
     KeyLayout.setPartition(bytes, space.table.partition(KeyLayout.hash(bytes)));
     return bytes;
   }

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.kv.version.LastWriteWins;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A read, message by message. */
 class ReadRepairTest {
@@ -55,16 +53,37 @@ class ReadRepairTest {
 
     assertThat(read.result).isNotDone();
     assertThat(sent).endsWith("fetch to 0");
+
+    node.fetched(0, read.number, true, null);
+    assertThat(read.result).isCompleted();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void readAsksTheSameReplicaAsTheOneBeforeIt(int other) {
-    node.coordinator.lastAsked = other;
-
+  @Test
+  void readsOfOneTurnAskTheSameReplica() {
     read();
 
-    assertThat(sent).containsExactly("fetch to " + other);
+    for (int i = 0; i < 100; i++) {
+      beginRead(i);
+    }
+
+    assertThat(sent).hasSize(101).containsOnly(sent.get(0));
+  }
+
+  @Test
+  void readsOfDifferentTurnsAreSpreadOverTheReplicas() {
+    read();
+
+    for (int i = 0; i < 100; i++) {
+      node.coordinator.endTurn();
+      beginRead(i);
+    }
+
+    assertThat(sent).containsOnly("fetch to 1", "fetch to 2");
+  }
+
+  private void beginRead(int keyNumber) {
+    byte[] other = LoneNode.key(space, keyNumber);
+    node.coordinator.begin(new ReadOperation(node.coordinator, space, other, 2), 1_000);
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The speed of a shared disk changes from one process to the next by more than two stores
  * differ. The store and the file therefore take turns in one process, put by put. The figure is a
- * ratio of total times, so that a store's rare slow puts count in full.
+ * ratio of total times. Too little is written for flushes to affect it.
  */
 public final class ForcedPuts implements Counting {
   /** The store's time relative to that of a {@link RawLog}. */

@@ -89,7 +89,7 @@ public final class TcpTransportBuilder {
    * Sets when the threads look for events for some microseconds before they sleep. That shortens
    * single calls to near servers, and costs processor time. Default: never.
    *
-   * @param expecting returns whether few answers are awaited; called by all threads, often
+   * @param expecting returns whether answers are awaited; called by all threads, often
    * @return this builder
    */
   public TcpTransportBuilder spinWhile(BooleanSupplier expecting) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If each force began immediately, busy threads would form two groups that take turns, and each
  * call would wait for two forces. A call therefore begins with a {@link YieldingWait}, until the
- * threads that the last force released have called again. A single thread never waits, because no
- * other one is expected. A yielding thread holds no lock and is not in the queue, so it delays no
+ * threads that the last force released have called again. A single thread expects no other one, and
+ * so forces immediately. A yielding thread holds no lock and is not in the queue, so it delays no
  * other thread if it loses its processor.
  *
  * <p>Thread-safe.
