@@ -19,7 +19,7 @@ interface CellStore {
   /** Returns the newest cell of a key, also if it is still being written. */
   byte @Nullable [] get(byte[] key);
 
-  /** Tells a prefetcher where {@link #get} will look for a key. */
+  /** Adds the place where {@link #get} will look for a key to a prefetcher. */
   void expect(byte[] key, Prefetcher prefetcher);
 
   /** Replaces the cell of a key. It is written at the end of the turn. */

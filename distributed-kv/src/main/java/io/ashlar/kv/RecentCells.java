@@ -29,7 +29,7 @@ final class RecentCells {
     return cells.get(key);
   }
 
-  /** Tells a prefetcher where {@link #get} will look for a key. */
+  /** Adds the place where {@link #get} will look for a key to a prefetcher. */
   void expect(byte[] key, Prefetcher prefetcher) {
     prefetcher.add(cells, key);
   }
