@@ -46,8 +46,4 @@ final class Admission {
   int inFlight() {
     return calls.inFlight();
   }
-
-  boolean hasCalls() {
-    return calls.inFlight() > 0;
-  }
 }

@@ -68,7 +68,8 @@ public final class KvNode implements AutoCloseable {
     Transport transport = given;
     if (transport == null) {
       String threads = "kv-" + settings.name;
-      transport = TcpTransport.builder().name(threads).spinWhile(admission::hasCalls).build();
+      transport =
+          TcpTransport.builder().name(threads).spinWhile(() -> admission.inFlight() > 0).build();
     }
     try {
       NodeLoop loop = new NodeLoop(settings, transport, admission);
