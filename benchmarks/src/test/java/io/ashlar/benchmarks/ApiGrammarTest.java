@@ -43,7 +43,11 @@ class ApiGrammarTest {
           Map.entry("retryOn", "retryIf"),
           Map.entry("deadLetters", "onDeadLetter"),
           Map.entry("observer", "onEvent"),
-          Map.entry("onLateResult", "onUnclaimed"));
+          Map.entry("onLateResult", "onUnclaimed"),
+          Map.entry("refused", "rejected"),
+          Map.entry("refusals", "rejections"),
+          Map.entry("damage", "corruption"),
+          Map.entry("lives", "incarnations"));
 
   /** Methods that still have an old name. Remove them here when they are renamed; add none. */
   private static final Set<String> OFFENDERS = Set.of();

@@ -200,7 +200,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   boolean replaceExactly(K key, @Nullable V seen, @Nullable V value) {
     int hash = store.hash(key);
     int weight = value == null ? 0 : weigher.weigh(key, value);
-    Life life = value == null ? Life.FOR_EVER : store.life(key, value);
+    Life life = value == null ? Life.FOREVER : store.life(key, value);
     Set<?> tags = value == null ? Set.of() : store.tags(key, value);
     long now = store.now();
     boolean replaced;
@@ -480,13 +480,13 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   }
 
   /** Returns the time until the value of a key expires, or empty if it does not expire. */
-  Optional<Duration> remainingLife(K key) {
-    return reader.remainingLife(key, store.hash(key), store.now());
+  Optional<Duration> remainingTimeToLive(K key) {
+    return reader.remainingTimeToLive(key, store.hash(key), store.now());
   }
 
   /** Returns the remaining time to live of an entry, counted from its write, in nanoseconds. */
-  long lifeLeft(Entry<K, @NonNull V> entry) {
-    return reader.lifeLeft(entry);
+  long remainingTtl(Entry<K, @NonNull V> entry) {
+    return reader.remainingTtl(entry);
   }
 
   /**
@@ -495,11 +495,11 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
    *
    * @return whether the value was stored
    */
-  boolean restore(K key, @NonNull V value, long lifeLeft) {
+  boolean restore(K key, @NonNull V value, long remainingTtl) {
     int hash = store.hash(key);
     int weight = weigher.weigh(key, value);
     Set<?> tags = store.tags(key, value);
-    Life life = store.life(key, value).endingAfter(lifeLeft);
+    Life life = store.life(key, value).endingAfter(remainingTtl);
     long now = store.now();
     boolean absent;
     store.lock.lock();

@@ -499,7 +499,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
       return null;
     }
     TimeToLive<? super K, ? super @NonNull V> rule = jittered(fixed);
-    long life = rule == null ? nanos(fixed) : Lifetimes.FOR_EVER;
+    long life = rule == null ? nanos(fixed) : Lifetimes.FOREVER;
     long idle = nanos(expireAfterAccess);
     Duration refresh = refreshAfterWrite;
     if (refresh == null) {
@@ -532,7 +532,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   private static long nanos(@Nullable Duration life) {
-    return life == null ? Lifetimes.FOR_EVER : Durations.saturatedNanos(life);
+    return life == null ? Lifetimes.FOREVER : Durations.saturatedNanos(life);
   }
 
   /** Makes the cache's random choices repeatable; for tests. */

@@ -66,8 +66,8 @@ public final class CacheInspection<K> {
    * @param key the key
    * @return the remaining time; empty if the key is absent or does not expire
    */
-  public Optional<Duration> remainingLife(K key) {
-    return cache.remainingLife(Objects.requireNonNull(key, "key"));
+  public Optional<Duration> remainingTimeToLive(K key) {
+    return cache.remainingTimeToLive(Objects.requireNonNull(key, "key"));
   }
 
   /**

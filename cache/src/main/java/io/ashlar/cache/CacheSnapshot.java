@@ -101,7 +101,7 @@ public final class CacheSnapshot<K, V> {
       V value = engine.liveValue(entry);
       K key = entry.reachableKey();
       if (value != null && key != null) {
-        block.add(codec.encodeKey(key), codec.encodeValue(value), engine.lifeLeft(entry));
+        block.add(codec.encodeKey(key), codec.encodeValue(value), engine.remainingTtl(entry));
         written++;
         if (block.entries.size() >= SnapshotLayout.BLOCK_TARGET_BYTES) {
           block.writeTo(out);
@@ -170,7 +170,7 @@ public final class CacheSnapshot<K, V> {
     long left = entries.getLong();
     byte[] key = take(entries, keyLength);
     byte[] value = take(entries, valueLength);
-    if (left != SnapshotLayout.FOR_EVER) {
+    if (left != SnapshotLayout.FOREVER) {
       left -= Math.min(left, passedNanos);
     }
     return left > 0 && engine.restore(codec.decodeKey(key), codec.decodeValue(value), left);
@@ -249,12 +249,12 @@ public final class CacheSnapshot<K, V> {
     final DataOutputStream data = new DataOutputStream(entries);
     int count;
 
-    void add(byte[] key, byte[] value, long lifeLeft) throws IOException {
+    void add(byte[] key, byte[] value, long remainingTtl) throws IOException {
       requireAtMost(SnapshotLayout.MAXIMUM_KEY_BYTES, "key", key);
       requireAtMost(SnapshotLayout.MAXIMUM_VALUE_BYTES, "value", value);
       data.writeInt(key.length);
       data.writeInt(value.length);
-      data.writeLong(lifeLeft);
+      data.writeLong(remainingTtl);
       data.write(key);
       data.write(value);
       count++;

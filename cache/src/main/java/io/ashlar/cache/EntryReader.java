@@ -191,7 +191,7 @@ final class EntryReader<K, V> {
   }
 
   /** Returns the time until the value of a key expires, or empty if it does not expire. */
-  Optional<Duration> remainingLife(K key, int hash, long now) {
+  Optional<Duration> remainingTimeToLive(K key, int hash, long now) {
     Entry<K, V> entry = table.find(key, hash);
     if (entry == null || isOver(entry, now)) {
       return Optional.empty();
@@ -205,7 +205,7 @@ final class EntryReader<K, V> {
   }
 
   /** Returns the remaining time to live of an entry, counted from its write; at least 0. */
-  long lifeLeft(Entry<K, V> entry) {
-    return lifetimes == null ? Lifetimes.FOR_EVER : lifetimes.lifeLeft(entry, lifetimes.now());
+  long remainingTtl(Entry<K, V> entry) {
+    return lifetimes == null ? Lifetimes.FOREVER : lifetimes.remainingTtl(entry, lifetimes.now());
   }
 }

@@ -145,7 +145,7 @@ final class EntryStore<K, V> {
 
   /** Returns how long a value may live. Runs user functions, so it is called without the lock. */
   Life life(K key, V value) {
-    return lifetimes == null ? Life.FOR_EVER : lifetimes.life(key, value);
+    return lifetimes == null ? Life.FOREVER : lifetimes.life(key, value);
   }
 
   /** Returns the tags of a value. Runs a user function, so it is called without the lock. */

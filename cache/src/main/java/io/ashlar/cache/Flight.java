@@ -58,7 +58,7 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
   // load; published by the latch.
   private @Nullable V value;
   private int weight;
-  private Life life = Life.FOR_EVER;
+  private Life life = Life.FOREVER;
   private Set<?> tags = Set.of();
   private @Nullable Throwable failure;
 

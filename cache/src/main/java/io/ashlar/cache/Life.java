@@ -7,7 +7,7 @@ package io.ashlar.cache;
  * @param nanosToRefresh the time until the value becomes stale; used only if each value has its own
  */
 record Life(long nanosToLive, long nanosToRefresh) {
-  static final Life FOR_EVER = new Life(Long.MAX_VALUE, Long.MAX_VALUE);
+  static final Life FOREVER = new Life(Long.MAX_VALUE, Long.MAX_VALUE);
 
   /** Returns the life of a value that was written earlier and has at most the given time left. */
   Life endingAfter(long nanos) {

@@ -30,7 +30,7 @@ final class Lifetimes<K, V> {
   private static final int NEGLIGIBLE_PART = 1024;
 
   /** The duration of a value that does not expire. */
-  static final long FOR_EVER = Long.MAX_VALUE;
+  static final long FOREVER = Long.MAX_VALUE;
 
   private final LongSupplier ticker;
   private final long origin;
@@ -78,9 +78,9 @@ final class Lifetimes<K, V> {
     this.idleNanos = idleNanos;
     this.refreshRule = refreshRule;
     this.refreshNanos = refreshNanos;
-    common = new Life(lifeNanos, FOR_EVER);
-    boolean writesCount = rule != null || lifeNanos != FOR_EVER;
-    boolean two = writesCount && idleNanos != FOR_EVER;
+    common = new Life(lifeNanos, FOREVER);
+    boolean writesCount = rule != null || lifeNanos != FOREVER;
+    boolean two = writesCount && idleNanos != FOREVER;
     ends = refreshRule != null ? Ends.TWO_AND_REFRESH : two ? Ends.TWO : Ends.ONE;
     origin = ticker.getAsLong();
   }
@@ -107,10 +107,10 @@ final class Lifetimes<K, V> {
     }
     long toLive = nanos(rule, key, value, common.nanosToLive());
     return refreshRule == null
-        ? new Life(toLive, FOR_EVER)
+        ? new Life(toLive, FOREVER)
         // A finite end allows a snapshot to derive the value's age.
         : new Life(
-            Math.min(CacheBuilder.LONG_LIFE, toLive), nanos(refreshRule, key, value, FOR_EVER));
+            Math.min(CacheBuilder.LONG_LIFE, toLive), nanos(refreshRule, key, value, FOREVER));
   }
 
   private static <K, V> long nanos(
@@ -123,7 +123,7 @@ final class Lifetimes<K, V> {
   /** Returns how long a value may live that replaces the value of a present entry. */
   Life lifeAfter(Entry<K, V> old, long now, Life life) {
     return fromCreation
-        ? new Life(Math.min(life.nanosToLive(), lifeLeft(old, now)), life.nanosToRefresh())
+        ? new Life(Math.min(life.nanosToLive(), remainingTtl(old, now)), life.nanosToRefresh())
         : life;
   }
 
@@ -176,7 +176,7 @@ final class Lifetimes<K, V> {
    * live, since the age is derived from the end.
    */
   Optional<Duration> age(Entry<K, V> entry, long now) {
-    return rule != null || fromCreation || common.nanosToLive() == FOR_EVER
+    return rule != null || fromCreation || common.nanosToLive() == FOREVER
         ? Optional.empty()
         : Optional.of(Duration.ofNanos(Math.max(0, nanosSinceWrite(entry, now))));
   }
@@ -186,9 +186,9 @@ final class Lifetimes<K, V> {
   }
 
   /** Returns the remaining time to live of an entry, counted from its write; at least 0. */
-  long lifeLeft(Entry<K, V> entry, long now) {
+  long remainingTtl(Entry<K, V> entry, long now) {
     long end = endOfWrite(entry);
-    return end == FOR_EVER ? FOR_EVER : Math.max(0, end - now);
+    return end == FOREVER ? FOREVER : Math.max(0, end - now);
   }
 
   /**
@@ -196,12 +196,12 @@ final class Lifetimes<K, V> {
    * only end.
    */
   private long endOfWrite(Entry<K, V> entry) {
-    return idleNanos == FOR_EVER ? entry.expiresAt() : entry.latestEnd();
+    return idleNanos == FOREVER ? entry.expiresAt() : entry.latestEnd();
   }
 
   /** Extends the life of an entry that is used. */
   void renew(Entry<K, V> entry, long now) {
-    if (idleNanos != FOR_EVER) {
+    if (idleNanos != FOREVER) {
       long seen = entry.expiresAt();
       long expiresAt = firstEnd(now, entry.latestEnd());
       if (expiresAt - seen > idleNanos / NEGLIGIBLE_PART) {

@@ -33,7 +33,7 @@ final class SnapshotLayout {
       BLOCK_TARGET_BYTES + ENTRY_HEADER_BYTES + MAXIMUM_KEY_BYTES + MAXIMUM_VALUE_BYTES;
 
   /** The remaining time to live of an entry that does not expire. */
-  static final long FOR_EVER = Long.MAX_VALUE;
+  static final long FOREVER = Long.MAX_VALUE;
 
   private SnapshotLayout() {}
 }

@@ -110,12 +110,12 @@ class CacheInspectionTest {
     nanos.addAndGet(15 * SECOND);
 
     assertThat(inspection.age(1)).contains(Duration.ofSeconds(15));
-    assertThat(inspection.remainingLife(1)).contains(Duration.ofSeconds(5));
+    assertThat(inspection.remainingTimeToLive(1)).contains(Duration.ofSeconds(5));
     nanos.addAndGet(5 * SECOND);
     assertThat(inspection.age(1)).isEmpty();
-    assertThat(inspection.remainingLife(1)).isEmpty();
+    assertThat(inspection.remainingTimeToLive(1)).isEmpty();
     assertThat(inspection.age(2)).isEmpty();
-    assertThat(inspection.remainingLife(2)).isEmpty();
+    assertThat(inspection.remainingTimeToLive(2)).isEmpty();
     assertThat(cache.stats().requests()).isZero();
   }
 
@@ -135,10 +135,10 @@ class CacheInspectionTest {
     refreshed.put(1, "a");
 
     assertThat(immortal.inspection().age(1)).isEmpty();
-    assertThat(immortal.inspection().remainingLife(1)).isEmpty();
-    assertThat(refreshed.inspection().remainingLife(1)).isEmpty();
+    assertThat(immortal.inspection().remainingTimeToLive(1)).isEmpty();
+    assertThat(refreshed.inspection().remainingTimeToLive(1)).isEmpty();
     assertThat(each.inspection().age(1)).isEmpty();
-    assertThat(each.inspection().remainingLife(1)).contains(Duration.ofSeconds(1));
+    assertThat(each.inspection().remainingTimeToLive(1)).contains(Duration.ofSeconds(1));
   }
 
   @Test

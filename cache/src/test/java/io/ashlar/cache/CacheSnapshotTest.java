@@ -101,7 +101,7 @@ class CacheSnapshotTest {
     assertThat(write(before)).isEqualTo(sample());
     assertThat(restore(after, sample())).isEqualTo(2);
     assertThat(after.asMap()).isEqualTo(Map.of("ann", "30", "bob", "41"));
-    assertThat(after.inspection().remainingLife("ann")).contains(Duration.ofSeconds(50));
+    assertThat(after.inspection().remainingTimeToLive("ann")).contains(Duration.ofSeconds(50));
   }
 
   @Test
@@ -131,13 +131,13 @@ class CacheSnapshotTest {
     wall.set(wall.get().plusSeconds(30));
     LocalCache<String, String> after = mortal(Duration.ofSeconds(60));
     assertThat(restore(after, bytes)).isEqualTo(1);
-    assertThat(after.inspection().remainingLife("b")).contains(Duration.ofSeconds(30));
+    assertThat(after.inspection().remainingTimeToLive("b")).contains(Duration.ofSeconds(30));
     assertThat(after.getIfPresent("a")).isNull();
 
     wall.set(Instant.ofEpochMilli(0)); // set back: nothing is taken off
     LocalCache<String, String> earlier = mortal(Duration.ofSeconds(60));
     assertThat(restore(earlier, bytes)).isEqualTo(2);
-    assertThat(earlier.inspection().remainingLife("a")).contains(Duration.ofSeconds(30));
+    assertThat(earlier.inspection().remainingTimeToLive("a")).contains(Duration.ofSeconds(30));
 
     wall.set(Instant.ofEpochMilli(Long.MAX_VALUE));
     assertThat(restore(mortal(Duration.ofSeconds(60)), bytes)).isZero();
@@ -154,7 +154,7 @@ class CacheSnapshotTest {
       wall.set(wall.get().plusSeconds(30));
       LocalCache<String, String> after = refreshing(life);
       restore(after, bytes);
-      assertThat(after.inspection().remainingLife("a").isPresent()).isEqualTo(life != null);
+      assertThat(after.inspection().remainingTimeToLive("a").isPresent()).isEqualTo(life != null);
 
       nanos.addAndGet(Duration.ofSeconds(10).toNanos() - 1);
       after.get("a", key -> "new");
@@ -184,7 +184,7 @@ class CacheSnapshotTest {
 
     restore(after, write(before));
 
-    assertThat(after.inspection().remainingLife("a")).contains(Duration.ofSeconds(5));
+    assertThat(after.inspection().remainingTimeToLive("a")).contains(Duration.ofSeconds(5));
   }
 
   @Test

@@ -26,7 +26,7 @@ class ExpirationModelTest {
   private static final long IDLE = 3_000_000_000L;
 
   /** So far that it does not wrap, wherever the clock begins. */
-  private static final long FOR_EVER = 1L << 61;
+  private static final long FOREVER = 1L << 61;
 
   private record Value(int serial, int weight, long life) {}
 
@@ -46,7 +46,7 @@ class ExpirationModelTest {
     /** A use may be overlooked if it would add less than a thousandth. */
     void use(long now) {
       long prolonged = Math.min(latest - now, idle) + now;
-      if (idle < FOR_EVER && prolonged - end > idle / 1024) {
+      if (idle < FOREVER && prolonged - end > idle / 1024) {
         end = prolonged;
       }
     }
@@ -140,13 +140,13 @@ class ExpirationModelTest {
     if (idles) {
       builder.expireAfterAccess(Duration.ofNanos(IDLE));
     }
-    long idle = idles ? IDLE : FOR_EVER;
+    long idle = idles ? IDLE : FOREVER;
     BoundedCache<Integer, Value> cache =
         (BoundedCache<Integer, Value>) builder.<Integer, Value>build();
 
     for (int serial = 0; serial < OPERATIONS; serial++) {
       int key = Math.min(random.nextInt(keys), random.nextInt(keys));
-      long life = each ? random.nextLong(1L << random.nextInt(1, 42)) : limited ? LIFE : FOR_EVER;
+      long life = each ? random.nextLong(1L << random.nextInt(1, 42)) : limited ? LIFE : FOREVER;
       Value value = new Value(serial, weighted ? random.nextInt(heaviest + 1) : 1, life);
       Dated present = model.get(key);
       if (present != null && present.end - now[0] <= 0) {

@@ -190,7 +190,7 @@ class ExpirationTest {
   @Test
   void isNotShortenedByAUseWhoseClockWasReadBefore() {
     Lifetimes<Integer, String> lifetimes =
-        new Lifetimes<>(nanos::get, null, Lifetimes.FOR_EVER, 1_000, null, 0, false);
+        new Lifetimes<>(nanos::get, null, Lifetimes.FOREVER, 1_000, null, 0, false);
     Entry<Integer, String> entry =
         new Entry.Expiring<>(1, 0, "a") {
           private boolean meanwhile;

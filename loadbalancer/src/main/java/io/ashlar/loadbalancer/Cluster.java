@@ -64,7 +64,7 @@ final class Cluster implements Caretaker {
             options.ticker,
             options.latencyLifeNanos,
             options.failureLifeNanos,
-            options.outliers.failuresInRow(),
+            options.outliers.consecutiveFailures(),
             this);
     this.context =
         new PolicyContext(

@@ -79,8 +79,8 @@ final class Fleet {
   }
 
   /** Returns whether a member with as many consecutive failures is judged now. */
-  boolean isAlarm(int failuresInRow) {
-    return alarm > 0 && failuresInRow > 0 && failuresInRow % alarm == 0;
+  boolean isAlarm(int consecutiveFailures) {
+    return alarm > 0 && consecutiveFailures > 0 && consecutiveFailures % alarm == 0;
   }
 
   void judge(Member member, long now) {

@@ -21,7 +21,7 @@ final class LeasedFuture<T extends @Nullable Object> extends GuardedFuture<T> {
   }
 
   @Override
-  protected void onAnswer(@Nullable Object result, @Nullable Throwable failure) {
+  protected void onResult(@Nullable Object result, @Nullable Throwable failure) {
     outcome = Attempt.outcome(attempt, failure);
   }
 

@@ -60,7 +60,7 @@ public final class Member {
       FAILED = lookup.findVarHandle(Member.class, "failed", long.class);
       CANCELLED = lookup.findVarHandle(Member.class, "cancelled", long.class);
       LATENCIES = lookup.findVarHandle(Member.class, "latencies", long.class);
-      FAILURES_IN_ROW = lookup.findVarHandle(Member.class, "failuresInRow", int.class);
+      FAILURES_IN_ROW = lookup.findVarHandle(Member.class, "consecutiveFailures", int.class);
       PARDONED_FAILURES = lookup.findVarHandle(Member.class, "pardonedFailures", long.class);
       TRIAL = lookup.findVarHandle(Member.class, "trial", int.class);
     } catch (ReflectiveOperationException e) {
@@ -92,7 +92,7 @@ public final class Member {
   private volatile long failing;
 
   /** Failures since the last success, which resets it. */
-  private volatile int failuresInRow;
+  private volatile int consecutiveFailures;
 
   // Totals, which only grow.
   private volatile long succeeded;
@@ -299,14 +299,14 @@ public final class Member {
     return breaker;
   }
 
-  int failuresInRow() {
-    return failuresInRow;
+  int consecutiveFailures() {
+    return consecutiveFailures;
   }
 
   /** Ignores the outcomes of calls that began before now. */
   void pardon(long nowNanos) {
     pardoned = nowNanos;
-    failuresInRow = 0;
+    consecutiveFailures = 0;
   }
 
   /** Starts with an empty record, and accepts one call at a time. */
@@ -418,7 +418,7 @@ public final class Member {
     if (breaker != null) {
       breaker.release(permit, now - latencyNanos, outcome);
     }
-    if (onTrial || (outcome.isFailure() && fleet.isAlarm(failuresInRow))) {
+    if (onTrial || (outcome.isFailure() && fleet.isAlarm(consecutiveFailures))) {
       fleet.judge(this, now);
     }
   }
@@ -442,8 +442,8 @@ public final class Member {
   private void learn(Outcome outcome, long latencyNanos, int tick) {
     learnLatency(outcome, latencyNanos, tick);
     if (outcome == Outcome.SUCCESS) {
-      if (failuresInRow != 0) {
-        failuresInRow = 0;
+      if (consecutiveFailures != 0) {
+        consecutiveFailures = 0;
       }
       learnOutcome(0, tick);
       if (onTrial) {

@@ -1,12 +1,12 @@
 package io.ashlar.loadbalancer;
 
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 
 /**
  * The refusal of a call because there is no endpoint that could take it. Like all refusals, it says
  * nothing about the service: circuit breakers do not count it, and retries do not repeat it.
  */
-public final class NoEndpointException extends CallRefusedException {
+public final class NoEndpointException extends CallRejectedException {
   private static final long serialVersionUID = 2;
 
   NoEndpointException(String name, String message) {

@@ -158,9 +158,9 @@ final class OutlierJudge {
   }
 
   private boolean ejectFailing(Standing standing, long now) {
-    int failures = standing.member.failuresInRow();
-    return rules.failuresInRow() > 0
-        && failures >= rules.failuresInRow()
+    int failures = standing.member.consecutiveFailures();
+    return rules.consecutiveFailures() > 0
+        && failures >= rules.consecutiveFailures()
         && tryEject(standing, failures + " failures in a row", now);
   }
 
@@ -186,7 +186,7 @@ final class OutlierJudge {
    * answer is better than none, and there would be no other member to compare with.
    */
   private boolean mayEjectOneMore(Standing candidate) {
-    return (out == 0 || out + 1 <= rules.mostEjected() * standings.size())
+    return (out == 0 || out + 1 <= rules.maxEjectedShare() * standings.size())
         && hasOtherHealthy(candidate);
   }
 
@@ -207,7 +207,7 @@ final class OutlierJudge {
     standing.member.endTrial();
     standing.phase = Phase.EJECTED;
     long base = rules.baseEjection().toNanos();
-    long longest = rules.longestEjection().toNanos();
+    long longest = rules.maxEjection().toNanos();
     if (base * standing.ejections < longest) {
       standing.ejections++; // beyond that, more would only last longer
     }

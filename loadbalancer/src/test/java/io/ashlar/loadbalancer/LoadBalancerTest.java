@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.loadbalancer.policy.Picker;
 import io.ashlar.loadbalancer.policy.Policies;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
@@ -247,7 +247,7 @@ class LoadBalancerTest {
 
     assertThatThrownBy(() -> breaker.call(() -> empty.call(endpoint -> 1)))
         .isInstanceOfSatisfying(
-            CallRefusedException.class, refusal -> assertThat(refusal.name()).isEqualTo("stock"));
+            CallRejectedException.class, refusal -> assertThat(refusal.name()).isEqualTo("stock"));
     assertThat(empty.callAsync(endpoint -> CompletableFuture.completedFuture(1)))
         .isCompletedExceptionally();
 

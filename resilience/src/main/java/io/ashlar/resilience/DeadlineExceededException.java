@@ -4,7 +4,7 @@ package io.ashlar.resilience;
  * The refusal of a call whose {@link Deadline} passed before the call began: no caller waits for
  * the result.
  */
-public final class DeadlineExceededException extends CallRefusedException {
+public final class DeadlineExceededException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
   /**

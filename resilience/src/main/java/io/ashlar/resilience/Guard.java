@@ -41,7 +41,7 @@ public interface Guard {
    * @param <X> the type of the call's checked exceptions
    * @return the result of the call
    * @throws X if the call throws it; never wrapped
-   * @throws CallRefusedException if the call was not made
+   * @throws CallRejectedException if the call was not made
    * @throws CallAbandonedException if the caller was interrupted, in which case the interrupt flag
    *     stays set, or if the caller's deadline passed during the call
    */
@@ -63,7 +63,7 @@ public interface Guard {
    * @param action the action
    * @param <X> the type of the action's checked exceptions
    * @throws X if the action throws it; never wrapped
-   * @throws CallRefusedException if the action was not run
+   * @throws CallRejectedException if the action was not run
    * @throws CallAbandonedException if the caller was interrupted, or its deadline passed
    */
   @SuppressWarnings("NullAway") // the type argument allows null

@@ -51,11 +51,11 @@ class OutcomeTest {
   private static final Duration SHORT = Duration.ofMillis(20);
 
   private static Stream<Arguments> failures() {
-    CallRefusedException refusal = new CallRefusedException("door", "full", 0);
+    CallRejectedException rejection = new CallRejectedException("door", "full", 0);
     return Stream.of(
-        Arguments.of(refusal, Outcome.NONE),
-        Arguments.of(new IllegalStateException("not loaded", refusal), Outcome.NONE),
-        Arguments.of(new CompletionException(refusal), Outcome.NONE),
+        Arguments.of(rejection, Outcome.NONE),
+        Arguments.of(new IllegalStateException("not loaded", rejection), Outcome.NONE),
+        Arguments.of(new CompletionException(rejection), Outcome.NONE),
         Arguments.of(new CallAbandonedException("left", null), Outcome.NONE),
         Arguments.of(new InterruptedException(), Outcome.NONE),
         Arguments.of(new UncheckedIOException(new ClosedByInterruptException()), Outcome.NONE),
@@ -132,7 +132,7 @@ class OutcomeTest {
             .build();
 
     for (int i = 0; i < 20; i++) {
-      assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(CallRefusedException.class);
+      assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(CallRejectedException.class);
     }
 
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
@@ -185,7 +185,7 @@ class OutcomeTest {
             .build();
     Pipeline pipeline = Pipeline.builder().retry(retry).breaker(breaker).build();
 
-    assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(CallRefusedException.class);
+    assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(CallRejectedException.class);
 
     assertThat(waits).isEmpty();
   }
@@ -253,12 +253,12 @@ class OutcomeTest {
         ClientThrottle.builder().minimumRequests(1).failureIf(any -> true).build();
     Guard guard = TimeLimiter.of(Duration.ofMillis(2)).around(throttle);
 
-    for (int i = 0; i < 2_000 && throttle.refusalProbability() == 0; i++) {
+    for (int i = 0; i < 2_000 && throttle.rejectionProbability() == 0; i++) {
       assertThatThrownBy(() -> guard.call(() -> new CompletableFuture<Integer>().get()))
           .isInstanceOf(ResilienceException.class);
     }
 
-    assertThat(throttle.refusalProbability()).isPositive();
+    assertThat(throttle.rejectionProbability()).isPositive();
   }
 
   /** A further situation: a breaker inside of a time limiter whose calls are in another thread. */

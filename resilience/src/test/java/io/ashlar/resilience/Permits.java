@@ -12,7 +12,7 @@ public final class Permits {
     try {
       acquire.run();
       return true;
-    } catch (CallRefusedException refused) {
+    } catch (CallRejectedException rejected) {
       return false;
     }
   }

@@ -342,7 +342,7 @@ final class ClientConnection extends FramedConnection<ClientCall> {
       throws ProtocolException {
     lastReadNanos = now;
     if (type == FrameLayout.RESPONSE || type == FrameLayout.FAILURE || type == FrameLayout.DATA) {
-      onAnswer(type, flags, stream, body);
+      onResult(type, flags, stream, body);
     } else if (type == FrameLayout.PONG) {
       onPong();
     } else if (type == FrameLayout.GOAWAY) {
@@ -352,7 +352,7 @@ final class ClientConnection extends FramedConnection<ClientCall> {
     }
   }
 
-  private void onAnswer(int type, int flags, int stream, ByteInput body) throws ProtocolException {
+  private void onResult(int type, int flags, int stream, ByteInput body) throws ProtocolException {
     ClientCall call = streams.get(stream);
     if (call == null) {
       if (stream <= 0 || stream > lastStream) {

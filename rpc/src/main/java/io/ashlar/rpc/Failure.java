@@ -1,7 +1,7 @@
 package io.ashlar.rpc;
 
 import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.codec.ByteInput;
 import io.ashlar.rpc.codec.ByteOutput;
@@ -78,7 +78,7 @@ record Failure(
       if (cause instanceof CallAbandonedException) {
         return failed(StatusCode.CANCELLED, method + " was interrupted", thrown);
       }
-      if (cause instanceof CallRefusedException) {
+      if (cause instanceof CallRejectedException) {
         return failed(StatusCode.RESOURCE_EXHAUSTED, method + " refused the call", thrown);
       }
       if (!(cause instanceof CompletionException)) {

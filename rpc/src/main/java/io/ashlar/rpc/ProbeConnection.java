@@ -26,7 +26,7 @@ final class ProbeConnection extends FramedConnection<ProbeConnection.Question> {
       this.id = id;
     }
 
-    abstract void onAnswer(boolean healthy, LoadReport load);
+    abstract void onResult(boolean healthy, LoadReport load);
 
     abstract void onFailure();
   }
@@ -96,7 +96,7 @@ final class ProbeConnection extends FramedConnection<ProbeConnection.Question> {
     boolean healthy = body.readByte() == 1;
     int inFlight = (int) Math.min(Math.max(body.readVarint(), 0), Integer.MAX_VALUE);
     long latency = Math.max(body.readVarint(), 0);
-    question.onAnswer(healthy, new LoadReport(inFlight, latency));
+    question.onResult(healthy, new LoadReport(inFlight, latency));
   }
 
   @Override

@@ -56,7 +56,7 @@ public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
         endpoint,
         new ProbeConnection.Question(ticker.getAsLong()) {
           @Override
-          void onAnswer(boolean healthy, LoadReport load) {
+          void onResult(boolean healthy, LoadReport load) {
             answer.complete(healthy);
           }
 
@@ -74,7 +74,7 @@ public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
         endpoint,
         new ProbeConnection.Question(ticker.getAsLong()) {
           @Override
-          void onAnswer(boolean healthy, LoadReport load) {
+          void onResult(boolean healthy, LoadReport load) {
             answer.accept(load);
           }
 

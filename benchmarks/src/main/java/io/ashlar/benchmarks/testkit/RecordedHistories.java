@@ -101,7 +101,7 @@ final class RecordedHistories {
           call.ok(function.equals("read") ? Reply.value(event.group("value")) : Reply.done());
       case "fail" -> {
         if (function.equals("cas")) {
-          call.ok(Reply.refused());
+          call.ok(Reply.rejected());
         } else {
           call.fail();
         }

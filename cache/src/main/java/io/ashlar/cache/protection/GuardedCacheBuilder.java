@@ -134,8 +134,8 @@ public final class GuardedCacheBuilder<K> {
    * @return this builder
    * @throws IllegalArgumentException if it is less than zero
    */
-  public GuardedCacheBuilder<K> restAfterError(Duration duration) {
-    restNanos = capped(DurationOptions.notNegative("restAfterError", duration));
+  public GuardedCacheBuilder<K> backoffAfterError(Duration duration) {
+    restNanos = capped(DurationOptions.notNegative("backoffAfterError", duration));
     return this;
   }
 

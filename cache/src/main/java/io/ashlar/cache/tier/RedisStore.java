@@ -164,7 +164,7 @@ public final class RedisStore implements RemoteStore {
       return null;
     }
     return new RemoteValue(
-        bytes, lifeMillis == -1 ? RemoteValue.FOR_EVER : Duration.ofMillis(lifeMillis));
+        bytes, lifeMillis == -1 ? RemoteValue.FOREVER : Duration.ofMillis(lifeMillis));
   }
 
   @Override

@@ -7,21 +7,21 @@ import java.util.Objects;
 /** A value in a {@link RemoteStore}, with its remaining time to live. */
 public final class RemoteValue {
   /** The remaining time to live of a value that does not expire. */
-  public static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
+  public static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
   private final byte[] bytes;
-  private final Duration lifeLeft;
+  private final Duration remainingTtl;
 
   /**
    * Creates a value.
    *
    * @param bytes the value; not copied, and must not be changed afterwards
-   * @param lifeLeft the remaining time to live, counted from any moment after the request; zero or
-   *     less if the value has expired, {@link #FOR_EVER} if it does not expire
+   * @param remainingTtl the remaining time to live, counted from any moment after the request; zero or
+   *     less if the value has expired, {@link #FOREVER} if it does not expire
    */
-  public RemoteValue(byte[] bytes, Duration lifeLeft) {
+  public RemoteValue(byte[] bytes, Duration remainingTtl) {
     this.bytes = Objects.requireNonNull(bytes, "bytes");
-    this.lifeLeft = Objects.requireNonNull(lifeLeft, "lifeLeft");
+    this.remainingTtl = Objects.requireNonNull(remainingTtl, "remainingTtl");
   }
 
   /**
@@ -36,9 +36,9 @@ public final class RemoteValue {
   /**
    * Returns the remaining time to live.
    *
-   * @return the remaining time, or {@link #FOR_EVER}
+   * @return the remaining time, or {@link #FOREVER}
    */
-  public Duration lifeLeft() {
-    return lifeLeft;
+  public Duration remainingTtl() {
+    return remainingTtl;
   }
 }

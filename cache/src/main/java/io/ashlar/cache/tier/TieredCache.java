@@ -189,7 +189,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     } finally {
       if (granted) {
         byte[] value = loaded == null ? null : codec.encodeValue(loaded);
-        replace(key, lease, value, options.remoteLife);
+        replace(key, lease, value, options.remoteTimeToLive);
       }
     }
   }
@@ -307,7 +307,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     } catch (RuntimeException | Error e) { // an Error if a class is missing
       throw new UnreadableValueException(answer.bytes(), e);
     }
-    long life = localLife(answer.lifeLeft(), options.ticker.getAsLong() - askedAt);
+    long life = localTimeToLive(answer.remainingTtl(), options.ticker.getAsLong() - askedAt);
     if (life > 0) {
       copies.keep(key, token, value, life);
     }
@@ -318,11 +318,11 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * Returns how long a value is kept locally: no longer than it lives remotely, whenever that time
    * was read.
    */
-  private long localLife(Duration remoteLife, long passedNanos) {
-    boolean endsSomeDay = remoteLife.compareTo(LONGEST) < 0;
+  private long localTimeToLive(Duration remoteTimeToLive, long passedNanos) {
+    boolean endsSomeDay = remoteTimeToLive.compareTo(LONGEST) < 0;
     long life =
         endsSomeDay
-            ? Math.min(options.localNanos, remoteLife.toNanos() - passedNanos)
+            ? Math.min(options.localNanos, remoteTimeToLive.toNanos() - passedNanos)
             : options.localNanos;
     return options.jitter == 0 || life <= 0
         ? life
@@ -364,7 +364,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     requireOpen();
     return changed(
         key,
-        remote.put(codec.encodeKey(key), codec.encodeValue(value), options.remoteLife),
+        remote.put(codec.encodeKey(key), codec.encodeValue(value), options.remoteTimeToLive),
         this::forget);
   }
 

@@ -22,7 +22,7 @@ public final class TieredCacheBuilder<K, V> {
   final CacheBuilder<Object, @Nullable Object> local;
   final RemoteStore remote;
   final SnapshotCodec<K, V> codec;
-  Duration remoteLife = RemoteValue.FOR_EVER;
+  Duration remoteTimeToLive = RemoteValue.FOREVER;
   Duration leaseTime = Duration.ofSeconds(10);
   long localNanos = DurationOptions.LONGEST_NANOS;
   long staleNanos;
@@ -45,9 +45,9 @@ public final class TieredCacheBuilder<K, V> {
    * @return this builder
    * @throws IllegalArgumentException if it is zero or less
    */
-  public TieredCacheBuilder<K, V> remoteLife(Duration duration) {
-    DurationOptions.positive("remoteLife", duration);
-    remoteLife = duration;
+  public TieredCacheBuilder<K, V> remoteTimeToLive(Duration duration) {
+    DurationOptions.positive("remoteTimeToLive", duration);
+    remoteTimeToLive = duration;
     return this;
   }
 
@@ -59,8 +59,8 @@ public final class TieredCacheBuilder<K, V> {
    * @return this builder
    * @throws IllegalArgumentException if it is zero or less
    */
-  public TieredCacheBuilder<K, V> localLife(Duration duration) {
-    localNanos = DurationOptions.positive("localLife", duration);
+  public TieredCacheBuilder<K, V> localTimeToLive(Duration duration) {
+    localNanos = DurationOptions.positive("localTimeToLive", duration);
     return this;
   }
 

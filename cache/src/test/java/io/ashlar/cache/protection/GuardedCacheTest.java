@@ -58,7 +58,7 @@ class GuardedCacheTest {
         .name("guarded")
         .maximumSize(10)
         .freshFor(Duration.ofNanos(10))
-        .restAfterError(Duration.ofNanos(5))
+        .backoffAfterError(Duration.ofNanos(5))
         .executor(tasks::add)
         .ticker(nanos::get);
   }
@@ -537,7 +537,7 @@ class GuardedCacheTest {
     GuardedCache<String, Integer> values =
         builder()
             .staleIfError(Duration.ofNanos(20))
-            .restAfterError(Duration.ZERO)
+            .backoffAfterError(Duration.ZERO)
             .build(key -> breaker.call(() -> find(key)));
     values.get("a");
     nanos.addAndGet(10);

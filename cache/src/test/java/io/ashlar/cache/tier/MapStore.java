@@ -24,12 +24,12 @@ final class MapStore implements RemoteStore {
   boolean closed;
   @Nullable RemoteListener listener;
 
-  void has(String key, String value, Duration lifeLeft) {
-    values.put(key, new RemoteValue(value.getBytes(UTF_8), lifeLeft));
+  void has(String key, String value, Duration remainingTtl) {
+    values.put(key, new RemoteValue(value.getBytes(UTF_8), remainingTtl));
   }
 
   void has(String key, String value) {
-    has(key, value, RemoteValue.FOR_EVER);
+    has(key, value, RemoteValue.FOREVER);
   }
 
   @Nullable String text(String key) {

@@ -82,7 +82,7 @@ class RaceScheduleTest {
     @Override
     public CompletableFuture<?> set(String key, String value) {
       return store
-          .put(key.getBytes(UTF_8), value.getBytes(UTF_8), RemoteValue.FOR_EVER)
+          .put(key.getBytes(UTF_8), value.getBytes(UTF_8), RemoteValue.FOREVER)
           .toCompletableFuture()
           .thenRun(() -> copies.remove(key));
     }

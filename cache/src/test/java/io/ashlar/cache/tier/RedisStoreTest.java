@@ -121,9 +121,9 @@ class RedisStoreTest {
     others.set("words:a", "1", SetArgs.Builder.px(100_000));
     others.set("words:b", "1");
 
-    assertThat(result(store.get("a".getBytes(UTF_8))).lifeLeft())
+    assertThat(result(store.get("a".getBytes(UTF_8))).remainingTtl())
         .isBetween(Duration.ofSeconds(50), Duration.ofSeconds(100));
-    assertThat(result(store.get("b".getBytes(UTF_8))).lifeLeft()).isEqualTo(RemoteValue.FOR_EVER);
+    assertThat(result(store.get("b".getBytes(UTF_8))).remainingTtl()).isEqualTo(RemoteValue.FOREVER);
     result(store.put("c".getBytes(UTF_8), new byte[0], Duration.ofSeconds(100)));
     assertThat(others.pttl("words:c")).isBetween(50_000L, 100_000L);
   }
@@ -141,7 +141,7 @@ class RedisStoreTest {
     assertThat(result(store.replace(key, one, two, life))).isTrue();
     assertThat(others.get("words:a")).isEqualTo("2");
     assertThat(others.pttl("words:a")).isPositive();
-    assertThat(result(store.replace(key, two, one, RemoteValue.FOR_EVER))).isTrue();
+    assertThat(result(store.replace(key, two, one, RemoteValue.FOREVER))).isTrue();
     assertThat(others.pttl("words:a")).isEqualTo(-1);
     assertThat(result(store.replace(key, one, null, life))).isTrue();
     assertThat(others.exists("words:a")).isZero();

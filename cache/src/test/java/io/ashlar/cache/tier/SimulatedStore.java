@@ -126,7 +126,7 @@ final class SimulatedStore implements RemoteStore {
   public CompletionStage<@Nullable RemoteValue> get(byte[] key) {
     return send(sender -> {
       String value = sender.get(new String(key, UTF_8));
-      return value == null ? null : new RemoteValue(value.getBytes(UTF_8), RemoteValue.FOR_EVER);
+      return value == null ? null : new RemoteValue(value.getBytes(UTF_8), RemoteValue.FOREVER);
     });
   }
 

@@ -104,7 +104,7 @@ class TieredCacheTest {
   void endsLivesEarlierByChanceAndByChoice() {
     TieredCache<String, String> cache =
         options
-            .localLife(Duration.ofSeconds(100))
+            .localTimeToLive(Duration.ofSeconds(100))
             .jitter(0.5)
             .random(() -> 1L << 63) // nextDouble() is 0.5
             .build();
@@ -159,7 +159,7 @@ class TieredCacheTest {
 
   @Test
   void loadsWhatNoLevelHasAndLeavesItForAll() {
-    TieredCache<String, String> cache = options.remoteLife(Duration.ofMinutes(1)).build();
+    TieredCache<String, String> cache = options.remoteTimeToLive(Duration.ofMinutes(1)).build();
     AtomicInteger loads = new AtomicInteger();
 
     String loaded = cache.get("a", key -> key + loads.incrementAndGet());
@@ -169,7 +169,7 @@ class TieredCacheTest {
     assertThat(again).isEqualTo("a1");
     assertThat(cache.get("a", key -> key + loads.incrementAndGet())).isEqualTo("a1");
     assertThat(remote.text("a")).isEqualTo("a1");
-    assertThat(remote.values.get("a").lifeLeft()).isEqualTo(Duration.ofMinutes(1));
+    assertThat(remote.values.get("a").remainingTtl()).isEqualTo(Duration.ofMinutes(1));
   }
 
   @Test
@@ -273,7 +273,7 @@ class TieredCacheTest {
             });
 
     assertThat(loaded).isEqualTo("1");
-    remote.values.put("b", new RemoteValue(Lease.next(() -> 7), RemoteValue.FOR_EVER));
+    remote.values.put("b", new RemoteValue(Lease.next(() -> 7), RemoteValue.FOREVER));
     assertThat(cache.get("b", key -> "2")).isEqualTo("2");
     assertThat(remote.values.get("b").bytes()).isEqualTo(Lease.next(() -> 7));
   }
@@ -411,8 +411,8 @@ class TieredCacheTest {
   @Test
   void refusesOptionsOutOfRange() {
     assertThatThrownBy(() -> options.jitter(1)).hasMessage("jitter=1.0, must be >= 0 and < 1");
-    assertThatThrownBy(() -> options.localLife(Duration.ZERO)).hasMessageContaining("localLife=");
-    assertThatThrownBy(() -> options.remoteLife(Duration.ZERO)).hasMessageContaining("remoteLife=");
+    assertThatThrownBy(() -> options.localTimeToLive(Duration.ZERO)).hasMessageContaining("localTimeToLive=");
+    assertThatThrownBy(() -> options.remoteTimeToLive(Duration.ZERO)).hasMessageContaining("remoteTimeToLive=");
     assertThatThrownBy(() -> options.leaseTime(Duration.ZERO)).hasMessageContaining("leaseTime=");
     assertThatThrownBy(() -> options.staleWhenLost(Duration.ofMillis(-1)))
         .hasMessageContaining("staleWhenLost=");

@@ -23,7 +23,7 @@ class TieredExampleTest {
                   Cache.builder().name("words").maximumSize(10_000),
                   RedisStore.builder(address).prefix("words:").connect(),
                   codec)
-              .remoteLife(Duration.ofHours(1))
+              .remoteTimeToLive(Duration.ofHours(1))
               .staleWhenLost(Duration.ofSeconds(30)) // Redis may be gone for that long
               .build();
       words.put("greeting", "hello"); // in Redis, for all processes

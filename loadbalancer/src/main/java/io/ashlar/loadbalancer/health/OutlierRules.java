@@ -12,7 +12,7 @@ import java.time.Duration;
  *
  * <p>Immutable: each method returns a copy.
  *
- * @param failuresInRow consecutive failures that eject immediately; 0 for no such rule
+ * @param consecutiveFailures consecutive failures that eject immediately; 0 for no such rule
  * @param failureShare the share of failures in the window that ejects; above 1 for no such rule
  * @param minimumCalls calls in the window that are needed for shares; at least 1
  * @param window the period in which calls count; at least a millisecond
@@ -21,47 +21,47 @@ import java.time.Duration;
  * @param latencyFactor ejects if the mean latency is as many times the median of all endpoints, if
  *     at least three have enough calls; 0 for no such rule
  * @param baseEjection the duration of the first ejection; above 0
- * @param longestEjection the maximum duration; not below the base time
- * @param mostEjected the largest share of ejected endpoints, from 0 to 1; a single endpoint may
+ * @param maxEjection the maximum duration; not below the base time
+ * @param maxEjectedShare the largest share of ejected endpoints, from 0 to 1; a single endpoint may
  *     always be ejected, but never the last healthy one
  * @param trialCalls consecutive successes that end a trial; at least 1
  */
 public record OutlierRules(
-    int failuresInRow,
+    int consecutiveFailures,
     double failureShare,
     int minimumCalls,
     Duration window,
     double deviations,
     double latencyFactor,
     Duration baseEjection,
-    Duration longestEjection,
-    double mostEjected,
+    Duration maxEjection,
+    double maxEjectedShare,
     int trialCalls) {
   /**
    * Checks the components.
    *
-   * @param failuresInRow see the record
+   * @param consecutiveFailures see the record
    * @param failureShare see the record
    * @param minimumCalls see the record
    * @param window see the record
    * @param deviations see the record
    * @param latencyFactor see the record
    * @param baseEjection see the record
-   * @param longestEjection see the record
-   * @param mostEjected see the record
+   * @param maxEjection see the record
+   * @param maxEjectedShare see the record
    * @param trialCalls see the record
    * @throws IllegalArgumentException if one of them is out of range
    */
   public OutlierRules {
-    require(failuresInRow >= 0, "failuresInRow", failuresInRow);
+    require(consecutiveFailures >= 0, "consecutiveFailures", consecutiveFailures);
     require(failureShare > 0, "failureShare", failureShare);
     require(minimumCalls >= 1, "minimumCalls", minimumCalls);
     require(window.toMillis() >= 1, "window", window);
     require(deviations >= 0, "deviations", deviations);
     require(latencyFactor == 0 || latencyFactor > 1, "latencyFactor", latencyFactor);
     require(baseEjection.toNanos() > 0, "baseEjection", baseEjection);
-    require(longestEjection.compareTo(baseEjection) >= 0, "longestEjection", longestEjection);
-    require(mostEjected >= 0 && mostEjected <= 1, "mostEjected", mostEjected);
+    require(maxEjection.compareTo(baseEjection) >= 0, "maxEjection", maxEjection);
+    require(maxEjectedShare >= 0 && maxEjectedShare <= 1, "maxEjectedShare", maxEjectedShare);
     require(trialCalls >= 1, "trialCalls", trialCalls);
   }
 
@@ -120,8 +120,8 @@ public record OutlierRules(
         deviations,
         latencyFactor,
         baseEjection,
-        longestEjection,
-        mostEjected,
+        maxEjection,
+        maxEjectedShare,
         trialCalls);
   }
 
@@ -133,15 +133,15 @@ public record OutlierRules(
    */
   public OutlierRules deviations(double below) {
     return new OutlierRules(
-        failuresInRow,
+        consecutiveFailures,
         failureShare,
         minimumCalls,
         window,
         below,
         latencyFactor,
         baseEjection,
-        longestEjection,
-        mostEjected,
+        maxEjection,
+        maxEjectedShare,
         trialCalls);
   }
 
@@ -153,15 +153,15 @@ public record OutlierRules(
    */
   public OutlierRules latency(double factor) {
     return new OutlierRules(
-        failuresInRow,
+        consecutiveFailures,
         failureShare,
         minimumCalls,
         window,
         deviations,
         factor,
         baseEjection,
-        longestEjection,
-        mostEjected,
+        maxEjection,
+        maxEjectedShare,
         trialCalls);
   }
 
@@ -175,7 +175,7 @@ public record OutlierRules(
    */
   public OutlierRules ejections(Duration base, Duration longest, double most) {
     return new OutlierRules(
-        failuresInRow,
+        consecutiveFailures,
         failureShare,
         minimumCalls,
         window,

@@ -62,7 +62,7 @@ class OutlierDetectorTest {
         .isThrownBy(() ->
             OutlierRules.ofDefaults()
                 .ejections(Duration.ofSeconds(30), Duration.ofSeconds(10), 0.1))
-        .withMessageContaining("longestEjection=PT10S");
+        .withMessageContaining("maxEjection=PT10S");
   }
 
   private static List<CallTotals> same(int number, CallTotals window) {

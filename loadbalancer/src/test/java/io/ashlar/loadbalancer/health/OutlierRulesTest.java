@@ -10,16 +10,16 @@ class OutlierRulesTest {
   /** One value out of range in each line. */
   @ParameterizedTest
   @CsvSource({
-    "failuresInRow, -1, 0.5, 20, 1000, 1.9, 0, 1000, 2000, 0.3, 3",
+    "consecutiveFailures, -1, 0.5, 20, 1000, 1.9, 0, 1000, 2000, 0.3, 3",
     "failureShare, 5, 0, 20, 1000, 1.9, 0, 1000, 2000, 0.3, 3",
     "minimumCalls, 5, 0.5, 0, 1000, 1.9, 0, 1000, 2000, 0.3, 3",
     "window, 5, 0.5, 20, 0, 1.9, 0, 1000, 2000, 0.3, 3",
     "deviations, 5, 0.5, 20, 1000, -1, 0, 1000, 2000, 0.3, 3",
     "latencyFactor, 5, 0.5, 20, 1000, 1.9, 1, 1000, 2000, 0.3, 3",
     "baseEjection, 5, 0.5, 20, 1000, 1.9, 0, 0, 2000, 0.3, 3",
-    "longestEjection, 5, 0.5, 20, 1000, 1.9, 0, 1000, 999, 0.3, 3",
-    "mostEjected, 5, 0.5, 20, 1000, 1.9, 0, 1000, 2000, 1.1, 3",
-    "mostEjected, 5, 0.5, 20, 1000, 1.9, 0, 1000, 2000, -0.1, 3",
+    "maxEjection, 5, 0.5, 20, 1000, 1.9, 0, 1000, 999, 0.3, 3",
+    "maxEjectedShare, 5, 0.5, 20, 1000, 1.9, 0, 1000, 2000, 1.1, 3",
+    "maxEjectedShare, 5, 0.5, 20, 1000, 1.9, 0, 1000, 2000, -0.1, 3",
     "trialCalls, 5, 0.5, 20, 1000, 1.9, 0, 1000, 2000, 0.3, 0",
   })
   void refuseWhatIsOutOfRange(

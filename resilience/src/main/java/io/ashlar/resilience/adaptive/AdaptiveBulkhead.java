@@ -397,8 +397,8 @@ public final class AdaptiveBulkhead implements Guard {
     long permit;
     try {
       permit = acquire();
-    } catch (RuntimeException refusal) {
-      return CompletableFuture.failedFuture(refusal);
+    } catch (RuntimeException rejection) {
+      return CompletableFuture.failedFuture(rejection);
     }
     CompletionStage<T> stage = Calls.begin(call);
     if (Calls.hasSucceeded(stage)) {
@@ -410,7 +410,7 @@ public final class AdaptiveBulkhead implements Guard {
       private volatile Outcome outcome = Outcome.NONE;
 
       @Override
-      protected void onAnswer(@Nullable Object result, @Nullable Throwable failure) {
+      protected void onResult(@Nullable Object result, @Nullable Throwable failure) {
         outcome = judged(Attempt.outcome(attempt, failure), failure);
       }
 

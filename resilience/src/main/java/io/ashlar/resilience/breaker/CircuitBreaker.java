@@ -95,12 +95,12 @@ public final class CircuitBreaker implements Guard {
 
   private final String name;
   private final LongSupplier ticker;
-  private final LongAdder refused = new LongAdder();
+  private final LongAdder rejected = new LongAdder();
   private final LongAdder ignored = new LongAdder();
   private final LongAdder stale = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final LongAdder opened = new LongAdder();
-  private final AtomicLong brokenCallbacks = new AtomicLong();
+  private final AtomicLong failedCallbacks = new AtomicLong();
 
   /** Replaced by compare-and-set; immutable except for the counts of its windows and probes. */
   private volatile Phase phase;
@@ -177,8 +177,8 @@ public final class CircuitBreaker implements Guard {
     try {
       permit = acquire();
       start = startNanos();
-    } catch (RuntimeException refusal) {
-      return CompletableFuture.failedFuture(refusal);
+    } catch (RuntimeException rejection) {
+      return CompletableFuture.failedFuture(rejection);
     }
     CompletionStage<T> stage = Calls.begin(call);
     if (Calls.hasSucceeded(stage)) {
@@ -189,7 +189,7 @@ public final class CircuitBreaker implements Guard {
     Attempt attempt = Attempt.current();
     return new GuardedFuture<T>() {
       @Override
-      protected void onAnswer(@Nullable Object result, @Nullable Throwable failure) {
+      protected void onResult(@Nullable Object result, @Nullable Throwable failure) {
         release(permit, start, judged(Attempt.outcome(attempt, failure), result, failure));
       }
     }.follow(stage);
@@ -243,7 +243,7 @@ public final class CircuitBreaker implements Guard {
   }
 
   private long refuse() {
-    refused.increment();
+    rejected.increment();
     return Permit.NONE;
   }
 
@@ -572,7 +572,7 @@ public final class CircuitBreaker implements Guard {
 
   /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
   private void complain(String what, Throwable failure) {
-    long count = brokenCallbacks.incrementAndGet();
+    long count = failedCallbacks.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.warn("breaker={}, {}, {} such failures so far", name, what, count, failure);
     }
@@ -596,11 +596,11 @@ public final class CircuitBreaker implements Guard {
         counts.failed(),
         counts.slow(),
         present instanceof Probation probation ? probation.leased() : 0,
-        refused.sum(),
+        rejected.sum(),
         ignored.sum(),
         stale.sum(),
         expired.sum(),
-        brokenCallbacks.get(),
+        failedCallbacks.get(),
         opened.sum());
   }
 

@@ -1,10 +1,10 @@
 package io.ashlar.resilience.breaker;
 
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import java.util.Objects;
 
 /** The refusal of a circuit breaker. */
-public final class CircuitOpenException extends CallRefusedException {
+public final class CircuitOpenException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
   /** The state that refused the call. */

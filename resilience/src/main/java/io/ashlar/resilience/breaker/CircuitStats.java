@@ -9,13 +9,13 @@ package io.ashlar.resilience.breaker;
  * @param failed the failed calls in the window
  * @param slow the slow calls in the window, failed or not
  * @param probes the running probes
- * @param refused the refused calls since the breaker was built
+ * @param rejected the refused calls since the breaker was built
  * @param ignored the admitted calls that were not counted, because they said nothing about the
  *     service
  * @param stale the outcomes that changed nothing, because the state in which their calls were
  *     admitted, or the lease of their probe, had ended
  * @param expired the probes whose outcome did not arrive in time
- * @param brokenCallbacks the predicates and listeners that threw an exception
+ * @param failedCallbacks the predicates and listeners that threw an exception
  * @param opened how often the circuit has opened
  */
 public record CircuitStats(
@@ -24,11 +24,11 @@ public record CircuitStats(
     long failed,
     long slow,
     int probes,
-    long refused,
+    long rejected,
     long ignored,
     long stale,
     long expired,
-    long brokenCallbacks,
+    long failedCallbacks,
     long opened) {
 
   /**

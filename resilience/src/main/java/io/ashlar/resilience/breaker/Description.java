@@ -77,7 +77,7 @@ final class Description {
         stats.calls(),
         stats.failed(),
         stats.slow(),
-        stats.refused(),
+        stats.rejected(),
         stats.opened());
   }
 

@@ -130,7 +130,7 @@ public final class Bulkhead implements Guard {
 
     @Override
     void wake() {
-      Relay.run(super.admitted ? future::admit : () -> future.refuse(refusal()));
+      Relay.run(super.admitted ? future::admit : () -> future.refuse(rejection()));
     }
   }
 
@@ -236,20 +236,20 @@ public final class Bulkhead implements Guard {
     }
   }
 
-  private BulkheadFullException refusal() {
+  private BulkheadFullException rejection() {
     return new BulkheadFullException(name, limit, maxWait);
   }
 
   private void awaitPermit() {
     long wait = Waits.withinDeadline(maxWaitNanos);
     if (wait <= 0) {
-      throw refusal();
+      throw rejection();
     }
     WaitingThread waiter = new WaitingThread(ticker.getAsLong() + wait);
     Attempt attempt = Attempt.startWaiting();
     try {
       if (!enqueue(waiter) || !await(waiter)) {
-        throw refusal();
+        throw rejection();
       }
     } catch (InterruptedException e) {
       throw Calls.interrupted(e);
@@ -440,12 +440,12 @@ public final class Bulkhead implements Guard {
         if (enqueue(waiter)) {
           return wait == Waits.UNLIMITED
               ? waiter.future
-              : waiter.future.refuseAfter(waiter::leftNanos, SharedThreads.TIMER, this::refusal);
+              : waiter.future.refuseAfter(waiter::leftNanos, SharedThreads.TIMER, this::rejection);
         }
-        waiter.future.refuse(refusal());
+        waiter.future.refuse(rejection());
         return waiter.future;
       }
-      return CompletableFuture.failedFuture(refusal());
+      return CompletableFuture.failedFuture(rejection());
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }

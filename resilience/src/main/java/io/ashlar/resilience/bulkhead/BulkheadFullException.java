@@ -1,11 +1,11 @@
 package io.ashlar.resilience.bulkhead;
 
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The refusal of a bulkhead without a free permit. */
-public final class BulkheadFullException extends CallRefusedException {
+public final class BulkheadFullException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
   /** The number of permits. */

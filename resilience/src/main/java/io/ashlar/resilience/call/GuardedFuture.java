@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The future of a guard that makes one call. It follows the call's stage, or the future of the next
  * guard, and neither completes nor cancels it.
  *
- * <p>Subclasses record the outcome in {@link #onAnswer} and return permits in {@link #onEnd}. Both
+ * <p>Subclasses record the outcome in {@link #onResult} and return permits in {@link #onEnd}. Both
  * run before the caller can see the answer.
  *
  * @param <T> the type of the result
@@ -35,7 +35,7 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
   public GuardedFuture() {}
 
   /** Called once with the outcome of the call. */
-  protected void onAnswer(@Nullable Object result, @Nullable Throwable failure) {}
+  protected void onResult(@Nullable Object result, @Nullable Throwable failure) {}
 
   /** Called once when the work has ended. */
   protected void onEnd() {}
@@ -73,7 +73,7 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
   public final boolean answered(@Nullable T result, @Nullable Throwable failure, boolean ended) {
     boolean claimed;
     try {
-      onAnswer(result, failure);
+      onResult(result, failure);
       if (ended) {
         onEnd();
       }

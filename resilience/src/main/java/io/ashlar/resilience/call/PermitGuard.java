@@ -37,8 +37,8 @@ public abstract class PermitGuard implements Guard {
     Objects.requireNonNull(call, "call");
     try {
       acquire();
-    } catch (RuntimeException refusal) {
-      return CompletableFuture.failedFuture(refusal);
+    } catch (RuntimeException rejection) {
+      return CompletableFuture.failedFuture(rejection);
     }
     CompletionStage<T> stage = Calls.begin(call);
     if (Calls.hasSucceeded(stage)) {

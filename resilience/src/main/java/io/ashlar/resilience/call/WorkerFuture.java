@@ -1,7 +1,7 @@
 package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Call;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class WorkerFuture<T extends @Nullable Object> extends CallFuture<T
             nothing -> {}) {
           @Override
           protected void onNeverBegins() {
-            answer(null, new CallRefusedException("worker", "the call did not begin", 0), true);
+            answer(null, new CallRejectedException("worker", "the call did not begin", 0), true);
           }
 
           // The caller's context could not be entered.

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * that the answer depends on, for example the user if users see different data. For the same
  * reason, the call runs in the context of no caller: without MDC, deadline or registered context.
  *
- * <p>A key can fail alone ({@link Answer#failure}). A key without an answer fails with a {@link
+ * <p>A key can fail alone ({@link BatchResult#failure}). A key without an answer fails with a {@link
  * io.ashlar.resilience.ResilienceException}. Only if the batch as a whole fails do all of its
  * requests fail.
  *
@@ -175,8 +175,8 @@ public final class Collapser<K, V extends @Nullable Object> {
   private void send(Batch<K, V> batch) {
     try {
       executor.execute(() -> callFor(batch));
-    } catch (RuntimeException refused) {
-      failAll(batch, refused);
+    } catch (RuntimeException rejected) {
+      failAll(batch, rejected);
     }
   }
 
@@ -186,7 +186,7 @@ public final class Collapser<K, V extends @Nullable Object> {
       return;
     }
     List<K> keys = List.copyOf(batch.requests.keySet());
-    CompletionStage<Map<K, Answer<V>>> stage =
+    CompletionStage<Map<K, BatchResult<V>>> stage =
         Calls.begin(() -> Context.none().call(() -> answered(keys)));
     stage.handle((answers, failure) -> {
       if (failure != null) {
@@ -199,13 +199,13 @@ public final class Collapser<K, V extends @Nullable Object> {
   }
 
   /** Declares fewer exceptions than the call, for the lambda above. */
-  private CompletionStage<Map<K, Answer<V>>> answered(List<K> keys) throws Exception {
+  private CompletionStage<Map<K, BatchResult<V>>> answered(List<K> keys) throws Exception {
     return call.answer(keys);
   }
 
-  private void handOut(Batch<K, V> batch, Map<K, Answer<V>> answers) {
+  private void handOut(Batch<K, V> batch, Map<K, BatchResult<V>> answers) {
     batch.requests.forEach((key, requests) -> {
-      Answer<V> answer = answerFor(key, answers);
+      BatchResult<V> answer = answerFor(key, answers);
       boolean claimed = false;
       for (CompletableFuture<V> request : requests) {
         claimed |= answer.completes(request);
@@ -217,12 +217,12 @@ public final class Collapser<K, V extends @Nullable Object> {
   }
 
   /** If the map throws for one key, only that key fails. */
-  private Answer<V> answerFor(K key, Map<K, Answer<V>> answers) {
+  private BatchResult<V> answerFor(K key, Map<K, BatchResult<V>> answers) {
     try {
-      Answer<V> answer = answers.get(key);
-      return answer == null ? Answer.failure(new MissingAnswerException(key)) : answer;
+      BatchResult<V> answer = answers.get(key);
+      return answer == null ? BatchResult.failure(new MissingAnswerException(key)) : answer;
     } catch (RuntimeException | Error failure) {
-      return Answer.failure(failure);
+      return BatchResult.failure(failure);
     }
   }
 

@@ -3,7 +3,7 @@ package io.ashlar.resilience.event;
 import io.ashlar.resilience.ResilienceEvent;
 import io.ashlar.resilience.breaker.CircuitTransition;
 import io.ashlar.resilience.hedge.HedgeEvent;
-import io.ashlar.resilience.pipeline.CallRefused;
+import io.ashlar.resilience.pipeline.CallRejected;
 import io.ashlar.resilience.pipeline.TimeLimitExceeded;
 import io.ashlar.resilience.retry.RetryEvent;
 import java.util.Objects;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code ashlar.resilience.CircuitTransition}</td><td>{@code from}, {@code to}</td></tr>
  *   <tr><td>{@code ashlar.resilience.Retry}</td><td>{@code attempt}, {@code delay}, {@code failure}: a class</td></tr>
  *   <tr><td>{@code ashlar.resilience.Hedge}</td><td>{@code attempt}, {@code delay}</td></tr>
- *   <tr><td>{@code ashlar.resilience.CallRefused}</td><td>{@code refusal}: a class, {@code retryAfter}</td></tr>
+ *   <tr><td>{@code ashlar.resilience.CallRejected}</td><td>{@code rejection}: a class, {@code retryAfter}</td></tr>
  *   <tr><td>{@code ashlar.resilience.TimeLimitExceeded}</td><td>{@code limit}</td></tr>
  * </table>
  *
@@ -49,8 +49,8 @@ public final class FlightRecorderEvents implements Consumer<ResilienceEvent> {
       new Repetition(retry).commit();
     } else if (event instanceof HedgeEvent hedge) {
       new ExtraAttempt(hedge).commit();
-    } else if (event instanceof CallRefused refused) {
-      new Refusal(refused).commit();
+    } else if (event instanceof CallRejected rejected) {
+      new Rejection(rejected).commit();
     } else if (event instanceof TimeLimitExceeded late) {
       new LostPatience(late).commit();
     }
@@ -125,25 +125,25 @@ public final class FlightRecorderEvents implements Consumer<ResilienceEvent> {
     }
   }
 
-  @Name("ashlar.resilience.CallRefused")
+  @Name("ashlar.resilience.CallRejected")
   @Label("Call Refused")
   @Category({"Ashlar", "Resilience"})
   @StackTrace(false)
-  static final class Refusal extends Event {
+  static final class Rejection extends Event {
     @Label("Name")
     final String name;
 
-    @Label("Refusal")
-    final Class<?> refusal;
+    @Label("Rejection")
+    final Class<?> rejection;
 
     @Label("Retry After")
     @Timespan(Timespan.NANOSECONDS)
     final long retryAfter;
 
-    Refusal(CallRefused refused) {
-      name = refused.name();
-      refusal = refused.refusal().getClass();
-      retryAfter = refused.refusal().retryAfterNanos();
+    Rejection(CallRejected rejected) {
+      name = rejected.name();
+      rejection = rejected.rejection().getClass();
+      retryAfter = rejected.rejection().retryAfterNanos();
     }
   }
 

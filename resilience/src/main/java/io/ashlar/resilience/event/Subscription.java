@@ -67,9 +67,9 @@ public final class Subscription implements AutoCloseable {
     if (!events.isEmpty() && atWork.compareAndSet(false, true)) {
       try {
         executor.execute(this::work);
-      } catch (RuntimeException | Error refused) {
+      } catch (RuntimeException | Error rejected) {
         atWork.set(false);
-        complain("no thread for a listener", refused);
+        complain("no thread for a listener", rejected);
       }
     }
   }

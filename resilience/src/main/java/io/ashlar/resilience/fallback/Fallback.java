@@ -45,7 +45,7 @@ public final class Fallback<T extends @Nullable Object> {
 
   /** One step of the chain. */
   record Step<T extends @Nullable Object>(
-      Predicate<? super Throwable> applies, FallbackBuilder.Answer<? extends T> answer) {}
+      Predicate<? super Throwable> applies, FallbackBuilder.Alternative<? extends T> answer) {}
 
   Fallback(List<Step<T>> steps) {
     this.steps = List.copyOf(steps);

@@ -20,7 +20,7 @@ public final class FallbackBuilder<T extends @Nullable Object> {
    * @param <T> the type of the result
    */
   @FunctionalInterface
-  public interface Answer<T extends @Nullable Object> {
+  public interface Alternative<T extends @Nullable Object> {
     /**
      * Returns another result.
      *
@@ -39,7 +39,7 @@ public final class FallbackBuilder<T extends @Nullable Object> {
    * @param answer supplies the result
    * @return this builder
    */
-  public FallbackBuilder<T> to(Answer<? extends T> answer) {
+  public FallbackBuilder<T> to(Alternative<? extends T> answer) {
     return to(failure -> true, answer);
   }
 
@@ -50,7 +50,7 @@ public final class FallbackBuilder<T extends @Nullable Object> {
    * @param answer supplies the result
    * @return this builder
    */
-  public FallbackBuilder<T> to(Predicate<? super Throwable> applies, Answer<? extends T> answer) {
+  public FallbackBuilder<T> to(Predicate<? super Throwable> applies, Alternative<? extends T> answer) {
     Objects.requireNonNull(applies, "applies");
     Objects.requireNonNull(answer, "answer");
     steps.add(new Fallback.Step<>(applies, answer));

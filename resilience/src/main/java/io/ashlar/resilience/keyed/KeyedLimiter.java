@@ -56,7 +56,7 @@ public final class KeyedLimiter {
   private final String name;
   private final LongSupplier ticker;
   private final long origin;
-  private final LongAdder refused = new LongAdder();
+  private final LongAdder rejected = new LongAdder();
 
   /** One change at a time. */
   private final ReentrantLock changing = new ReentrantLock();
@@ -182,7 +182,7 @@ public final class KeyedLimiter {
     Terms now = terms;
     long wait = permits > now.burst ? RateLimiter.NEVER : charge(hashed, permits, nowNanos, now);
     if (wait != 0) {
-      refused.increment();
+      rejected.increment();
     }
     return wait;
   }
@@ -212,7 +212,7 @@ public final class KeyedLimiter {
 
   /**
    * Returns unused permits of a key, to the parent too. Permits taken from a bucket that new keys
-   * share (see {@link #crowdedRequests}) stay taken.
+   * share (see {@link #overflowRequests}) stay taken.
    *
    * @param key the key
    * @param permits at least 1
@@ -269,8 +269,8 @@ public final class KeyedLimiter {
    *
    * @return the number since the limiter was built
    */
-  public long refused() {
-    return refused.sum();
+  public long rejected() {
+    return rejected.sum();
   }
 
   /**
@@ -279,7 +279,7 @@ public final class KeyedLimiter {
    *
    * @return the number since the limiter was built
    */
-  public long crowdedRequests() {
+  public long overflowRequests() {
     return table.crowded();
   }
 

@@ -1,11 +1,11 @@
 package io.ashlar.resilience.limiter;
 
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The refusal of a rate limiter. */
-public final class RateLimitedException extends CallRefusedException {
+public final class RateLimitedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
   /** The requested number of permits. */

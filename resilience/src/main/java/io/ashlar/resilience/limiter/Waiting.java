@@ -56,7 +56,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
     void refund(long permits);
 
     /** Returns the refusal of a request. */
-    RateLimitedException refusal(long permits, long waitNanos);
+    RateLimitedException rejection(long permits, long waitNanos);
   }
 
   private static final class WaitingThread extends Waiter {
@@ -180,7 +180,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
         future.admit();
       } else if (isHopeless(this, wait, left)) {
         stop();
-        future.refuse(limiter.refusal(1, wait));
+        future.refuse(limiter.rejection(1, wait));
       } else {
         timer =
             SharedThreads.TIMER.schedule(

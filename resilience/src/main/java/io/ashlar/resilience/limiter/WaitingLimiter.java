@@ -56,7 +56,7 @@ abstract sealed class WaitingLimiter implements RateLimiter, Waiting.Limiter
   }
 
   @Override
-  public final RateLimitedException refusal(long permits, long waitNanos) {
+  public final RateLimitedException rejection(long permits, long waitNanos) {
     return new RateLimitedException(name, permits, waitNanos, maxWait);
   }
 
@@ -78,7 +78,7 @@ abstract sealed class WaitingLimiter implements RateLimiter, Waiting.Limiter
     long most = mostNanos(wait, maxWaitNanos);
     long missing = maySucceed(wait, most) ? waiting.await(this, permits, most) : wait;
     if (missing != 0) {
-      throw refusal(permits, missing);
+      throw rejection(permits, missing);
     }
   }
 
@@ -99,7 +99,7 @@ abstract sealed class WaitingLimiter implements RateLimiter, Waiting.Limiter
         long most = mostNanos(wait, maxWaitNanos);
         return maySucceed(wait, most)
             ? waiting.awaitAsync(this, most, call)
-            : CompletableFuture.failedFuture(refusal(1, wait));
+            : CompletableFuture.failedFuture(rejection(1, wait));
       }
     } catch (RuntimeException brokenTicker) {
       return CompletableFuture.failedFuture(brokenTicker);

@@ -12,7 +12,7 @@ import io.ashlar.resilience.fallback.Fallback;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.keyed.KeyedLimiter;
 import io.ashlar.resilience.limiter.RateLimiter;
-import io.ashlar.resilience.pipeline.CallRefused;
+import io.ashlar.resilience.pipeline.CallRejected;
 import io.ashlar.resilience.redis.RedisLimiter;
 import io.ashlar.resilience.registry.Registry;
 import io.ashlar.resilience.retry.Retry;
@@ -58,19 +58,19 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code circuitbreaker.rate}, {@code circuitbreaker.slow.rate}</td><td></td><td>share of failed and of slow calls in the window,
  *   from 0 to 1</td></tr>
  *   <tr><td>{@code circuitbreaker.opened}</td><td></td><td>how often the circuit has opened</td></tr>
- *   <tr><td>{@code circuitbreaker.calls}</td><td>{@code outcome=refused|ignored|stale|expired}</td><td>calls that no window counted</td></tr>
- *   <tr><td>{@code refused}</td><td>{@code exception}: its class</td><td>calls that a pipeline refused, see {@link #refusals}</td></tr>
+ *   <tr><td>{@code circuitbreaker.calls}</td><td>{@code outcome=rejected|ignored|stale|expired}</td><td>calls that no window counted</td></tr>
+ *   <tr><td>{@code rejected}</td><td>{@code exception}: its class</td><td>calls that a pipeline refused, see {@link #rejections}</td></tr>
  *   <tr><td>{@code ratelimiter.wait}</td><td></td><td>time until a permit is free</td></tr>
- *   <tr><td>{@code keyedlimiter.refused}, {@code keyedlimiter.crowded}</td><td></td><td>refused requests, and those that used a shared
+ *   <tr><td>{@code keyedlimiter.rejected}, {@code keyedlimiter.crowded}</td><td></td><td>refused requests, and those that used a shared
  *   bucket</td></tr>
- *   <tr><td>{@code redislimiter.refused}, {@code redislimiter.local}</td><td></td><td>refused requests, and those decided without
+ *   <tr><td>{@code redislimiter.rejected}, {@code redislimiter.local}</td><td></td><td>refused requests, and those decided without
  *   Redis</td></tr>
  *   <tr><td>{@code bulkhead.inflight}, {@code bulkhead.limit}, {@code bulkhead.queue}</td><td></td><td>running calls, permits, waiting callers;
  *   each kind of bulkhead has those that it knows</td></tr>
  *   <tr><td>{@code shedder.inflight}, {@code shedder.limit}, {@code shedder.queue}</td><td></td><td>the same for a load shedder</td></tr>
  *   <tr><td>{@code shedder.overloaded}</td><td></td><td>1 while the newest requests go first, otherwise 0</td></tr>
  *   <tr><td>{@code shedder.shed}</td><td>{@code criticality}, {@code reason}</td><td>refused requests</td></tr>
- *   <tr><td>{@code throttle.refusal.probability}</td><td></td><td>share of requests that a client does not send</td></tr>
+ *   <tr><td>{@code throttle.rejection.probability}</td><td></td><td>share of requests that a client does not send</td></tr>
  *   <tr><td>{@code hedge.attempts}</td><td>{@code outcome=made|won|unaffordable}</td><td>extra attempts, those that were faster, and those that
  *   the budget prevented</td></tr>
  *   <tr><td>{@code retry.attempts}</td><td></td><td>attempts after a first one</td></tr>
@@ -93,10 +93,10 @@ public final class ResilienceMetrics implements MeterBinder {
   private final List<Consumer<? super MeterRegistry>> bindings = new CopyOnWriteArrayList<>();
 
   /** By the name of the guard that refused, and by the class of the exception. */
-  private final Registry<Registry<Refusals>> refusals =
-      Registry.of(name -> Registry.of(exception -> new Refusals(name, exception, new LongAdder())));
+  private final Registry<Registry<Rejections>> rejections =
+      Registry.of(name -> Registry.of(exception -> new Rejections(name, exception, new LongAdder())));
 
-  private record Refusals(String name, String exception, LongAdder count) {}
+  private record Rejections(String name, String exception, LongAdder count) {}
 
   /** Creates an object without meters. */
   public ResilienceMetrics() {}
@@ -104,7 +104,7 @@ public final class ResilienceMetrics implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     Objects.requireNonNull(registry, "registry");
-    bindRefusals(registry);
+    bindRejections(registry);
     bindings.forEach(binding -> binding.accept(registry));
   }
 
@@ -197,7 +197,7 @@ public final class ResilienceMetrics implements MeterBinder {
     meters.gauge("window.calls", outcome("slow"), judged, stat(CircuitStats::slow));
     meters.counter("opened", Tags.empty(), "How often it opened", stat(CircuitStats::opened));
     String uncounted = "Calls that no window counted";
-    meters.counter("calls", outcome("refused"), uncounted, stat(CircuitStats::refused));
+    meters.counter("calls", outcome("rejected"), uncounted, stat(CircuitStats::rejected));
     meters.counter("calls", outcome("ignored"), uncounted, stat(CircuitStats::ignored));
     meters.counter("calls", outcome("stale"), uncounted, stat(CircuitStats::stale));
     meters.counter("calls", outcome("expired"), uncounted, stat(CircuitStats::expired));
@@ -208,27 +208,27 @@ public final class ResilienceMetrics implements MeterBinder {
    * because a refusal should cost next to nothing.
    *
    * <pre>{@code
-   * Pipeline.builder().rateLimiter(limiter).onEvent(metrics.refusals()).build();
+   * Pipeline.builder().rateLimiter(limiter).onEvent(metrics.rejections()).build();
    * }</pre>
    *
    * @return a listener for pipelines and event streams; it ignores other events
    */
-  public Consumer<ResilienceEvent> refusals() {
+  public Consumer<ResilienceEvent> rejections() {
     return event -> {
-      if (event instanceof CallRefused refused) {
-        String exception = refused.refusal().getClass().getSimpleName();
-        refusals.get(refused.name()).get(exception).count.increment();
+      if (event instanceof CallRejected rejected) {
+        String exception = rejected.rejection().getClass().getSimpleName();
+        rejections.get(rejected.name()).get(exception).count.increment();
       }
     };
   }
 
-  private void bindRefusals(MeterRegistry registry) {
-    refusals.forEach(byException ->
-        byException.forEach(refused ->
-            new Meters<>("", refused.name, refused.count, registry)
+  private void bindRejections(MeterRegistry registry) {
+    rejections.forEach(byException ->
+        byException.forEach(rejected ->
+            new Meters<>("", rejected.name, rejected.count, registry)
                 .counter(
-                    "refused",
-                    Tags.of("exception", refused.exception),
+                    "rejected",
+                    Tags.of("exception", rejected.exception),
                     "Calls that a pipeline refused",
                     LongAdder::sum)));
   }
@@ -272,12 +272,12 @@ public final class ResilienceMetrics implements MeterBinder {
     bindings.add(registry -> {
       Meters<KeyedLimiter> meters =
           new Meters<>("keyedlimiter.", limiter.name(), limiter, registry);
-      meters.counter("refused", Tags.empty(), "Requests refused", KeyedLimiter::refused);
+      meters.counter("rejected", Tags.empty(), "Requests rejected", KeyedLimiter::rejected);
       meters.counter(
           "crowded",
           Tags.empty(),
           "Requests that had to share a bucket",
-          KeyedLimiter::crowdedRequests);
+          KeyedLimiter::overflowRequests);
     });
     return this;
   }
@@ -293,9 +293,9 @@ public final class ResilienceMetrics implements MeterBinder {
     bindings.add(registry -> {
       Meters<RedisLimiter> meters =
           new Meters<>("redislimiter.", limiter.name(), limiter, registry);
-      meters.counter("refused", Tags.empty(), "Requests refused", RedisLimiter::refused);
+      meters.counter("rejected", Tags.empty(), "Requests rejected", RedisLimiter::rejected);
       meters.counter(
-          "local", Tags.empty(), "Requests answered without Redis", RedisLimiter::answeredLocally);
+          "local", Tags.empty(), "Requests answered without Redis", RedisLimiter::decidedLocally);
     });
     return this;
   }
@@ -436,10 +436,10 @@ public final class ResilienceMetrics implements MeterBinder {
     bindings.add(registry ->
         new Meters<>("throttle.", throttle.name(), throttle, registry)
             .gauge(
-                "refusal.probability",
+                "rejection.probability",
                 Tags.empty(),
                 "Share of requests that the client keeps to itself",
-                ClientThrottle::refusalProbability));
+                ClientThrottle::rejectionProbability));
     return this;
   }
 

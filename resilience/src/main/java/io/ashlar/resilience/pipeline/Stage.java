@@ -1,7 +1,7 @@
 package io.ashlar.resilience.pipeline;
 
 import io.ashlar.resilience.Call;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.Guard;
@@ -77,7 +77,7 @@ sealed interface Stage {
     public <T extends @Nullable Object, X extends Exception> T run(Call<T, X> call) throws X {
       try {
         return next.run(call);
-      } catch (CallRefusedException | TimeLimitExceededException failure) {
+      } catch (CallRejectedException | TimeLimitExceededException failure) {
         notifyListener(failure);
         throw failure;
       }
@@ -91,7 +91,7 @@ sealed interface Stage {
           ? stage
           : new GuardedFuture<T>() {
             @Override
-            protected void onAnswer(@Nullable Object result, @Nullable Throwable failure) {
+            protected void onResult(@Nullable Object result, @Nullable Throwable failure) {
               notifyListener(failure);
             }
           }.follow(stage);
@@ -99,8 +99,8 @@ sealed interface Stage {
 
     private void notifyListener(@Nullable Throwable failure) {
       try {
-        if (failure instanceof CallRefusedException refusal) {
-          listener.accept(new CallRefused(refusal.name(), refusal));
+        if (failure instanceof CallRejectedException rejection) {
+          listener.accept(new CallRejected(rejection.name(), rejection));
         } else if (failure instanceof TimeLimitExceededException late) {
           listener.accept(new TimeLimitExceeded(late.name(), late.limit()));
         }
@@ -133,8 +133,8 @@ sealed interface Stage {
         Call<? extends CompletionStage<T>, ?> call) {
       try {
         return deadline().callAsync(() -> next.begin(call));
-      } catch (RuntimeException refusal) {
-        return CompletableFuture.failedFuture(refusal);
+      } catch (RuntimeException rejection) {
+        return CompletableFuture.failedFuture(rejection);
       }
     }
 
@@ -159,11 +159,11 @@ sealed interface Stage {
         if (retry.isFinal(null, failure)) {
           throw failure;
         }
-        return retry.repeat(() -> next.run(call), start, null, failure);
+        return retry.retryAfterFirstAttempt(() -> next.run(call), start, null, failure);
       }
       return retry.isFinal(result, null)
           ? result
-          : retry.repeat(() -> next.run(call), start, result, null);
+          : retry.retryAfterFirstAttempt(() -> next.run(call), start, result, null);
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class RedisLimiter {
   private final Script script;
   private final CircuitBreaker breaker;
   private final KeyedLimiter degraded;
-  private final LongAdder refused = new LongAdder();
+  private final LongAdder rejected = new LongAdder();
   private final LongAdder local = new LongAdder();
   private final LongAdder failures = new LongAdder();
 
@@ -150,7 +150,7 @@ public final class RedisLimiter {
       }
     }
     if (wait != 0) {
-      refused.increment();
+      rejected.increment();
     }
     return wait;
   }
@@ -239,8 +239,8 @@ public final class RedisLimiter {
    *
    * @return the number since the limiter was built
    */
-  public long refused() {
-    return refused.sum();
+  public long rejected() {
+    return rejected.sum();
   }
 
   /**
@@ -248,7 +248,7 @@ public final class RedisLimiter {
    *
    * @return the number since the limiter was built
    */
-  public long answeredLocally() {
+  public long decidedLocally() {
     return local.sum();
   }
 

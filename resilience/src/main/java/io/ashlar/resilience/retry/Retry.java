@@ -78,7 +78,7 @@ public final class Retry implements Guard {
   private final LongAdder exhausted = new LongAdder();
   private final AtomicLong unaffordable = new AtomicLong();
   private final AtomicLong nested = new AtomicLong();
-  private final AtomicLong brokenCallbacks = new AtomicLong();
+  private final AtomicLong failedCallbacks = new AtomicLong();
 
   Retry(RetryBuilder.Options options) {
     this.options = options;
@@ -128,9 +128,9 @@ public final class Retry implements Guard {
       if (isFinal(null, failure)) {
         throw failure;
       }
-      return repeat(call, start, null, failure);
+      return retryAfterFirstAttempt(call, start, null, failure);
     }
-    return isFinal(result, null) ? result : repeat(call, start, result, null);
+    return isFinal(result, null) ? result : retryAfterFirstAttempt(call, start, result, null);
   }
 
   /**
@@ -149,7 +149,7 @@ public final class Retry implements Guard {
    *
    * @param result the result; ignored if the attempt threw an exception
    * @param failure the exception, or null
-   * @return false if the call should be {@linkplain #repeat repeated}
+   * @return false if the call should be {@linkplain #retryAfterFirstAttempt repeated}
    */
   public boolean isFinal(@Nullable Object result, @Nullable Throwable failure) {
     return isFinal(result, failure, false);
@@ -167,7 +167,7 @@ public final class Retry implements Guard {
    * @return the result of the last attempt
    * @throws X if the last attempt throws it
    */
-  public <T extends @Nullable Object, X extends Exception> T repeat(
+  public <T extends @Nullable Object, X extends Exception> T retryAfterFirstAttempt(
       Call<T, X> call, long startNanos, @Nullable T firstResult, @Nullable Throwable firstFailure)
       throws X {
     Objects.requireNonNull(call, "call");
@@ -410,7 +410,7 @@ public final class Retry implements Guard {
 
   /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
   private void complain(String what, Throwable failure) {
-    long count = brokenCallbacks.incrementAndGet();
+    long count = failedCallbacks.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.warn("retry={}, {}, {} such failures so far", options.name(), what, count, failure);
     }
@@ -428,7 +428,7 @@ public final class Retry implements Guard {
         exhausted.sum(),
         unaffordable.get(),
         nested.get(),
-        brokenCallbacks.get());
+        failedCallbacks.get());
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.ashlar.resilience.retry;
 
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.call.SharedThreads;
 import java.time.Duration;
@@ -63,7 +63,7 @@ public final class RetryBuilder {
   RetryBuilder() {}
 
   private static @Nullable Duration ofRefusal(Throwable failure) {
-    return failure instanceof CallRefusedException refusal ? refusal.retryAfter() : null;
+    return failure instanceof CallRejectedException rejection ? rejection.retryAfter() : null;
   }
 
   /**

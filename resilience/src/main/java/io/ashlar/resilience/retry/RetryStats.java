@@ -8,7 +8,7 @@ package io.ashlar.resilience.retry;
  * @param exhausted the calls that ended because there were no attempts or there was no time left
  * @param unaffordable the calls that ended because the budget was empty
  * @param nested the retries within a repeated attempt of another retry, where attempts multiply
- * @param brokenCallbacks the predicates, backoffs and listeners that threw an exception
+ * @param failedCallbacks the predicates, backoffs and listeners that threw an exception
  */
 public record RetryStats(
     long retries,
@@ -16,4 +16,4 @@ public record RetryStats(
     long exhausted,
     long unaffordable,
     long nested,
-    long brokenCallbacks) {}
+    long failedCallbacks) {}

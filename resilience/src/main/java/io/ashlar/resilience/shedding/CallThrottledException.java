@@ -1,9 +1,9 @@
 package io.ashlar.resilience.shedding;
 
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 
 /** The refusal of a {@link ClientThrottle}. */
-final class CallThrottledException extends CallRefusedException {
+final class CallThrottledException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
   /** The probability of the refusal. */

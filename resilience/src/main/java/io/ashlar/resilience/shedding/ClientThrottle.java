@@ -162,7 +162,7 @@ public final class ClientThrottle implements Guard {
    *
    * @return from 0 to below 1
    */
-  public double refusalProbability() {
+  public double rejectionProbability() {
     return probability(slice());
   }
 
@@ -180,7 +180,7 @@ public final class ClientThrottle implements Guard {
 
   private void acquire() {
     if (!tryAcquire()) {
-      throw new CallThrottledException(name, refusalProbability());
+      throw new CallThrottledException(name, rejectionProbability());
     }
   }
 
@@ -205,8 +205,8 @@ public final class ClientThrottle implements Guard {
     Objects.requireNonNull(call, "call");
     try {
       acquire();
-    } catch (RuntimeException refusal) {
-      return CompletableFuture.failedFuture(refusal);
+    } catch (RuntimeException rejection) {
+      return CompletableFuture.failedFuture(rejection);
     }
     CompletionStage<T> stage = Calls.begin(call);
     if (Calls.hasSucceeded(stage)) {
@@ -216,7 +216,7 @@ public final class ClientThrottle implements Guard {
     Attempt attempt = Attempt.current();
     return new GuardedFuture<T>() {
       @Override
-      protected void onAnswer(@Nullable Object result, @Nullable Throwable failure) {
+      protected void onResult(@Nullable Object result, @Nullable Throwable failure) {
         release(judged(Attempt.outcome(attempt, failure), failure));
       }
     }.follow(stage);

@@ -1,10 +1,10 @@
 package io.ashlar.resilience.shedding;
 
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import java.util.Objects;
 
 /** The refusal of a {@link LoadShedder}. */
-public final class LoadShedException extends CallRefusedException {
+public final class LoadShedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
   /** The class of the request. */

@@ -139,7 +139,7 @@ public final class LoadShedder implements Guard {
     @Override
     void settled() {
       if (fate() == Fate.SHED) {
-        future.refuse(refusal(this));
+        future.refuse(rejection(this));
       } else {
         future.admit();
       }
@@ -354,11 +354,11 @@ public final class LoadShedder implements Guard {
       }
     }
     if (!keeps) {
-      throw refusal(waiter);
+      throw rejection(waiter);
     }
   }
 
-  private LoadShedException refusal(Waiter waiter) {
+  private LoadShedException rejection(Waiter waiter) {
     ShedReason reason = waiter.reason();
     return new LoadShedException(
         name,
@@ -588,7 +588,7 @@ public final class LoadShedder implements Guard {
         : waiter.future.refuseAfter(
             () -> waiter.deadlineNanos - ticker.getAsLong(),
             SharedThreads.TIMER,
-            () -> refusal(waiter));
+            () -> rejection(waiter));
   }
 
   @Override

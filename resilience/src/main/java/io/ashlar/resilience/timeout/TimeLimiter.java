@@ -2,7 +2,7 @@ package io.ashlar.resilience.timeout;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.Guard;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Three exceptions</b> tell what happened: {@link TimeLimitExceededException} if this limit
  * expired during the call, {@link CallAbandonedException} if the caller's own {@link Deadline}
- * passed first, and {@link CallRefusedException} if the call had not begun, for example because the
+ * passed first, and {@link CallRejectedException} if the call had not begun, for example because the
  * executor was full. Only the first one counts against the service.
  *
  * <p><b>An interrupt hits this call or none</b>: it is not sent after the call has ended, and it is
@@ -173,7 +173,7 @@ public final class TimeLimiter implements Guard {
       workers.execute(task);
     } catch (RejectedExecutionException full) {
       task.abandon();
-      throw new CallRefusedException(name, "the executor of time limiter " + name + " is full", 0);
+      throw new CallRejectedException(name, "the executor of time limiter " + name + " is full", 0);
     }
     try {
       return task.get(budget.nanos, TimeUnit.NANOSECONDS);
@@ -221,7 +221,7 @@ public final class TimeLimiter implements Guard {
       return (budget.outersExpiry == null ? attempt.expiry() : budget.outersExpiry).get();
     }
     return budget.outersExpiry == null
-        ? new CallRefusedException(
+        ? new CallRejectedException(
             name, "time limit " + name + " expired before the call began, limit=" + limit, 0)
         : new DeadlineExceededException(name);
   }
@@ -235,7 +235,7 @@ public final class TimeLimiter implements Guard {
       result = Calls.make(() -> bound(call, budget, attempt));
     } catch (Throwable failure) {
       timer.cancel(false);
-      if (interrupter.hasFired() && !(failure instanceof CallRefusedException)) {
+      if (interrupter.hasFired() && !(failure instanceof CallRejectedException)) {
         throw interrupter.reason();
       }
       throw failure; // a refusal inside says more: the call has not begun

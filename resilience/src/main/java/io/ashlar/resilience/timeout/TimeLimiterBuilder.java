@@ -50,7 +50,7 @@ public final class TimeLimiterBuilder {
    * threads that all limiters share, created on demand. The executor is never shut down here.
    *
    * @param executor runs tasks in other threads; if it rejects a task, the caller gets a {@link
-   *     io.ashlar.resilience.CallRefusedException}
+   *     io.ashlar.resilience.CallRejectedException}
    * @return this builder
    */
   public TimeLimiterBuilder executor(Executor executor) {

@@ -43,10 +43,10 @@ class CircuitBreakerExampleTest {
     assertThatThrownBy(() -> breaker.call(() -> 3))
         .isInstanceOfSatisfying(
             CircuitOpenException.class,
-            refusal -> {
-              assertThat(refusal.state()).isEqualTo(CircuitState.OPEN);
-              assertThat(refusal.retryAfter()).isEqualTo(Duration.ofSeconds(30));
-              assertThat(refusal.getStackTrace()).isEmpty();
+            rejection -> {
+              assertThat(rejection.state()).isEqualTo(CircuitState.OPEN);
+              assertThat(rejection.retryAfter()).isEqualTo(Duration.ofSeconds(30));
+              assertThat(rejection.getStackTrace()).isEmpty();
             })
         .hasMessage("circuit stock refused, state=OPEN, retryAfter=PT30S");
   }

@@ -62,7 +62,7 @@ class CircuitBreakerModelTest {
     long added;
     long enough = -1;
     Object[] slots = new Object[0];
-    long refused;
+    long rejected;
     long ignored;
     long stale;
     long expired;
@@ -125,7 +125,7 @@ class CircuitBreakerModelTest {
           return acquire(now);
         }
       }
-      refused++;
+      rejected++;
       return null;
     }
 
@@ -328,7 +328,7 @@ class CircuitBreakerModelTest {
       assertThat(stats.calls()).isEqualTo(model.log.isEmpty() ? 0 : model.counted(now, 0));
       assertThat(stats.failed()).isEqualTo(model.counted(now, CallWindow.FAILED));
       assertThat(stats.slow()).isEqualTo(model.counted(now, CallWindow.SLOW));
-      assertThat(stats.refused()).isEqualTo(model.refused);
+      assertThat(stats.rejected()).isEqualTo(model.rejected);
       assertThat(stats.ignored()).isEqualTo(model.ignored);
       assertThat(stats.stale()).isEqualTo(model.stale);
       assertThat(stats.expired()).isEqualTo(model.expired);

@@ -169,7 +169,7 @@ class CircuitBreakerTrapTest {
     assertThat(breaker.call(() -> "result")).isEqualTo("result");
 
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
-    assertThat(breaker.stats().brokenCallbacks()).isEqualTo(2);
+    assertThat(breaker.stats().failedCallbacks()).isEqualTo(2);
   }
 
   @Test
@@ -322,7 +322,7 @@ class CircuitBreakerTrapTest {
 
     assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
     assertThat(breaker.retryAfterNanos()).isEqualTo(WAIT.toNanos());
-    assertThat(breaker.stats().brokenCallbacks()).isEqualTo(1);
+    assertThat(breaker.stats().failedCallbacks()).isEqualTo(1);
   }
 
   @Test
@@ -422,7 +422,7 @@ class CircuitBreakerTrapTest {
 
     assertThat(seen)
         .containsExactly(new CircuitTransition("stock", CircuitState.CLOSED, CircuitState.OPEN, 1));
-    assertThat(breaker.stats().brokenCallbacks()).isEqualTo(1);
+    assertThat(breaker.stats().failedCallbacks()).isEqualTo(1);
   }
 
   @Test

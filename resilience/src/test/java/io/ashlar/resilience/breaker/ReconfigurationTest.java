@@ -229,7 +229,7 @@ class ReconfigurationTest {
     assertThat(breaker.name()).isEqualTo("stock");
     assertThat(breaker.describe()).contains("circuit breaker stock");
     assertThat(breaker.retryAfterNanos()).isEqualTo(SECOND.toNanos());
-    assertThat(breaker.stats().refused()).isEqualTo(1);
+    assertThat(breaker.stats().rejected()).isEqualTo(1);
     assertThat(breaker.stats().opened()).isEqualTo(1);
   }
 

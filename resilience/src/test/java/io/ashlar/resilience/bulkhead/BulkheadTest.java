@@ -36,7 +36,7 @@ class BulkheadTest {
     assertThat(bulkhead.tryAcquire()).isFalse();
     assertThatThrownBy(() -> bulkhead.call(() -> 1))
         .isInstanceOfSatisfying(
-            BulkheadFullException.class, refusal -> assertThat(refusal.limit()).isEqualTo(2))
+            BulkheadFullException.class, rejection -> assertThat(rejection.limit()).isEqualTo(2))
         .hasMessage("bulkhead stock is full, limit=2, maxWait=PT0S");
     bulkhead.release();
     assertThat(bulkhead.call(() -> 1)).isEqualTo(1);

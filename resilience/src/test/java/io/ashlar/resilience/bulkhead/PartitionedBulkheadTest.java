@@ -81,7 +81,7 @@ class PartitionedBulkheadTest {
 
     assertThatThrownBy(() -> bulkhead.forPartition("batch").call(() -> 1))
         .isInstanceOfSatisfying(
-            BulkheadFullException.class, refusal -> assertThat(refusal.limit()).isEqualTo(1))
+            BulkheadFullException.class, rejection -> assertThat(rejection.limit()).isEqualTo(1))
         .hasMessage("bulkhead stock/batch is full, limit=1");
   }
 

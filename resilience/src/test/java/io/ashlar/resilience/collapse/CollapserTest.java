@@ -35,14 +35,14 @@ class CollapserTest {
   }
 
   /** Answers with the square; key 13 fails, and of 99 nothing is said. */
-  private CompletionStage<Map<Integer, Answer<Integer>>> squares(List<Integer> keys) {
+  private CompletionStage<Map<Integer, BatchResult<Integer>>> squares(List<Integer> keys) {
     batches.add(keys);
-    Map<Integer, Answer<Integer>> answers = new HashMap<>();
+    Map<Integer, BatchResult<Integer>> answers = new HashMap<>();
     for (Integer key : keys) {
       if (key == 13) {
-        answers.put(key, Answer.failure(new IOException("unlucky")));
+        answers.put(key, BatchResult.failure(new IOException("unlucky")));
       } else if (key != 99) {
-        answers.put(key, Answer.value(key * key));
+        answers.put(key, BatchResult.value(key * key));
       }
     }
     return CompletableFuture.completedFuture(answers);
@@ -58,9 +58,9 @@ class CollapserTest {
     return CompletableFuture.completedStage(page);
   }
 
-  private CompletionStage<Map<Integer, Answer<String>>> fetchAll(List<Integer> ids) {
-    Map<Integer, Answer<String>> answers = new HashMap<>();
-    ids.forEach(id -> answers.put(id, Answer.value("item " + id)));
+  private CompletionStage<Map<Integer, BatchResult<String>>> fetchAll(List<Integer> ids) {
+    Map<Integer, BatchResult<String>> answers = new HashMap<>();
+    ids.forEach(id -> answers.put(id, BatchResult.value("item " + id)));
     return CompletableFuture.completedStage(answers);
   }
 
@@ -133,7 +133,7 @@ class CollapserTest {
             },
             keys -> CompletableFuture.failedFuture(new IOException("down")),
             keys ->
-                CompletableFuture.<Map<Integer, Answer<Integer>>>failedFuture(
+                CompletableFuture.<Map<Integer, BatchResult<Integer>>>failedFuture(
                         new IOException("down"))
                     .thenApply(answers -> answers));
 
@@ -191,7 +191,7 @@ class CollapserTest {
   @Test
   void handsOverAValueWhoseCallersHaveLeft() {
     List<Object> unclaimed = new ArrayList<>();
-    CompletableFuture<Map<Integer, Answer<Integer>>> answers = new CompletableFuture<>();
+    CompletableFuture<Map<Integer, BatchResult<Integer>>> answers = new CompletableFuture<>();
     Collapser<Integer, Integer> squares =
         Collapser.<Integer, Integer>builder(keys -> answers, timer)
             .window(Duration.ofHours(1))
@@ -206,7 +206,7 @@ class CollapserTest {
     unlucky.cancel(true);
     answers.complete(
         Map.of(
-            1, Answer.value(1), 2, Answer.value(4), 13, Answer.failure(new IOException("late"))));
+            1, BatchResult.value(1), 2, BatchResult.value(4), 13, BatchResult.failure(new IOException("late"))));
 
     assertThat(two).isCompletedWithValue(4);
     assertThat(unclaimed).containsExactly(1);
@@ -289,8 +289,8 @@ class CollapserTest {
     Collapser<Object, Integer> sizes =
         Collapser.<Object, Integer>builder(
                 keys -> {
-                  Map<Object, Answer<Integer>> answers = new HashMap<>();
-                  keys.forEach(key -> answers.put(key, Answer.value(keys.size())));
+                  Map<Object, BatchResult<Integer>> answers = new HashMap<>();
+                  keys.forEach(key -> answers.put(key, BatchResult.value(keys.size())));
                   return CompletableFuture.completedFuture(answers);
                 },
                 timer)
@@ -324,11 +324,11 @@ class CollapserTest {
                           private static final long serialVersionUID = 1L;
 
                           @Override
-                          public Answer<Integer> get(Object key) {
+                          public BatchResult<Integer> get(Object key) {
                             if (key.equals(2)) {
                               throw new IllegalStateException("not that one");
                             }
-                            return Answer.value(1);
+                            return BatchResult.value(1);
                           }
                         }),
                 timer)
@@ -373,16 +373,16 @@ class CollapserTest {
     assertThatThrownBy(() -> builder.window(null)).hasMessage("window");
     assertThatThrownBy(() -> builder.executor(null)).hasMessage("executor");
     assertThatThrownBy(() -> builder.build().get(null)).hasMessage("key");
-    assertThatThrownBy(() -> Answer.failure(null)).hasMessage("failure");
+    assertThatThrownBy(() -> BatchResult.failure(null)).hasMessage("failure");
   }
 
   /** Red when an error of the map leaves requests without an answer. */
   @Test
   void failsTheKeysAtWhichTheMapOfAnswersFails() {
-    Map<Integer, Answer<Integer>> broken =
+    Map<Integer, BatchResult<Integer>> broken =
         new HashMap<>() {
           @Override
-          public Answer<Integer> get(Object key) {
+          public BatchResult<Integer> get(Object key) {
             throw new StackOverflowError("of the map");
           }
         };

@@ -8,7 +8,7 @@ import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
 import io.ashlar.resilience.hedge.HedgeEvent;
-import io.ashlar.resilience.pipeline.CallRefused;
+import io.ashlar.resilience.pipeline.CallRejected;
 import io.ashlar.resilience.pipeline.TimeLimitExceeded;
 import io.ashlar.resilience.retry.RetryEvent;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class FlightRecorderEventsTest {
       recorder.accept(new RetryEvent("again", 2, Duration.ofMillis(5), new IOException("down")));
       recorder.accept(new RetryEvent("bad result", 1, Duration.ZERO, null));
       recorder.accept(new HedgeEvent("twice", 2, Duration.ofMillis(9)));
-      recorder.accept(new CallRefused("rooms", new BulkheadFullException("rooms", 3)));
+      recorder.accept(new CallRejected("rooms", new BulkheadFullException("rooms", 3)));
       recorder.accept(new TimeLimitExceeded("slow", Duration.ofSeconds(1)));
       recorder.accept(() -> "of an unknown kind");
 

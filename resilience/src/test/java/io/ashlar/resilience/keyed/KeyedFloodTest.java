@@ -124,7 +124,7 @@ class KeyedFloodTest {
         share(early, countFrom, end, 0),
         share(late, flooded, end, BURST),
         share(early.subList(0, 3), countFrom, end, 0),
-        limiter.crowdedRequests());
+        limiter.overflowRequests());
   }
 
   /** Of a random key, or of one in a set: an attacker who knows the seed. */

@@ -192,8 +192,8 @@ class KeyedLimiterTest {
       }
     }
 
-    assertThat(full.crowdedRequests()).isBetween(65_536L / 100, 65_536L / 40);
-    assertThat(half.crowdedRequests()).isLessThan(65_536L / 2_000);
+    assertThat(full.overflowRequests()).isBetween(65_536L / 100, 65_536L / 40);
+    assertThat(half.overflowRequests()).isLessThan(65_536L / 2_000);
     assertThat(full.table().bytes()).isEqualTo(1 << 20);
   }
 
@@ -234,7 +234,7 @@ class KeyedLimiterTest {
     assertThat(limiter.request(7, 4, clock.now())).isEqualTo(RateLimiter.NEVER);
     assertThat(limiter.request(7, 3, clock.now())).isZero();
     limiter.refund("nobody", 1);
-    assertThat(limiter.refused()).isEqualTo(2);
+    assertThat(limiter.rejected()).isEqualTo(2);
     limiter.acquire("Ann");
     limiter.request("Ann", 2, clock.now());
     assertThatThrownBy(() -> limiter.acquire("Ann")).isInstanceOf(RateLimitedException.class);

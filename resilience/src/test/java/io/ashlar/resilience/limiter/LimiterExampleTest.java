@@ -47,11 +47,11 @@ class LimiterExampleTest {
     assertThatThrownBy(limiter::acquire)
         .isInstanceOfSatisfying(
             RateLimitedException.class,
-            refusal -> {
-              assertThat(refusal.name()).isEqualTo("mail");
-              assertThat(refusal.permits()).isEqualTo(1);
-              assertThat(refusal.retryAfter()).isEqualTo(Duration.ofMillis(70));
-              assertThat(refusal.getStackTrace()).isEmpty();
+            rejection -> {
+              assertThat(rejection.name()).isEqualTo("mail");
+              assertThat(rejection.permits()).isEqualTo(1);
+              assertThat(rejection.retryAfter()).isEqualTo(Duration.ofMillis(70));
+              assertThat(rejection.getStackTrace()).isEmpty();
             })
         .hasMessage("rate limiter mail refused, permits=1, retryAfter=PT0.07S, maxWait=PT0S");
   }

@@ -278,7 +278,7 @@ class WaitingCallersTest {
     assertThatThrownBy(() -> limiter.acquire(3, Duration.ofSeconds(2)))
         .isInstanceOfSatisfying(
             RateLimitedException.class,
-            refusal -> assertThat(refusal.retryAfter()).isEqualTo(Duration.ofSeconds(3)));
+            rejection -> assertThat(rejection.retryAfter()).isEqualTo(Duration.ofSeconds(3)));
 
     assertThat(limiter.estimate(1)).isEqualTo(Duration.ofSeconds(1));
   }

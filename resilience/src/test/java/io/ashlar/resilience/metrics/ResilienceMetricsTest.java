@@ -69,7 +69,7 @@ class ResilienceMetricsTest {
     assertThat(meter("circuitbreaker.state", "state", "closed").gauge().value()).isZero();
     assertThat(meter("circuitbreaker.state", "state", "open").gauge().value()).isEqualTo(1);
     assertThat(meter("circuitbreaker.opened").functionCounter().count()).isEqualTo(1);
-    assertThat(meter("circuitbreaker.calls", "outcome", "refused").functionCounter().count())
+    assertThat(meter("circuitbreaker.calls", "outcome", "rejected").functionCounter().count())
         .isEqualTo(1);
   }
 
@@ -189,11 +189,11 @@ class ResilienceMetricsTest {
     users.tryAcquire(1);
     users.tryAcquire(1);
 
-    assertThat(meter("keyedlimiter.refused", "name", "users").functionCounter().count())
+    assertThat(meter("keyedlimiter.rejected", "name", "users").functionCounter().count())
         .isEqualTo(1);
     assertThat(meter("keyedlimiter.crowded").functionCounter().count()).isZero();
     assertThat(meter("hedge.attempts", "name", "twice").functionCounters()).hasSize(3);
-    assertThat(meter("throttle.refusal.probability", "name", "modest").gauge().value()).isZero();
+    assertThat(meter("throttle.rejection.probability", "name", "modest").gauge().value()).isZero();
   }
 
   /** Red when only those are bound that have refused before. */
@@ -208,7 +208,7 @@ class ResilienceMetricsTest {
                     .name("search")
                     .ticker(clock)
                     .build())
-            .onEvent(metrics.refusals())
+            .onEvent(metrics.rejections())
             .ticker(clock)
             .build();
     pipeline.call(() -> 1);
@@ -217,10 +217,10 @@ class ResilienceMetricsTest {
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(RateLimitedException.class);
     }
-    metrics.refusals().accept(() -> "another event");
+    metrics.rejections().accept(() -> "another event");
 
     assertThat(
-            meter("refused", "name", "search", "exception", "RateLimitedException")
+            meter("rejected", "name", "search", "exception", "RateLimitedException")
                 .functionCounter()
                 .count())
         .isEqualTo(3);

@@ -3,7 +3,7 @@ package io.ashlar.resilience.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
@@ -356,7 +356,7 @@ class FaultPlanTest {
         .isInstanceOfAny(
             PlannedException.class,
             BrokenException.class,
-            CallRefusedException.class,
+            CallRejectedException.class,
             TimeLimitExceededException.class,
             CallAbandonedException.class,
             CancellationException.class,

@@ -9,7 +9,7 @@ import io.ashlar.resilience.VirtualTime;
 import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.collapse.Answer;
+import io.ashlar.resilience.collapse.BatchResult;
 import io.ashlar.resilience.collapse.Collapser;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.limiter.Limit;
@@ -159,7 +159,7 @@ class PipelineExampleTest {
                     pipeline.callAsync(() -> {
                       calls.incrementAndGet();
                       return CompletableFuture.completedFuture(
-                          Map.of(1, Answer.value("one"), 2, Answer.value("two")));
+                          Map.of(1, BatchResult.value("one"), 2, BatchResult.value("two")));
                     }),
                 scheduler)
             .window(Duration.ofHours(1)) // the batch is full before, however busy the machine is

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Background;
 import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.VirtualTime;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitOpenException;
@@ -234,7 +234,7 @@ class PipelineTest {
           }
           return 1;
         });
-      } catch (ArithmeticException | CallRefusedException expected) {
+      } catch (ArithmeticException | CallRejectedException expected) {
         assertThat(bulkhead.inFlight()).isZero();
       }
       assertThat(bulkhead.inFlight()).isZero();

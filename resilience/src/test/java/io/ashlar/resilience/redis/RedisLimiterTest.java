@@ -84,8 +84,8 @@ class RedisLimiterTest {
       }
 
       assertThat(callers.stream().mapToInt(Background::result).sum()).isEqualTo(100);
-      assertThat(limiter.refused()).isEqualTo(300);
-      assertThat(limiter.answeredLocally()).isZero();
+      assertThat(limiter.rejected()).isEqualTo(300);
+      assertThat(limiter.decidedLocally()).isZero();
       assertThat(limiter.tryAcquire("another key")).isTrue();
     }
   }
@@ -100,7 +100,7 @@ class RedisLimiterTest {
         .isBetween(DAY.multipliedBy(2).minus(PATIENCE), DAY.multipliedBy(2));
     assertThatExceptionOfType(RateLimitedException.class)
         .isThrownBy(() -> limiter.acquire("key"))
-        .satisfies(refusal -> assertThat(refusal.retryAfter()).isLessThanOrEqualTo(DAY));
+        .satisfies(rejection -> assertThat(rejection.retryAfter()).isLessThanOrEqualTo(DAY));
     limiter.acquire("another key");
   }
 
@@ -133,7 +133,7 @@ class RedisLimiterTest {
     connection.sync().scriptFlush();
 
     assertThat(count(limiter, "key", 3)).isEqualTo(1);
-    assertThat(limiter.answeredLocally()).isZero();
+    assertThat(limiter.decidedLocally()).isZero();
   }
 
   /**
@@ -185,7 +185,7 @@ class RedisLimiterTest {
 
     assertThat(Duration.ofNanos(after.request("tenant 7", 1))).isLessThan(Duration.ofSeconds(1));
     Awaitility.await().atMost(PATIENCE).until(() -> after.tryAcquire("tenant 7"));
-    assertThat(after.answeredLocally()).isZero();
+    assertThat(after.decidedLocally()).isZero();
   }
 
   /** A further situation: the limits are windows, and the new one is shorter. */
@@ -201,7 +201,7 @@ class RedisLimiterTest {
             .build();
 
     Awaitility.await().atMost(PATIENCE).until(() -> after.tryAcquire("tenant 7"));
-    assertThat(after.answeredLocally()).isZero();
+    assertThat(after.decidedLocally()).isZero();
   }
 
   /** Red when both kinds use the same keys: one script fails on the values of the other. */
@@ -216,7 +216,7 @@ class RedisLimiterTest {
     }
 
     assertThat(granted).isEqualTo(7);
-    assertThat(old.answeredLocally() + fresh.answeredLocally()).isZero();
+    assertThat(old.decidedLocally() + fresh.decidedLocally()).isZero();
   }
 
   /** Red when an asynchronous call waits for Redis in the thread of its caller. */
@@ -256,7 +256,7 @@ class RedisLimiterTest {
             .succeedsWithin(PATIENCE);
       }
       assertThat(guard.callAsync(() -> CompletableFuture.completedFuture(1))).failsWithin(PATIENCE);
-      assertThat(limiter.answeredLocally()).isEqualTo(4);
+      assertThat(limiter.decidedLocally()).isEqualTo(4);
     }
   }
 
@@ -301,7 +301,7 @@ class RedisLimiterTest {
       mortal.kill();
 
       assertThat(count(limiter, "key", 20)).isEqualTo(5);
-      assertThat(limiter.answeredLocally()).isEqualTo(20);
+      assertThat(limiter.decidedLocally()).isEqualTo(20);
       assertThat(breaker.stats().opened()).isPositive();
       assertThat(limiter.request("key", 6)).isPositive().isLessThan(RateLimiter.NEVER);
 
@@ -360,7 +360,7 @@ class RedisLimiterTest {
       assertThat(count(limiter, "{two}", 2)).isEqualTo(1);
       assertThat(sale.open(1, DAY)).isTrue();
       assertThat(sale.buy("ann")).isEqualTo(Purchase.SOLD);
-      assertThat(limiter.answeredLocally()).isZero();
+      assertThat(limiter.decidedLocally()).isZero();
     }
   }
 

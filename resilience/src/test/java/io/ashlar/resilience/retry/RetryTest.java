@@ -73,8 +73,8 @@ class RetryTest {
     assertThat(retry.isFinal("result", null)).isTrue();
     assertThat(retry.isFinal(null, new InterruptedException())).isTrue();
     assertThat(retry.isFinal(null, failure)).isFalse();
-    assertThat(retry.repeat(failing(0, failure), start, null, failure)).isEqualTo("result");
-    assertThatThrownBy(() -> retry.repeat(failing(9, failure), start, null, failure))
+    assertThat(retry.retryAfterFirstAttempt(failing(0, failure), start, null, failure)).isEqualTo("result");
+    assertThatThrownBy(() -> retry.retryAfterFirstAttempt(failing(9, failure), start, null, failure))
         .as("the time of the first attempt counts")
         .isSameAs(failure);
     assertThat(retry.stats()).isEqualTo(new RetryStats(1, 1, 1, 0, 0, 0));
@@ -137,12 +137,12 @@ class RetryTest {
 
   @Test
   void neverRepeatsARefusal() {
-    CircuitOpenException refusal =
+    CircuitOpenException rejection =
         new CircuitOpenException("inner", CircuitState.OPEN, 9 * SECOND.toNanos());
-    assertThatThrownBy(() -> builder().build().call(failing(9, refusal))).isSameAs(refusal);
+    assertThatThrownBy(() -> builder().build().call(failing(9, rejection))).isSameAs(rejection);
     Retry eager = builder().retryIf(failure -> true).build();
 
-    assertThatThrownBy(() -> eager.call(failing(9, refusal))).isSameAs(refusal);
+    assertThatThrownBy(() -> eager.call(failing(9, rejection))).isSameAs(rejection);
 
     assertThat(calls).as("one call each").hasValue(2);
   }
@@ -272,7 +272,7 @@ class RetryTest {
             .build();
 
     assertThat(retry.call(failing(1, new IOException("down")))).isEqualTo("result");
-    assertThat(retry.stats().brokenCallbacks()).isEqualTo(3);
+    assertThat(retry.stats().failedCallbacks()).isEqualTo(3);
 
     calls.set(0);
     Retry broken =
@@ -334,7 +334,7 @@ class RetryTest {
     assertThatThrownBy(() -> retry.call(failing(1, busy))).isSameAs(busy);
 
     assertThat(calls).hasValue(1);
-    assertThat(retry.stats().brokenCallbacks()).isZero();
+    assertThat(retry.stats().failedCallbacks()).isZero();
   }
 
   /** Red when the clock's failure takes the place of the call's. */
@@ -352,6 +352,6 @@ class RetryTest {
     assertThatThrownBy(() -> retry.call(failing(9, down))).isSameAs(down);
 
     assertThat(calls).hasValue(1);
-    assertThat(retry.stats().brokenCallbacks()).isEqualTo(1);
+    assertThat(retry.stats().failedCallbacks()).isEqualTo(1);
   }
 }

@@ -30,7 +30,7 @@ class ClientThrottleTest {
     int left = polite.call(() -> 7);
 
     assertThat(left).isEqualTo(7);
-    assertThat(polite.refusalProbability()).isZero();
+    assertThat(polite.rejectionProbability()).isZero();
   }
 
   /** max(0, (requests - K * accepts) / (requests + 1)). */
@@ -43,13 +43,13 @@ class ClientThrottleTest {
       }
     }
 
-    assertThat(throttle.refusalProbability()).isEqualTo((30 - 2 * 10) / 31.0);
+    assertThat(throttle.rejectionProbability()).isEqualTo((30 - 2 * 10) / 31.0);
     for (int i = 0; i < 5; i++) {
       throttle.release(Outcome.SUCCESS);
     }
-    assertThat(throttle.refusalProbability()).isZero();
+    assertThat(throttle.rejectionProbability()).isZero();
     throttle.release(Outcome.SUCCESS);
-    assertThat(throttle.refusalProbability()).isZero();
+    assertThat(throttle.rejectionProbability()).isZero();
   }
 
   /** Counted at the end, a hanging service would never be noticed. */
@@ -59,7 +59,7 @@ class ClientThrottleTest {
         throttle.call(() -> {
           CompletableFuture<Object> hanging = new CompletableFuture<>();
           throttle.callAsync(() -> hanging);
-          return throttle.refusalProbability();
+          return throttle.rejectionProbability();
         });
 
     assertThat(inside).isEqualTo(2 / 3.0);
@@ -71,7 +71,7 @@ class ClientThrottleTest {
       throttle.tryAcquire();
     }
 
-    assertThat(throttle.refusalProbability()).isEqualTo(1_000 / 1_001.0);
+    assertThat(throttle.rejectionProbability()).isEqualTo(1_000 / 1_001.0);
   }
 
   @Test
@@ -82,7 +82,7 @@ class ClientThrottleTest {
       assertThat(patient.tryAcquire()).isTrue();
     }
 
-    assertThat(patient.refusalProbability()).isEqualTo(100 / 101.0);
+    assertThat(patient.rejectionProbability()).isEqualTo(100 / 101.0);
   }
 
   @Test
@@ -92,11 +92,11 @@ class ClientThrottleTest {
     }
 
     clock.advance(Duration.ofSeconds(109));
-    assertThat(throttle.refusalProbability()).isEqualTo(50 / 51.0);
+    assertThat(throttle.rejectionProbability()).isEqualTo(50 / 51.0);
     clock.advance(Duration.ofSeconds(11));
-    assertThat(throttle.refusalProbability()).isZero();
+    assertThat(throttle.rejectionProbability()).isZero();
     clock.advance(Duration.ofDays(10_000));
-    assertThat(throttle.refusalProbability()).isZero();
+    assertThat(throttle.rejectionProbability()).isZero();
   }
 
   @Test
@@ -109,7 +109,7 @@ class ClientThrottleTest {
     throttle.tryAcquire();
     clock.advance(Duration.ofSeconds(120));
 
-    assertThat(throttle.refusalProbability()).isBetween(0.5, 1.0);
+    assertThat(throttle.rejectionProbability()).isBetween(0.5, 1.0);
   }
 
   /** A service that accepts 100 of 1,000 a second gets about K times as many, not all. */
@@ -142,19 +142,19 @@ class ClientThrottleTest {
     for (int i = 0; i < 10_000; i++) {
       quick.tryAcquire();
     }
-    int refused = 0;
+    int rejected = 0;
     for (int second = 0; second < 120; second++) {
       for (int i = 0; i < 100; i++) {
         clock.advance(Duration.ofMillis(10));
         if (quick.tryAcquire()) {
           quick.release(Outcome.SUCCESS);
         } else {
-          refused += second >= 80 ? 1 : 0;
+          rejected += second >= 80 ? 1 : 0;
         }
       }
     }
 
-    assertThat(refused).isZero();
+    assertThat(rejected).isZero();
   }
 
   @Test
@@ -165,7 +165,7 @@ class ClientThrottleTest {
     assertThatThrownBy(() -> shy.call(() -> 1))
         .isInstanceOfSatisfying(
             CallThrottledException.class,
-            refusal -> assertThat(refusal.probability()).isEqualTo(2 / 3.0))
+            rejection -> assertThat(rejection.probability()).isEqualTo(2 / 3.0))
         .hasMessageContaining("throttle shy refused, probability=0.66");
     assertThat(shy.callAsync(() -> CompletableFuture.completedFuture(1)))
         .isInstanceOfSatisfying(
@@ -178,16 +178,16 @@ class ClientThrottleTest {
     ClientThrottle choosy = builder().failureIf(e -> !(e instanceof FileNotFoundException)).build();
 
     fail(choosy, new FileNotFoundException());
-    assertThat(choosy.refusalProbability()).isZero();
+    assertThat(choosy.rejectionProbability()).isZero();
     choosy.callAsync(() -> CompletableFuture.failedFuture(new FileNotFoundException()));
     choosy.callAsync(() ->
         CompletableFuture.supplyAsync(() -> 1, Runnable::run)
             .thenCompose(i -> CompletableFuture.failedFuture(new FileNotFoundException())));
-    assertThat(choosy.refusalProbability()).isZero();
+    assertThat(choosy.rejectionProbability()).isZero();
     for (int i = 0; i < 4; i++) {
       fail(choosy, new IOException());
     }
-    assertThat(choosy.refusalProbability()).isEqualTo((7 - 2 * 3) / 8.0);
+    assertThat(choosy.rejectionProbability()).isEqualTo((7 - 2 * 3) / 8.0);
   }
 
   private static void fail(ClientThrottle throttle, Exception failure) {

@@ -102,10 +102,10 @@ class LoadShedderTest {
             () -> Permits.under(Duration.ofSeconds(-1), clock, () -> shedder.acquire(CRITICAL)))
         .isInstanceOfSatisfying(
             LoadShedException.class,
-            refusal -> {
-              assertThat(refusal.criticality()).isEqualTo(CRITICAL);
-              assertThat(refusal.reason()).isEqualTo(ShedReason.DEADLINE_PASSED);
-              assertThat(refusal.retryAfter()).isEqualTo(Duration.ofMillis(100));
+            rejection -> {
+              assertThat(rejection.criticality()).isEqualTo(CRITICAL);
+              assertThat(rejection.reason()).isEqualTo(ShedReason.DEADLINE_PASSED);
+              assertThat(rejection.retryAfter()).isEqualTo(Duration.ofMillis(100));
             })
         .hasMessage(
             "load shedder door refused, criticality=CRITICAL, reason=DEADLINE_PASSED,"
@@ -129,7 +129,7 @@ class LoadShedderTest {
         .cause()
         .isInstanceOfSatisfying(
             LoadShedException.class,
-            refusal -> assertThat(refusal.reason()).isEqualTo(ShedReason.QUEUE_FULL));
+            rejection -> assertThat(rejection.reason()).isEqualTo(ShedReason.QUEUE_FULL));
     small.release();
     assertThat(critical).isCompleted();
     assertThat(small.inFlight()).isEqualTo(1);

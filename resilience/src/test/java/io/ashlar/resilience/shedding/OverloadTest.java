@@ -168,8 +168,8 @@ class OverloadTest {
     public void come(Request request) {
       var unused =
           Admissions.admit(shedder, request.criticality, PATIENCE, run.clock)
-              .handle((nothing, refused) -> {
-                if (refused == null) {
+              .handle((nothing, rejected) -> {
+                if (rejected == null) {
                   run.begin(request);
                 }
                 return nothing;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.resilience.Background;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.CallRefusedException;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.ResilienceException;
@@ -398,7 +398,7 @@ class TimeLimiterTest {
     TimeLimiter limiter = TimeLimiter.builder(SHORT).executor(task -> {}).build();
     TimeLimiter patient = TimeLimiter.builder(LONG).executor(task -> {}).build();
 
-    assertThatThrownBy(() -> limiter.call(() -> 1)).isInstanceOf(CallRefusedException.class);
+    assertThatThrownBy(() -> limiter.call(() -> 1)).isInstanceOf(CallRejectedException.class);
     assertThatThrownBy(() -> Deadline.after(SHORT).call(() -> patient.call(() -> 1)))
         .isInstanceOf(DeadlineExceededException.class);
 

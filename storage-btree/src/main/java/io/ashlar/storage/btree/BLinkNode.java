@@ -45,20 +45,20 @@ final class BLinkNode<K, V> {
     final Object[] keys;
 
     /** The heads of the keys, or null if the order has none. */
-    final long @Nullable [] heads;
+    final long @Nullable [] prefixes;
 
-    Contents(@Nullable K low, KeyOrder order, Object[] keys, long @Nullable [] heads) {
+    Contents(@Nullable K low, KeyOrder order, Object[] keys, long @Nullable [] prefixes) {
       this.low = low;
       this.order = order;
       this.keys = keys;
-      this.heads = heads;
+      this.prefixes = prefixes;
     }
 
     /**
      * Returns the index of a key, or {@code ~i} if it is missing and would be inserted at index i.
      */
     final int find(K key) {
-      return order.find(heads, keys, key);
+      return order.find(prefixes, keys, key);
     }
 
     /** Returns the number of keys that are less than or equal to {@code key}. */
@@ -108,11 +108,11 @@ final class BLinkNode<K, V> {
         @Nullable K low,
         KeyOrder order,
         Object[] keys,
-        long @Nullable [] heads,
+        long @Nullable [] prefixes,
         Object[] values,
         @Nullable K high,
         @Nullable BLinkNode<K, V> right) {
-      super(low, order, keys, heads);
+      super(low, order, keys, prefixes);
       this.values = values;
       this.high = high;
       this.right = right;
@@ -172,7 +172,7 @@ final class BLinkNode<K, V> {
           low,
           order,
           inserted(keys, index, key),
-          inserted(heads, index, order, key),
+          inserted(prefixes, index, order, key),
           inserted(values, index, value),
           high,
           right);
@@ -184,7 +184,7 @@ final class BLinkNode<K, V> {
           low,
           newOrder,
           new Object[] {key},
-          newOrder.hasHeads() ? new long[] {newOrder.head(key)} : null,
+          newOrder.hasPrefixes() ? new long[] {newOrder.prefix(key)} : null,
           new Object[] {value},
           high,
           right);
@@ -199,7 +199,7 @@ final class BLinkNode<K, V> {
           low,
           rest,
           cutOut(keys, begin, end),
-          rest.hasHeads() ? cutOut(heads, begin, end) : null,
+          rest.hasPrefixes() ? cutOut(prefixes, begin, end) : null,
           cutOut(values, begin, end),
           high,
           right);
@@ -216,7 +216,7 @@ final class BLinkNode<K, V> {
           low,
           order,
           Arrays.copyOf(keys, cut),
-          part(heads, 0, cut),
+          part(prefixes, 0, cut),
           Arrays.copyOf(values, cut),
           key(cut),
           neighbour);
@@ -228,7 +228,7 @@ final class BLinkNode<K, V> {
           key(cut),
           order,
           Arrays.copyOfRange(keys, cut, keys.length),
-          part(heads, cut, keys.length),
+          part(prefixes, cut, keys.length),
           Arrays.copyOfRange(values, cut, keys.length),
           high,
           right);
@@ -241,7 +241,7 @@ final class BLinkNode<K, V> {
           low,
           keys.length == 0 ? other.order : order,
           joined(keys, other.keys),
-          joined(heads, other.heads),
+          joined(prefixes, other.prefixes),
           joined(values, other.values),
           other.high,
           other.right);
@@ -268,10 +268,10 @@ final class BLinkNode<K, V> {
         @Nullable K low,
         KeyOrder order,
         Object[] keys,
-        long @Nullable [] heads,
+        long @Nullable [] prefixes,
         BLinkNode<K, V>[] links,
         int children) {
-      super(low, order, keys, heads);
+      super(low, order, keys, prefixes);
       this.links = links;
       this.children = children;
     }
@@ -279,8 +279,8 @@ final class BLinkNode<K, V> {
     /** Returns the contents of a new root above two nodes. */
     static <K, V> Branch<K, V> above(BLinkNode<K, V> left, K bound, BLinkNode<K, V> right) {
       KeyOrder order = right.contents.order;
-      long[] heads = order.hasHeads() ? new long[] {order.head(bound)} : null;
-      return new Branch<>(null, order, new Object[] {bound}, heads, array(left, right), 2);
+      long[] prefixes = order.hasPrefixes() ? new long[] {order.prefix(bound)} : null;
+      return new Branch<>(null, order, new Object[] {bound}, prefixes, array(left, right), 2);
     }
 
     /** Returns the contents of a node that was merged into its left neighbour. */
@@ -309,7 +309,7 @@ final class BLinkNode<K, V> {
           low,
           order,
           inserted(keys, index, bound),
-          inserted(heads, index, order, bound),
+          inserted(prefixes, index, order, bound),
           inserted(links, index + 1, child),
           children + 1);
     }
@@ -320,7 +320,7 @@ final class BLinkNode<K, V> {
           low,
           order,
           cutOut(keys, index, index + 1),
-          cutOut(heads, index, index + 1),
+          cutOut(prefixes, index, index + 1),
           cutOut(links, index + 1, index + 2),
           children - 1);
     }
@@ -335,7 +335,7 @@ final class BLinkNode<K, V> {
     Branch<K, V> upTo(int cut, BLinkNode<K, V> neighbour) {
       BLinkNode<K, V>[] kept = Arrays.copyOf(links, cut + 1);
       kept[cut] = neighbour;
-      return new Branch<>(low, order, Arrays.copyOf(keys, cut), part(heads, 0, cut), kept, cut);
+      return new Branch<>(low, order, Arrays.copyOf(keys, cut), part(prefixes, 0, cut), kept, cut);
     }
 
     @Override
@@ -344,7 +344,7 @@ final class BLinkNode<K, V> {
           boundAt(cut),
           order,
           Arrays.copyOfRange(keys, cut, keys.length),
-          part(heads, cut, keys.length),
+          part(prefixes, cut, keys.length),
           Arrays.copyOfRange(links, cut, links.length),
           children - cut);
     }
@@ -356,7 +356,7 @@ final class BLinkNode<K, V> {
           low,
           order,
           joined(keys, other.keys),
-          joined(heads, other.heads),
+          joined(prefixes, other.prefixes),
           joined(Arrays.copyOf(links, children), other.links),
           children + other.children);
     }
@@ -370,13 +370,13 @@ final class BLinkNode<K, V> {
   }
 
   private static long @Nullable [] inserted(
-      long @Nullable [] heads, int index, KeyOrder order, Object key) {
-    if (heads == null) {
+      long @Nullable [] prefixes, int index, KeyOrder order, Object key) {
+    if (prefixes == null) {
       return null;
     }
-    long[] longer = Arrays.copyOf(heads, heads.length + 1);
-    System.arraycopy(heads, index, longer, index + 1, heads.length - index);
-    longer[index] = order.head(key);
+    long[] longer = Arrays.copyOf(prefixes, prefixes.length + 1);
+    System.arraycopy(prefixes, index, longer, index + 1, prefixes.length - index);
+    longer[index] = order.prefix(key);
     return longer;
   }
 
@@ -386,17 +386,17 @@ final class BLinkNode<K, V> {
     return shorter;
   }
 
-  private static long @Nullable [] cutOut(long @Nullable [] heads, int begin, int end) {
-    if (heads == null) {
+  private static long @Nullable [] cutOut(long @Nullable [] prefixes, int begin, int end) {
+    if (prefixes == null) {
       return null;
     }
-    long[] shorter = Arrays.copyOf(heads, heads.length - (end - begin));
-    System.arraycopy(heads, end, shorter, begin, heads.length - end);
+    long[] shorter = Arrays.copyOf(prefixes, prefixes.length - (end - begin));
+    System.arraycopy(prefixes, end, shorter, begin, prefixes.length - end);
     return shorter;
   }
 
-  private static long @Nullable [] part(long @Nullable [] heads, int begin, int end) {
-    return heads == null ? null : Arrays.copyOfRange(heads, begin, end);
+  private static long @Nullable [] part(long @Nullable [] prefixes, int begin, int end) {
+    return prefixes == null ? null : Arrays.copyOfRange(prefixes, begin, end);
   }
 
   private static <T> T[] joined(T[] first, T[] second) {

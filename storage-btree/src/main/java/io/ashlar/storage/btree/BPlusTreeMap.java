@@ -96,7 +96,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
     this.comparator = comparator;
     this.compact = options.isCompact();
     this.order = initialOrder();
-    this.tree = new CountedTree(options.limits(), new EntryLeaf(1, order.hasHeads()));
+    this.tree = new CountedTree(options.limits(), new EntryLeaf(1, order.hasPrefixes()));
   }
 
   /**
@@ -114,8 +114,8 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
     if (comparator == null) {
       return KeyOrder.NATURAL;
     }
-    return comparator instanceof HeadOrder && !compact
-        ? KeyOrder.headed((HeadOrder<@Nullable Object>) comparator)
+    return comparator instanceof KeyPrefixComparator && !compact
+        ? KeyOrder.headed((KeyPrefixComparator<@Nullable Object>) comparator)
         : KeyOrder.compact((Comparator<@Nullable Object>) comparator);
   }
 
@@ -148,23 +148,23 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   @Override
   @SuppressWarnings("unchecked")
   public @Nullable V get(@Nullable Object key) {
-    long head = order.head(key);
-    EntryLeaf leaf = leafFor(key, head);
-    int index = order.find(leaf, key, head);
+    long prefix = order.prefix(key);
+    EntryLeaf leaf = leafFor(key, prefix);
+    int index = order.find(leaf, key, prefix);
     return index < 0 ? null : (V) leaf.value(index);
   }
 
   @Override
   public boolean containsKey(@Nullable Object key) {
-    long head = order.head(key);
-    return order.find(leafFor(key, head), key, head) >= 0;
+    long prefix = order.prefix(key);
+    return order.find(leafFor(key, prefix), key, prefix) >= 0;
   }
 
   /** Returns the leaf that contains the key, if any does. */
-  EntryLeaf leafFor(@Nullable Object key, long head) {
+  EntryLeaf leafFor(@Nullable Object key, long prefix) {
     Node node = tree.root;
     while (node instanceof InnerNode inner) {
-      node = inner.children[order.childFor(inner, key, head)];
+      node = inner.children[order.childFor(inner, key, prefix)];
     }
     if (node.size == 0) {
       order.compare(key, key);
@@ -183,15 +183,15 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   }
 
   int rank(K key, boolean orEqual) {
-    long head = order.head(key);
+    long prefix = order.prefix(key);
     int rank = 0;
     Node node = tree.root;
     while (node instanceof InnerNode inner) {
-      int child = order.childFor(inner, key, head);
+      int child = order.childFor(inner, key, prefix);
       rank += inner.entries(0, child);
       node = inner.children[child];
     }
-    int index = order.find((EntryLeaf) node, key, head);
+    int index = order.find((EntryLeaf) node, key, prefix);
     return rank + (index < 0 ? ~index : orEqual ? index + 1 : index);
   }
 
@@ -226,14 +226,14 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
     if (tree.size == 0) {
       begin(key);
     }
-    long head = order.head(key);
+    long prefix = order.prefix(key);
     EntryLeaf last = (EntryLeaf) tree.last;
-    if (order.isAbove(last, key, head)
+    if (order.isAbove(last, key, prefix)
         && (last.size < tree.limits.leafCapacity() || tree.limits.splitsAtRightEdge())) {
-      append(last, key, head, value);
+      append(last, key, prefix, value);
       return null;
     }
-    V old = (V) put(tree.root, key, head, value);
+    V old = (V) put(tree.root, key, prefix, value);
     tree.settleRoot();
     return old;
   }
@@ -242,9 +242,9 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   private void begin(K key) {
     order.compare(key, key);
     if (comparator == null) {
-      NaturalHeads heads = compact ? null : NaturalHeads.of(key.getClass());
-      order = heads == null ? KeyOrder.NATURAL : KeyOrder.headed(heads);
-      tree.reset(new EntryLeaf(tree.newId(), order.hasHeads()));
+      NaturalPrefixes prefixes = compact ? null : NaturalPrefixes.of(key.getClass());
+      order = prefixes == null ? KeyOrder.NATURAL : KeyOrder.headed(prefixes);
+      tree.reset(new EntryLeaf(tree.newId(), order.hasPrefixes()));
     }
   }
 
@@ -252,36 +252,36 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
    * Adds an entry with a key greater than all others, to the last leaf or, if that is full, to a
    * new one.
    */
-  private void append(EntryLeaf last, K key, long head, V value) {
+  private void append(EntryLeaf last, K key, long prefix, V value) {
     int capacity = tree.limits.leafCapacity();
     if (last.size < capacity) {
-      last.add(key, head, value);
+      last.add(key, prefix, value);
     } else {
       EntryLeaf fresh = last.emptySibling(tree.newId());
       fresh.reserve(capacity);
-      fresh.add(key, head, value);
+      fresh.add(key, prefix, value);
       tree.append(fresh);
     }
     tree.size++;
     tree.modifications++;
   }
 
-  private @Nullable Object put(Node node, K key, long head, V value) {
+  private @Nullable Object put(Node node, K key, long prefix, V value) {
     if (node instanceof InnerNode inner) {
       int before = tree.size;
-      int child = order.childFor(inner, key, head);
-      Object old = put(inner.children[child], key, head, value);
+      int child = order.childFor(inner, key, prefix);
+      Object old = put(inner.children[child], key, prefix, value);
       if (tree.size != before) {
         tree.added(inner, child);
       }
       return old;
     }
     EntryLeaf leaf = (EntryLeaf) node;
-    int index = order.find(leaf, key, head);
+    int index = order.find(leaf, key, prefix);
     if (index >= 0) {
       return leaf.setValue(index, value);
     }
-    leaf.insert(~index, key, head, value);
+    leaf.insert(~index, key, prefix, value);
     tree.size++;
     tree.modifications++;
     return null;
@@ -294,7 +294,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
       order.compare(key, key);
       return null;
     }
-    V old = (V) remove(tree.root, key, order.head(key));
+    V old = (V) remove(tree.root, key, order.prefix(key));
     tree.settleRoot();
     if (tree.size == 0) {
       clear();
@@ -314,18 +314,18 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
     }
   }
 
-  private @Nullable Object remove(Node node, @Nullable Object key, long head) {
+  private @Nullable Object remove(Node node, @Nullable Object key, long prefix) {
     if (node instanceof InnerNode inner) {
       int before = tree.size;
-      int child = order.childFor(inner, key, head);
-      Object old = remove(inner.children[child], key, head);
+      int child = order.childFor(inner, key, prefix);
+      Object old = remove(inner.children[child], key, prefix);
       if (tree.size != before) {
         tree.removed(inner, child);
       }
       return old;
     }
     EntryLeaf leaf = (EntryLeaf) node;
-    int index = order.find(leaf, key, head);
+    int index = order.find(leaf, key, prefix);
     if (index < 0) {
       return null;
     }
@@ -339,7 +339,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   @Override
   public void clear() {
     order = initialOrder();
-    tree.reset(new EntryLeaf(tree.newId(), order.hasHeads()));
+    tree.reset(new EntryLeaf(tree.newId(), order.hasPrefixes()));
   }
 
   /**
@@ -365,9 +365,9 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
 
   /** Sets the value of a key that an iterator has returned. */
   void writeThrough(K key, V value) {
-    long head = order.head(key);
-    EntryLeaf leaf = leafFor(key, head);
-    int index = order.find(leaf, key, head);
+    long prefix = order.prefix(key);
+    EntryLeaf leaf = leafFor(key, prefix);
+    int index = order.find(leaf, key, prefix);
     if (index < 0) {
       throw new IllegalStateException("entry is no longer in the map: " + key);
     }
@@ -421,9 +421,9 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   // Navigation
 
   Map.@Nullable Entry<K, V> nearest(K key, int direction, boolean inclusive) {
-    long head = order.head(key);
-    Leaf leaf = leafFor(key, head);
-    int found = order.find((EntryLeaf) leaf, key, head);
+    long prefix = order.prefix(key);
+    Leaf leaf = leafFor(key, prefix);
+    int found = order.find((EntryLeaf) leaf, key, prefix);
     int index;
     if (found >= 0) {
       index = inclusive ? found : found + direction;

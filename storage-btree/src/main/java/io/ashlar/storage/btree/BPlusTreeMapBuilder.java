@@ -84,7 +84,7 @@ public final class BPlusTreeMapBuilder {
 
   /**
    * Stores no heads of keys. This saves 8 bytes per entry, but searches must then access the keys
-   * themselves. See {@link HeadOrder}.
+   * themselves. See {@link KeyPrefixComparator}.
    *
    * @return this builder
    */
@@ -105,7 +105,7 @@ public final class BPlusTreeMapBuilder {
   }
 
   /**
-   * Creates an empty map ordered by a comparator. If it is a {@link HeadOrder}, the map uses its
+   * Creates an empty map ordered by a comparator. If it is a {@link KeyPrefixComparator}, the map uses its
    * heads.
    *
    * @param comparator determines the order of keys, and which keys are equal

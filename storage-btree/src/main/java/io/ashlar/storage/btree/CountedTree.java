@@ -120,7 +120,7 @@ final class CountedTree {
   }
 
   private InnerNode growRoot() {
-    InnerNode top = new InnerNode(newId(), root.heads != null);
+    InnerNode top = new InnerNode(newId(), root.prefixes != null);
     top.insertChild(0, root);
     Node child = root;
     root = top;
@@ -185,7 +185,7 @@ final class CountedTree {
     int count = (level.size() + limits.order() - 1) / limits.order();
     List<Node> parents = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      InnerNode parent = new InnerNode(newId(), level.get(0).heads != null);
+      InnerNode parent = new InnerNode(newId(), level.get(0).prefixes != null);
       int from = (int) ((long) i * level.size() / count);
       int to = (int) ((i + 1L) * level.size() / count);
       for (Node child : level.subList(from, to)) {

@@ -20,8 +20,8 @@ final class EntryLeaf extends Leaf {
   /** Allocates the final capacity for a leaf that will be filled completely. */
   void reserve(int entries) {
     pairs = new Object[2 * entries];
-    if (heads != null) {
-      heads = new long[entries];
+    if (prefixes != null) {
+      prefixes = new long[entries];
     }
   }
 
@@ -56,24 +56,24 @@ final class EntryLeaf extends Leaf {
   }
 
   /** Adds an entry at the end. With reserved capacity, this only writes the entry. */
-  void add(@Nullable Object key, long head, @Nullable Object value) {
+  void add(@Nullable Object key, long prefix, @Nullable Object value) {
     int at = size;
-    if (2 * at >= pairs.length || (heads != null && at >= heads.length)) {
-      insert(at, key, head, value);
+    if (2 * at >= pairs.length || (prefixes != null && at >= prefixes.length)) {
+      insert(at, key, prefix, value);
       return;
     }
-    if (heads != null) {
-      heads[at] = head;
+    if (prefixes != null) {
+      prefixes[at] = prefix;
     }
     pairs[2 * at] = key;
     pairs[2 * at + 1] = value;
     size = at + 1;
   }
 
-  void insert(int at, @Nullable Object key, long head, @Nullable Object value) {
+  void insert(int at, @Nullable Object key, long prefix, @Nullable Object value) {
     open(at, 1);
-    if (heads != null) {
-      heads[at] = head;
+    if (prefixes != null) {
+      prefixes[at] = prefix;
     }
     pairs[2 * at] = key;
     pairs[2 * at + 1] = value;
@@ -81,8 +81,8 @@ final class EntryLeaf extends Leaf {
 
   @Override
   void remove(int at, int count) {
-    if (heads != null) {
-      heads = Slots.close(heads, size, at, count);
+    if (prefixes != null) {
+      prefixes = Slots.close(prefixes, size, at, count);
     }
     pairs = Slots.close(pairs, 2 * size, 2 * at, 2 * count);
     size -= count;
@@ -92,16 +92,16 @@ final class EntryLeaf extends Leaf {
   void move(int from, int count, Node target, int at) {
     EntryLeaf to = (EntryLeaf) target;
     to.open(at, count);
-    if (heads != null && to.heads != null) {
-      System.arraycopy(heads, from, to.heads, at, count);
+    if (prefixes != null && to.prefixes != null) {
+      System.arraycopy(prefixes, from, to.prefixes, at, count);
     }
     System.arraycopy(pairs, 2 * from, to.pairs, 2 * at, 2 * count);
     remove(from, count);
   }
 
   private void open(int at, int count) {
-    if (heads != null) {
-      heads = Slots.open(heads, size, at, count);
+    if (prefixes != null) {
+      prefixes = Slots.open(prefixes, size, at, count);
     }
     pairs = Slots.open(pairs, 2 * size, 2 * at, 2 * count);
     size += count;
@@ -109,7 +109,7 @@ final class EntryLeaf extends Leaf {
 
   @Override
   EntryLeaf emptySibling(int id) {
-    return new EntryLeaf(id, heads != null);
+    return new EntryLeaf(id, prefixes != null);
   }
 
   @Override

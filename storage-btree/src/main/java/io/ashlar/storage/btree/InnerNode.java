@@ -124,8 +124,8 @@ final class InnerNode extends Node {
     if (children[i] instanceof InnerNode left && children[i + 1] instanceof InnerNode right) {
       left.settleLastCount(counts[i]);
       right.keys[0] = keys[i + 1];
-      if (heads != null && right.heads != null) {
-        right.heads[0] = heads[i + 1];
+      if (prefixes != null && right.prefixes != null) {
+        right.prefixes[0] = prefixes[i + 1];
       }
     }
   }
@@ -134,8 +134,8 @@ final class InnerNode extends Node {
   private void liftKey(int i) {
     Node child = children[i];
     keys[i] = child.key(0);
-    if (heads != null && child.heads != null) {
-      heads[i] = child.heads[0];
+    if (prefixes != null && child.prefixes != null) {
+      prefixes[i] = child.prefixes[0];
     }
     if (child instanceof InnerNode inner) {
       inner.keys[0] = null;
@@ -146,8 +146,8 @@ final class InnerNode extends Node {
   void move(int from, int count, Node target, int at) {
     InnerNode to = (InnerNode) target;
     to.open(at, count);
-    if (heads != null && to.heads != null) {
-      System.arraycopy(heads, from, to.heads, at, count);
+    if (prefixes != null && to.prefixes != null) {
+      System.arraycopy(prefixes, from, to.prefixes, at, count);
     }
     System.arraycopy(keys, from, to.keys, at, count);
     System.arraycopy(children, from, to.children, at, count);
@@ -156,8 +156,8 @@ final class InnerNode extends Node {
   }
 
   private void open(int at, int count) {
-    if (heads != null) {
-      heads = Slots.open(heads, size, at, count);
+    if (prefixes != null) {
+      prefixes = Slots.open(prefixes, size, at, count);
     }
     keys = Slots.open(keys, size, at, count);
     children = Slots.open(children, size, at, count);
@@ -166,8 +166,8 @@ final class InnerNode extends Node {
   }
 
   private void close(int at, int count) {
-    if (heads != null) {
-      heads = Slots.close(heads, size, at, count);
+    if (prefixes != null) {
+      prefixes = Slots.close(prefixes, size, at, count);
     }
     keys = Slots.close(keys, size, at, count);
     children = Slots.close(children, size, at, count);
@@ -177,7 +177,7 @@ final class InnerNode extends Node {
 
   @Override
   InnerNode emptySibling(int id) {
-    return new InnerNode(id, heads != null);
+    return new InnerNode(id, prefixes != null);
   }
 
   @Override

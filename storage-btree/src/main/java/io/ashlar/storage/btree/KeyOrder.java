@@ -27,10 +27,10 @@ final class KeyOrder {
   private static final int AT_ONCE = 128;
 
   /** The order of {@code Long} keys. */
-  static final KeyOrder LONGS = headed(requireNonNull(NaturalHeads.of(Long.class)));
+  static final KeyOrder LONGS = headed(requireNonNull(NaturalPrefixes.of(Long.class)));
 
   private final Comparator<@Nullable Object> comparator;
-  private final @Nullable HeadOrder<@Nullable Object> heads;
+  private final @Nullable KeyPrefixComparator<@Nullable Object> prefixes;
   private final boolean exact;
 
   /** The natural ordering, without heads. */
@@ -39,10 +39,10 @@ final class KeyOrder {
       compact((left, right) -> ((Comparable<Object>) left).compareTo(requireNonNull(right)));
 
   private KeyOrder(
-      Comparator<@Nullable Object> comparator, @Nullable HeadOrder<@Nullable Object> heads) {
+      Comparator<@Nullable Object> comparator, @Nullable KeyPrefixComparator<@Nullable Object> prefixes) {
     this.comparator = comparator;
-    this.heads = heads;
-    this.exact = heads != null && heads.isExact();
+    this.prefixes = prefixes;
+    this.exact = prefixes != null && prefixes.isExact();
   }
 
   /** Returns the order of a comparator, without heads. */
@@ -50,15 +50,15 @@ final class KeyOrder {
     return new KeyOrder(comparator, null);
   }
 
-  static KeyOrder headed(HeadOrder<@Nullable Object> heads) {
-    return new KeyOrder(heads, heads);
+  static KeyOrder headed(KeyPrefixComparator<@Nullable Object> prefixes) {
+    return new KeyOrder(prefixes, prefixes);
   }
 
   /** Returns the order of a comparator, with its heads if it has any. */
   @SuppressWarnings("unchecked") // the comparator fails for keys of another type
   static KeyOrder of(Comparator<?> comparator) {
-    return comparator instanceof HeadOrder
-        ? headed((HeadOrder<@Nullable Object>) comparator)
+    return comparator instanceof KeyPrefixComparator
+        ? headed((KeyPrefixComparator<@Nullable Object>) comparator)
         : compact((Comparator<@Nullable Object>) comparator);
   }
 
@@ -67,8 +67,8 @@ final class KeyOrder {
    * there are any.
    */
   static KeyOrder naturalOf(Object key) {
-    NaturalHeads heads = NaturalHeads.of(key.getClass());
-    return heads == null ? NATURAL : headed(heads);
+    NaturalPrefixes prefixes = NaturalPrefixes.of(key.getClass());
+    return prefixes == null ? NATURAL : headed(prefixes);
   }
 
   /**
@@ -76,17 +76,17 @@ final class KeyOrder {
    * again.
    */
   KeyOrder forAnyKey() {
-    return heads instanceof NaturalHeads ? NATURAL : this;
+    return prefixes instanceof NaturalPrefixes ? NATURAL : this;
   }
 
-  boolean hasHeads() {
-    return heads != null;
+  boolean hasPrefixes() {
+    return prefixes != null;
   }
 
   /** Returns the head of a key, or 0 if this order has none. */
   @SuppressWarnings("NullAway") // heads that do not support null throw, as intended
-  long head(@Nullable Object key) {
-    return heads == null ? 0 : heads.head(key);
+  long prefix(@Nullable Object key) {
+    return prefixes == null ? 0 : prefixes.prefix(key);
   }
 
   int compare(@Nullable Object left, @Nullable Object right) {
@@ -94,14 +94,14 @@ final class KeyOrder {
   }
 
   /** Returns whether a key is greater than all keys in a leaf. */
-  boolean isAbove(EntryLeaf leaf, @Nullable Object key, long head) {
+  boolean isAbove(EntryLeaf leaf, @Nullable Object key, long prefix) {
     int end = leaf.size - 1;
     if (end < 0) {
       return true;
     }
-    long[] leafHeads = leaf.heads;
-    if (leafHeads != null && (exact || leafHeads[end] != head)) {
-      return leafHeads[end] < head;
+    long[] leafHeads = leaf.prefixes;
+    if (leafHeads != null && (exact || leafHeads[end] != prefix)) {
+      return leafHeads[end] < prefix;
     }
     return comparator.compare(leaf.key(end), key) < 0;
   }
@@ -111,12 +111,12 @@ final class KeyOrder {
    * the keys are independent and can proceed in parallel.
    */
   void addHeads(EntryLeaf leaf) {
-    if (heads != null) {
+    if (prefixes != null) {
       long[] all = new long[leaf.pairs.length / 2];
       for (int i = 0; i < leaf.size; i++) {
-        all[i] = head(leaf.pairs[2 * i]);
+        all[i] = prefix(leaf.pairs[2 * i]);
       }
-      leaf.heads = all;
+      leaf.prefixes = all;
     }
   }
 
@@ -125,7 +125,7 @@ final class KeyOrder {
    * {@code previous}. Returns the size of the leaf if there is none.
    */
   int firstOutOfOrder(@Nullable EntryLeaf previous, EntryLeaf leaf) {
-    long[] all = leaf.heads;
+    long[] all = leaf.prefixes;
     if (previous != null && !isAbove(previous, leaf.key(0), all == null ? 0 : all[0])) {
       return 0;
     }
@@ -137,7 +137,7 @@ final class KeyOrder {
   }
 
   private boolean isAbovePrevious(EntryLeaf leaf, int index) {
-    long[] all = leaf.heads;
+    long[] all = leaf.prefixes;
     if (all != null && (exact || all[index - 1] != all[index])) {
       return all[index - 1] < all[index];
     }
@@ -145,45 +145,45 @@ final class KeyOrder {
   }
 
   /** Returns the index of the child whose range includes the key. */
-  int childFor(InnerNode node, @Nullable Object key, long head) {
-    int found = search(node.heads, node.keys, 1, 1, node.size, key, head);
+  int childFor(InnerNode node, @Nullable Object key, long prefix) {
+    int found = search(node.prefixes, node.keys, 1, 1, node.size, key, prefix);
     return found < 0 ? ~found - 1 : found;
   }
 
   /**
    * Returns the index of a key, or {@code ~i} if it is missing and would be inserted at index i.
    */
-  int find(EntryLeaf leaf, @Nullable Object key, long head) {
-    return search(leaf.heads, leaf.pairs, 2, 0, leaf.size, key, head);
+  int find(EntryLeaf leaf, @Nullable Object key, long prefix) {
+    return search(leaf.prefixes, leaf.pairs, 2, 0, leaf.size, key, prefix);
   }
 
   /**
    * Returns the index of a key among {@code keys}, or {@code ~i} as {@link #find(EntryLeaf, Object,
    * long)} does.
    */
-  int find(long @Nullable [] heads, @Nullable Object[] keys, @Nullable Object key) {
-    return search(heads, keys, 1, 0, keys.length, key, head(key));
+  int find(long @Nullable [] prefixes, @Nullable Object[] keys, @Nullable Object key) {
+    return search(prefixes, keys, 1, 0, keys.length, key, prefix(key));
   }
 
   private int search(
-      long @Nullable [] heads,
+      long @Nullable [] prefixes,
       @Nullable Object[] keys,
       int stride,
       int from,
       int to,
       @Nullable Object key,
-      long head) {
+      long prefix) {
     int low = from;
     int high = to - 1;
-    if (heads != null) {
-      low = firstNotBelow(heads, from, to, head);
-      if (low == to || heads[low] != head) {
+    if (prefixes != null) {
+      low = firstNotBelow(prefixes, from, to, prefix);
+      if (low == to || prefixes[low] != prefix) {
         return ~low;
       }
       if (exact) {
         return low;
       }
-      high = (head == Long.MAX_VALUE ? to : firstNotBelow(heads, low, to, head + 1)) - 1;
+      high = (prefix == Long.MAX_VALUE ? to : firstNotBelow(prefixes, low, to, prefix + 1)) - 1;
     }
     while (low <= high) {
       int middle = (low + high) >>> 1;
@@ -208,12 +208,12 @@ final class KeyOrder {
    * each cache line, without branches, so the processor fetches all lines in parallel. The result
    * determines which line contains the answer.
    */
-  static int firstNotBelow(long[] heads, int from, int to, long head) {
+  static int firstNotBelow(long[] prefixes, int from, int to, long prefix) {
     int base = from;
     int end = to;
     while (end - base > AT_ONCE) {
       int middle = (base + end) >>> 1;
-      if (heads[middle] < head) {
+      if (prefixes[middle] < prefix) {
         base = middle + 1;
       } else {
         end = middle;
@@ -221,12 +221,12 @@ final class KeyOrder {
     }
     int lines = 0;
     for (int i = base + LINE - 1; i < end; i += LINE) {
-      lines += heads[i] < head ? 1 : 0;
+      lines += prefixes[i] < prefix ? 1 : 0;
     }
     int index = base + lines * LINE;
     int lineEnd = Math.min(index + LINE - 1, end);
     for (int i = index; i < lineEnd; i++) {
-      index += heads[i] < head ? 1 : 0;
+      index += prefixes[i] < prefix ? 1 : 0;
     }
     return index;
   }

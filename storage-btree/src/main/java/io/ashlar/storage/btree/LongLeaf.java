@@ -12,7 +12,7 @@ final class LongLeaf extends Leaf {
   }
 
   long[] keys() {
-    return Objects.requireNonNull(heads);
+    return Objects.requireNonNull(prefixes);
   }
 
   void insert(int at, long key, long value) {
@@ -23,13 +23,13 @@ final class LongLeaf extends Leaf {
 
   /** Allocates the final capacity for a leaf that will be filled completely. */
   void reserve(int entries) {
-    heads = new long[entries];
+    prefixes = new long[entries];
     values = new long[entries];
   }
 
   @Override
   void remove(int at, int count) {
-    heads = Slots.close(keys(), size, at, count);
+    prefixes = Slots.close(keys(), size, at, count);
     values = Slots.close(values, size, at, count);
     size -= count;
   }
@@ -44,7 +44,7 @@ final class LongLeaf extends Leaf {
   }
 
   private void open(int at, int count) {
-    heads = Slots.open(keys(), size, at, count);
+    prefixes = Slots.open(keys(), size, at, count);
     values = Slots.open(values, size, at, count);
     size += count;
   }

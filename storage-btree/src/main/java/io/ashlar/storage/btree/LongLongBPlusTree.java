@@ -37,7 +37,7 @@ public final class LongLongBPlusTree {
   }
 
   private static int childFor(InnerNode node, long key) {
-    long[] separators = Objects.requireNonNull(node.heads);
+    long[] separators = Objects.requireNonNull(node.prefixes);
     int child = KeyOrder.firstNotBelow(separators, 1, node.size, key);
     return child < node.size && separators[child] == key ? child : child - 1;
   }

@@ -17,11 +17,11 @@ abstract sealed class Node permits Leaf, InnerNode {
   int size;
 
   /** The heads of the items' keys, or null in a tree without heads. See {@link KeyOrder}. */
-  long @Nullable [] heads;
+  long @Nullable [] prefixes;
 
   Node(int id, boolean headed) {
     this.id = id;
-    this.heads = headed ? new long[0] : null;
+    this.prefixes = headed ? new long[0] : null;
   }
 
   /** Returns a new node of the same kind, without items. */

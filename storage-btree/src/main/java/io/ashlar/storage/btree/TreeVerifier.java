@@ -105,7 +105,7 @@ final class TreeVerifier {
     int first = node instanceof InnerNode ? 1 : 0;
     for (int i = first; i < node.size; i++) {
       Object key = node.key(i);
-      if (node.heads != null && node.heads[i] != order.head(key)) {
+      if (node.prefixes != null && node.prefixes[i] != order.prefix(key)) {
         throw broken("head", node, "key " + i + " has another head: " + key);
       }
       if (i > first && order.compare(node.key(i - 1), key) >= 0) {

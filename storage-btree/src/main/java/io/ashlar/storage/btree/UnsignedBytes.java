@@ -6,16 +6,16 @@ import java.util.Arrays;
  * Orders byte arrays by their unsigned bytes. The head consists of the first eight bytes,
  * big-endian.
  */
-enum UnsignedBytes implements HeadOrder<byte[]> {
+enum UnsignedBytes implements KeyPrefixComparator<byte[]> {
   ORDER;
 
   @Override
-  public long head(byte[] key) {
-    long head = 0;
+  public long prefix(byte[] key) {
+    long prefix = 0;
     for (int i = 0; i < Math.min(key.length, Long.BYTES); i++) {
-      head |= (key[i] & 0xFFL) << (56 - 8 * i);
+      prefix |= (key[i] & 0xFFL) << (56 - 8 * i);
     }
-    return head ^ Long.MIN_VALUE;
+    return prefix ^ Long.MIN_VALUE;
   }
 
   @Override

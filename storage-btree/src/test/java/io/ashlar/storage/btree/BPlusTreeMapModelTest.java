@@ -27,12 +27,12 @@ class BPlusTreeMapModelTest {
     "3, true", "4, true", "5, true", "7, true", "64, true", "256, true",
     "3, false", "4, false", "5, false", "7, false", "64, false", "256, false"
   })
-  void agreesWithTreeMapAndStaysSound(int order, boolean heads) {
+  void agreesWithTreeMapAndStaysSound(int order, boolean prefixes) {
     Long only = Long.getLong("ashlar.btree.seed");
     long first = only == null ? 0 : only;
     long last = only == null ? SEEDS - 1 : only;
     for (long seed = first; seed <= last; seed++) {
-      new Run(order, heads, seed).execute();
+      new Run(order, prefixes, seed).execute();
     }
   }
 
@@ -44,12 +44,12 @@ class BPlusTreeMapModelTest {
     private final NavigableMap<String, Integer> model;
     private final int keys;
 
-    Run(int order, boolean heads, long seed) {
-      name = "order " + order + ", heads " + heads + ", seed " + seed;
+    Run(int order, boolean prefixes, long seed) {
+      name = "order " + order + ", heads " + prefixes + ", seed " + seed;
       random = new Random(seed);
       BPlusTreeMapBuilder builder =
           BPlusTreeMap.builder().order(order).leafCapacity(Math.min(order - 1, 8));
-      if (!heads) {
+      if (!prefixes) {
         builder.compact();
       }
       if (seed % 2 == 0) {

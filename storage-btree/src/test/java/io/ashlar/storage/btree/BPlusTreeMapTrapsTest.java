@@ -189,7 +189,7 @@ class BPlusTreeMapTrapsTest {
 
   @Test
   void unsignedBytesAreNotSigned() {
-    BPlusTreeMap<byte[], String> map = BPlusTreeMap.builder().build(HeadOrder.unsignedBytes());
+    BPlusTreeMap<byte[], String> map = BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
     map.put(new byte[] {(byte) 0x80}, "80");
     map.put(new byte[] {0x7f}, "7f");
     map.put(new byte[] {1, 2, 3, 4, 5, 6, 7, 8, 9}, "longer than a head");
@@ -201,7 +201,7 @@ class BPlusTreeMapTrapsTest {
 
   @Test
   void equalHeadsWithDifferentLength() {
-    BPlusTreeMap<byte[], Integer> bytes = BPlusTreeMap.builder().build(HeadOrder.unsignedBytes());
+    BPlusTreeMap<byte[], Integer> bytes = BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
     for (int length = 12; length >= 0; length--) {
       bytes.put(new byte[length], length);
     }

@@ -31,7 +31,7 @@ class TreeVerifierTest {
 
   private void change(int index, Integer key) {
     first.pairs[2 * index] = key;
-    first.heads[index] = key;
+    first.prefixes[index] = key;
   }
 
   @Test
@@ -58,7 +58,7 @@ class TreeVerifierTest {
 
   @Test
   void findsAHeadThatIsNotTheKeys() {
-    first.heads[0]--;
+    first.prefixes[0]--;
 
     assertBroken("head");
   }

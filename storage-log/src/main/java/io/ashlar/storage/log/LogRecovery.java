@@ -32,9 +32,9 @@ public final class LogRecovery {
    * The outcome of a recovery.
    *
    * @param records the number of records
-   * @param damage where the log was invalid and what was left out, or null if the log ended cleanly
+   * @param corruption where the log was invalid and what was left out, or null if the log ended cleanly
    */
-  public record Result(long records, @Nullable String damage) {}
+  public record Result(long records, @Nullable String corruption) {}
 
   private final StoreDirectory directory;
   private final long oldest;
@@ -110,11 +110,11 @@ public final class LogRecovery {
       previous = number;
       replayed++;
     }
-    String damage = judge(clean);
+    String corruption = judge(clean);
     if (!directory.isReadOnly()) {
       putInOrder();
     }
-    return new Result(records, damage);
+    return new Result(records, corruption);
   }
 
   private void take(RecordReader reader) {
@@ -163,11 +163,11 @@ public final class LogRecovery {
     if (clean && !followed && !isGone) {
       return null;
     }
-    String damage = place + (followed ? ", but records follow" : ", and no record follows");
+    String corruption = place + (followed ? ", but records follow" : ", and no record follows");
     if (mode == RecoveryMode.ABSOLUTE || (mode == RecoveryMode.TOLERATE_TAIL && followed)) {
-      throw new CorruptionException(damage);
+      throw new CorruptionException(corruption);
     }
-    return damage;
+    return corruption;
   }
 
   /** Makes the valid records durable and removes everything after them. */
@@ -213,7 +213,7 @@ public final class LogRecovery {
         } while (more);
       }
     }
-    String damage = "the log in " + directory + " is not valid in " + holes + " places";
-    return new Result(records, holes == 0 ? null : damage);
+    String corruption = "the log in " + directory + " is not valid in " + holes + " places";
+    return new Result(records, holes == 0 ? null : corruption);
   }
 }

@@ -68,7 +68,7 @@ class LogRecoveryTest {
   }
 
   /** Damages the one byte of a record. */
-  private void damage(char record) {
+  private void corruption(char record) {
     long end = ends[record - 'a'];
     flip(LogPosition.segment(end), LogPosition.offset(end) - 1);
   }
@@ -97,7 +97,7 @@ class LogRecoveryTest {
   @Test
   void pointInTimeEndsAtTheFirstPlaceThatACrashMayHaveLeft() {
     writeUnsynced();
-    damage('c');
+    corruption('c');
 
     assertThat(look(RecoveryMode.POINT_IN_TIME)).isEqualTo("ab");
   }
@@ -105,17 +105,17 @@ class LogRecoveryTest {
   @Test
   void pointInTimeRefusesDamageBelowWhatWasDurable() {
     writeAndSyncD();
-    damage('e');
+    corruption('e');
     assertThat(look(RecoveryMode.POINT_IN_TIME)).isEqualTo("abcd");
 
-    damage('c');
+    corruption('c');
     assertCorrupt(RecoveryMode.POINT_IN_TIME, "of segment 2, and was durable up to byte ");
   }
 
   @Test
   void absoluteRefusesEvenATornTail() {
     writeUnsynced();
-    damage('f');
+    corruption('f');
 
     assertCorrupt(RecoveryMode.ABSOLUTE, "of segment 3, and no record follows");
   }
@@ -123,18 +123,18 @@ class LogRecoveryTest {
   @Test
   void tolerateTailTakesATornTailButNoHole() {
     writeUnsynced();
-    damage('f');
+    corruption('f');
     assertThat(look(RecoveryMode.TOLERATE_TAIL)).isEqualTo("abcde");
 
-    damage('b');
+    corruption('b');
     assertCorrupt(RecoveryMode.TOLERATE_TAIL, "of segment 1, but records follow");
   }
 
   @Test
   void skipCorruptTakesAllThatIsValid() throws IOException {
     writeAndSyncD();
-    damage('a');
-    damage('d');
+    corruption('a');
+    corruption('d');
     Files.delete(segment(3));
 
     assertThat(look(RecoveryMode.SKIP_CORRUPT)).isEqualTo("bc");
@@ -146,9 +146,9 @@ class LogRecoveryTest {
     assertThat(result(RecoveryMode.POINT_IN_TIME)).isEqualTo(new LogRecovery.Result(6, null));
     assertThat(result(RecoveryMode.SKIP_CORRUPT)).isEqualTo(new LogRecovery.Result(6, null));
 
-    damage('c');
+    corruption('c');
 
-    assertThat(result(RecoveryMode.POINT_IN_TIME).damage())
+    assertThat(result(RecoveryMode.POINT_IN_TIME).corruption())
         .endsWith("of segment 2, but records follow");
     assertThat(result(RecoveryMode.SKIP_CORRUPT))
         .isEqualTo(new LogRecovery.Result(5, "the log in / is not valid in 1 places"));
@@ -216,7 +216,7 @@ class LogRecoveryTest {
   @Test
   void cutsTheTornTailAndDeletesWhatLayBehind() throws IOException {
     writeUnsynced();
-    damage('d');
+    corruption('d');
 
     try (StoreDirectory directory = StoreDirectory.lock(path, false)) {
       assertThat(Logs.replay(directory, 1, RecoveryMode.POINT_IN_TIME))
@@ -231,7 +231,7 @@ class LogRecoveryTest {
   @Test
   void changesNothingInADirectoryThatIsOnlyRead() throws IOException {
     writeUnsynced();
-    damage('d');
+    corruption('d');
     byte[] before = Files.readAllBytes(segment(2));
 
     assertThat(look(RecoveryMode.POINT_IN_TIME)).isEqualTo("abc");
@@ -243,7 +243,7 @@ class LogRecoveryTest {
   @Test
   void changesNothingWhenItRefuses() throws IOException {
     writeAndSyncD();
-    damage('a');
+    corruption('a');
 
     try (StoreDirectory directory = StoreDirectory.lock(path, false)) {
       assertThatThrownBy(() -> Logs.replay(directory, 1, RecoveryMode.POINT_IN_TIME))
@@ -276,9 +276,9 @@ class LogRecoveryTest {
   @Test
   void tellsOfALogThatIsGone() {
     try (StoreDirectory directory = StoreDirectory.lock(path, false)) {
-      assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, NOBODY).damage())
+      assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, NOBODY).corruption())
           .isNull();
-      assertThat(LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, NOBODY).damage())
+      assertThat(LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, NOBODY).corruption())
           .isEqualTo("the log in / is not valid at byte 0 of segment 7, and no record follows");
       assertThatThrownBy(() -> LogRecovery.replay(directory, 7, 0, RecoveryMode.ABSOLUTE, NOBODY))
           .isInstanceOf(CorruptionException.class);

@@ -283,7 +283,7 @@ final class Engine implements AutoCloseable {
           counts.delayedWrites(),
           counts.delayedNanos(),
           snapshots.size(),
-          counts.damage(),
+          counts.corruption(),
           writeSide != null && health.failure() == null);
     } finally {
       state.leave();

@@ -57,7 +57,7 @@ public final class LsmMetrics implements MeterBinder {
           Map.entry("amplification", "Writes a byte, places a lookup may look in, size over data"),
           Map.entry("debt", "What waits to be compacted"),
           Map.entry("background", "Tasks that flush and compact"),
-          Map.entry("damaged", "Tables that compactions have found to be damaged"),
+          Map.entry("corrupted", "Tables in which compactions found corruption"),
           Map.entry("writable", "0 if the store can only be read, as after an error"),
           Map.entry("written", "Written by users, and by flushes and compactions"),
           Map.entry("cache", "Blocks asked for"),
@@ -96,14 +96,14 @@ public final class LsmMetrics implements MeterBinder {
     gauge(registry, "amplification", tags.and("of", "space"), null, LsmStats::spaceAmplification);
     gauge(registry, "debt", tags, "bytes", LsmStats::debtBytes);
     gauge(registry, "background", tags, "tasks", LsmStats::backgroundTasks);
-    gauge(registry, "damaged", tags, "tables", stats -> stats.damage().size());
+    gauge(registry, "corrupted", tags, "tables", stats -> stats.corruption().size());
     gauge(registry, "writable", tags, null, stats -> stats.isWritable() ? 1 : 0);
     count(registry, "written", tags.and("to", "store"), "bytes", LsmStats::writtenBytes);
     count(registry, "written", tags.and("to", "tables"), "bytes", LsmStats::tableBytesWritten);
     count(registry, "cache", tags.and("result", "hit"), "blocks", LsmStats::cacheHits);
     count(registry, "cache", tags.and("result", "miss"), "blocks", LsmStats::cacheMisses);
-    count(registry, "filter", tags.and("result", "spared"), "tables", LsmStats::tablesSpared);
-    count(registry, "filter", tags.and("result", "in_vain"), "tables", LsmStats::tablesReadInVain);
+    count(registry, "filter", tags.and("result", "spared"), "tables", LsmStats::filterNegatives);
+    count(registry, "filter", tags.and("result", "in_vain"), "tables", LsmStats::filterFalsePositives);
     count(registry, "delayed", tags, "writes", LsmStats::delayedWrites);
     TimeGauge.builder("ashlar.lsm.delay", store, TimeUnit.NANOSECONDS, of(LsmStats::delayedNanos))
         .description(DESCRIPTIONS.get("delay"))

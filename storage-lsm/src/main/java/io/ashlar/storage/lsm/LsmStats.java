@@ -16,9 +16,9 @@ import java.util.List;
  * @param cacheCapacityBytes the maximum memory for cached blocks
  * @param cacheHits the number of blocks found in the cache
  * @param cacheMisses the number of blocks that had to be read
- * @param tablesSpared the number of tables that lookups skipped because a Bloom filter excluded the
+ * @param filterNegatives the number of tables that lookups skipped because a Bloom filter excluded the
  *     key
- * @param tablesReadInVain the number of tables that lookups searched although they did not contain
+ * @param filterFalsePositives the number of tables that lookups searched although they did not contain
  *     the key. With filters, these are their false positives
  * @param writtenBytes the size of the keys and values written by users, plus a few bytes for each
  * @param tableBytesWritten the number of bytes written by flushes and compactions
@@ -28,7 +28,7 @@ import java.util.List;
  * @param delayedWrites the number of writes that had to wait for flushes and compactions
  * @param delayedNanos the total time that they waited
  * @param snapshots the number of open snapshots
- * @param damage a description of each damaged table found by a compaction. Compactions leave such
+ * @param corruption a description of each damaged table found by a compaction. Compactions leave such
  *     tables alone. The command-line tool's {@code repair} recovers their intact entries
  * @param isWritable false if the store is read-only, because it was opened that way or has failed
  */
@@ -42,8 +42,8 @@ public record LsmStats(
     long cacheCapacityBytes,
     long cacheHits,
     long cacheMisses,
-    long tablesSpared,
-    long tablesReadInVain,
+    long filterNegatives,
+    long filterFalsePositives,
     long writtenBytes,
     long tableBytesWritten,
     long debtBytes,
@@ -51,7 +51,7 @@ public record LsmStats(
     long delayedWrites,
     long delayedNanos,
     int snapshots,
-    List<String> damage,
+    List<String> corruption,
     boolean isWritable) {
 
   /**
@@ -76,8 +76,8 @@ public record LsmStats(
    * @param cacheCapacityBytes see the record
    * @param cacheHits see the record
    * @param cacheMisses see the record
-   * @param tablesSpared see the record
-   * @param tablesReadInVain see the record
+   * @param filterNegatives see the record
+   * @param filterFalsePositives see the record
    * @param writtenBytes see the record
    * @param tableBytesWritten see the record
    * @param debtBytes see the record
@@ -85,12 +85,12 @@ public record LsmStats(
    * @param delayedWrites see the record
    * @param delayedNanos see the record
    * @param snapshots see the record
-   * @param damage see the record
+   * @param corruption see the record
    * @param isWritable see the record
    */
   public LsmStats {
     levels = List.copyOf(levels);
-    damage = List.copyOf(damage);
+    corruption = List.copyOf(corruption);
   }
 
   /**

@@ -96,9 +96,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     cannot be written
    */
   public static List<String> repair(Path from, Path to, LsmOptions options) {
-    List<String> damage = new ArrayList<>();
-    new Repair(from, options, damage::add).into(to);
-    return List.copyOf(damage);
+    List<String> corruption = new ArrayList<>();
+    new Repair(from, options, corruption::add).into(to);
+    return List.copyOf(corruption);
   }
 
   // Writing

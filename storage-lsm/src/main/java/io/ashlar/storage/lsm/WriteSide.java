@@ -346,7 +346,7 @@ final class WriteSide implements AutoCloseable {
       int backgroundTasks,
       long delayedWrites,
       long delayedNanos,
-      List<String> damage) {
+      List<String> corruption) {
     static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, List.of());
   }
 
@@ -358,7 +358,7 @@ final class WriteSide implements AutoCloseable {
         maintenance.tasks(),
         pace.delayedWrites(),
         pace.delayedNanos(),
-        compactions.damage());
+        compactions.corruption());
   }
 
   /**

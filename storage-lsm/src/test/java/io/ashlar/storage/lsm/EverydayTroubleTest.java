@@ -219,7 +219,7 @@ class EverydayTroubleTest {
       store.compactMajor();
 
       assertThat(store.stats().isWritable()).isTrue();
-      assertThat(store.stats().damage()).isEmpty();
+      assertThat(store.stats().corruption()).isEmpty();
       assertThat(written).allSatisfy(i -> assertThat(store.get(key(i))).hasSize(100));
     }
     return refused;

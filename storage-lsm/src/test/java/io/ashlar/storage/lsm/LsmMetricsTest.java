@@ -25,8 +25,8 @@ class LsmMetricsTest {
 
       LsmStats stats = store.stats();
 
-      assertThat(stats.tablesSpared() + stats.tablesReadInVain()).isEqualTo(999);
-      assertThat(stats.tablesReadInVain()).isBetween(1L, 30L);
+      assertThat(stats.filterNegatives() + stats.filterFalsePositives()).isEqualTo(999);
+      assertThat(stats.filterFalsePositives()).isBetween(1L, 30L);
     }
   }
 
@@ -46,11 +46,11 @@ class LsmMetricsTest {
       }
       store.flush();
       older.forEach(key -> assertThat(store.get(key)).hasSize(10));
-      long spared = store.stats().tablesSpared();
+      long spared = store.stats().filterNegatives();
 
       assertThat(store.multiGet(older)).hasSize(100).doesNotContainNull();
 
-      assertThat(store.stats().tablesSpared()).isEqualTo(2 * spared).isPositive();
+      assertThat(store.stats().filterNegatives()).isEqualTo(2 * spared).isPositive();
     }
   }
 

@@ -306,7 +306,7 @@ class LsmStoreTrapsTest {
     long reads = disk.operationCount(OperationKind.READ);
     assertThatThrownBy(store::compactMajor).isInstanceOf(CorruptionException.class);
     assertThat(disk.operationCount(OperationKind.READ)).as("not tried again").isEqualTo(reads);
-    assertThat(store.stats().damage()).singleElement().asString().contains(name);
+    assertThat(store.stats().corruption()).singleElement().asString().contains(name);
 
     for (int i = 0; i < 40; i++) {
       overwrite(keys, NEW);
@@ -365,7 +365,7 @@ class LsmStoreTrapsTest {
     disk.clearFaults();
     store.compactMajor();
     assertThat(store.get(KEY)).isEqualTo(NEW);
-    assertThat(store.stats().damage()).isEmpty();
+    assertThat(store.stats().corruption()).isEmpty();
   }
 
   /** A bad sector in one table. */
@@ -380,7 +380,7 @@ class LsmStoreTrapsTest {
     assertThatThrownBy(store::compactMajor).isInstanceOf(CorruptionException.class);
 
     disk.clearFaults();
-    assertThat(store.stats().damage()).hasSize(1);
+    assertThat(store.stats().corruption()).hasSize(1);
     store.put(KEY, NEW);
     store.flush();
     assertThat(store.get(KEY)).isEqualTo(NEW);

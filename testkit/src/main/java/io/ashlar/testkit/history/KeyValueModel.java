@@ -63,7 +63,7 @@ public final class KeyValueModel implements Model<String, KeyValueModel.Input, R
 
   @Override
   public boolean isRead(Input input, Reply<String> output) {
-    return input instanceof Get || output.equals(Reply.refused());
+    return input instanceof Get || output.equals(Reply.rejected());
   }
 
   @Override

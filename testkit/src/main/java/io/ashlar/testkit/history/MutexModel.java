@@ -34,7 +34,7 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
 
   @Override
   public boolean isRead(Input input, Reply<String> output) {
-    return output.equals(Reply.refused());
+    return output.equals(Reply.rejected());
   }
 
   /** An operation on a lock. */

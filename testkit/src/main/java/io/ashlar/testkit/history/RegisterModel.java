@@ -38,7 +38,7 @@ public final class RegisterModel<V> implements Model<V, RegisterModel.Input<V>, 
 
   @Override
   public boolean isRead(Input<V> input, Reply<V> output) {
-    return input instanceof Read || output.equals(Reply.refused());
+    return input instanceof Read || output.equals(Reply.rejected());
   }
 
   /**

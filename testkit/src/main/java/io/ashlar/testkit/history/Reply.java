@@ -4,14 +4,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of the operations of the models here: a value, done, or refused. Immutable, compared
+ * The output of the operations of the models here: a value, done, or rejected. Immutable, compared
  * by value.
  *
  * @param <V> the type of value
  */
 public final class Reply<V> {
   private static final Reply<?> DONE = new Reply<>("done", null);
-  private static final Reply<?> REFUSED = new Reply<>("refused", null);
+  private static final Reply<?> REJECTED = new Reply<>("rejected", null);
 
   private final String kind;
   private final @Nullable V value;
@@ -53,8 +53,8 @@ public final class Reply<V> {
    * @return the reply
    */
   @SuppressWarnings("unchecked")
-  public static <V> Reply<V> refused() {
-    return (Reply<V>) REFUSED;
+  public static <V> Reply<V> rejected() {
+    return (Reply<V>) REJECTED;
   }
 
   /**
@@ -62,10 +62,10 @@ public final class Reply<V> {
    *
    * @param held whether the condition held
    * @param <V> the type of value
-   * @return done or refused
+   * @return done or rejected
    */
   public static <V> Reply<V> doneIf(boolean held) {
-    return held ? done() : refused();
+    return held ? done() : rejected();
   }
 
   /** Returns the value, null if the reply has none. */
@@ -85,7 +85,7 @@ public final class Reply<V> {
     return 31 * kind.hashCode() + Objects.hashCode(value);
   }
 
-  /** Returns the value, or {@code done}, or {@code refused}. */
+  /** Returns the value, or {@code done}, or {@code rejected}. */
   @Override
   public String toString() {
     return value == null ? kind : value.toString();

@@ -87,7 +87,7 @@ public abstract class DurableStoreContract {
    * @throws IOException if the store fails
    */
   @Test
-  public void keepsItsEntriesOverManyLives() throws IOException {
+  public void keepsItsEntriesOverManyRestarts() throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
     SeededRandom random = SeededRandom.of(42);
     CommitLog log = new CommitLog(random);
@@ -149,7 +149,7 @@ public abstract class DurableStoreContract {
    * @throws IOException if the store cannot be opened
    */
   @Test
-  public void acknowledgesNothingThatAFailedForceHasLost() throws IOException {
+  public void acknowledgesNothingThatAFailedFsyncHasLost() throws IOException {
     for (int nth = 1; nth <= 12; nth++) {
       CrashFileSystem disk = CrashFileSystem.create();
       CommitLog log = new CommitLog(SeededRandom.of(nth));

@@ -291,7 +291,7 @@ public abstract class WriteAheadLogContract {
    * @throws IOException if the log fails where it must not
    */
   @Test
-  public void neverFallsBackToAnEarlierLifeWhenDamaged() throws IOException {
+  public void neverFallsBackToAnEarlierIncarnationWhenCorrupted() throws IOException {
     CrashFileSystem disk = LogDisk.empty();
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
       appendEqualSized(log, 'o', records() / 2, new ArrayList<>());
@@ -404,7 +404,7 @@ public abstract class WriteAheadLogContract {
    * @throws IOException if the log fails where it must not
    */
   @Test
-  public void acknowledgesNothingThatAFailedForceHasLost() throws IOException {
+  public void acknowledgesNothingThatAFailedFsyncHasLost() throws IOException {
     CrashFileSystem counted = LogDisk.empty();
     try (RecoverableLog log = open(LogDisk.directory(counted))) {
       appendAll(log);

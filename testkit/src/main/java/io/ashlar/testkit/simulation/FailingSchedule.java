@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param seed the seed
  * @param faults the faults that are left, in the order they happened
- * @param drawn how many faults the first failing run had
+ * @param sampled how many faults the first failing run had
  * @param runs how many runs the reduction took
  * @param minimal true if the failure vanishes without any one of the faults, false if the runs or
  *     the time were used up before that was known
@@ -19,7 +19,7 @@ import java.util.List;
 public record FailingSchedule(
     long seed,
     List<Fault> faults,
-    int drawn,
+    int sampled,
     int runs,
     boolean minimal,
     long traceHash,
@@ -37,7 +37,7 @@ public record FailingSchedule(
    *
    * @param seed see the record
    * @param faults see the record
-   * @param drawn see the record
+   * @param sampled see the record
    * @param runs see the record
    * @param minimal see the record
    * @param traceHash see the record
@@ -57,7 +57,7 @@ public record FailingSchedule(
     text.append(
         String.format(
             "seed 0x%016x, trace %016x: %d of %d faults suffice%s (%d runs)",
-            seed, traceHash, faults.size(), drawn, minimal ? ", none can be left out" : "", runs));
+            seed, traceHash, faults.size(), sampled, minimal ? ", none can be left out" : "", runs));
     int noted = Math.min(NOTES, notes.size());
     int shown = Math.min(faults.size(), LINES - noted - LEAST_EVENTS - 4);
     for (int i = 0; i < shown; i++) {

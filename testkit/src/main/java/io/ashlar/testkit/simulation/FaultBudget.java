@@ -16,7 +16,7 @@ import java.time.Duration;
  * corruption) is weighed against the copies that {@link RecordLedger} knows.
  *
  * @param maxNodesDown how many of the injector's targets may be down at the same time, at least 0
- * @param minIntactCopies how many intact copies of each acknowledged record must be left by disk
+ * @param minIntactReplicas how many intact copies of each acknowledged record must be left by disk
  *     losses and corruption, at least 0; 0 lets them all be destroyed
  * @param maxDriftPpm how many parts per million a clock may gain or lose, 0 to 900,000
  * @param maxClockJump how far the jumps of a wall clock may set it off in all, either way
@@ -25,7 +25,7 @@ import java.time.Duration;
  */
 public record FaultBudget(
     int maxNodesDown,
-    int minIntactCopies,
+    int minIntactReplicas,
     long maxDriftPpm,
     Duration maxClockJump,
     Duration maxClockSuspension) {
@@ -33,7 +33,7 @@ public record FaultBudget(
    * Checks the ranges.
    *
    * @param maxNodesDown see the record
-   * @param minIntactCopies see the record
+   * @param minIntactReplicas see the record
    * @param maxDriftPpm see the record
    * @param maxClockJump see the record
    * @param maxClockSuspension see the record
@@ -42,8 +42,8 @@ public record FaultBudget(
     if (maxNodesDown < 0) {
       throw new IllegalArgumentException("maxNodesDown=" + maxNodesDown + ", must be >= 0");
     }
-    if (minIntactCopies < 0) {
-      throw new IllegalArgumentException("minIntactCopies=" + minIntactCopies + ", must be >= 0");
+    if (minIntactReplicas < 0) {
+      throw new IllegalArgumentException("minIntactReplicas=" + minIntactReplicas + ", must be >= 0");
     }
     if (maxDriftPpm < 0 || maxDriftPpm > 900_000) {
       throw new IllegalArgumentException("maxDriftPpm=" + maxDriftPpm + ", must be in [0, 900000]");
@@ -80,7 +80,7 @@ public record FaultBudget(
    * @return the changed budget
    */
   public FaultBudget withMaxNodesDown(int nodes) {
-    return new FaultBudget(nodes, minIntactCopies, maxDriftPpm, maxClockJump, maxClockSuspension);
+    return new FaultBudget(nodes, minIntactReplicas, maxDriftPpm, maxClockJump, maxClockSuspension);
   }
 
   /**
@@ -89,7 +89,7 @@ public record FaultBudget(
    * @param copies how many must be left of each record, at least 0
    * @return the changed budget
    */
-  public FaultBudget withMinIntactCopies(int copies) {
+  public FaultBudget withMinIntactReplicas(int copies) {
     return new FaultBudget(maxNodesDown, copies, maxDriftPpm, maxClockJump, maxClockSuspension);
   }
 
@@ -101,7 +101,7 @@ public record FaultBudget(
    */
   public FaultBudget withMaxDriftPpm(long partsPerMillion) {
     return new FaultBudget(
-        maxNodesDown, minIntactCopies, partsPerMillion, maxClockJump, maxClockSuspension);
+        maxNodesDown, minIntactReplicas, partsPerMillion, maxClockJump, maxClockSuspension);
   }
 
   /**
@@ -112,7 +112,7 @@ public record FaultBudget(
    */
   public FaultBudget withMaxClockJump(Duration distance) {
     return new FaultBudget(
-        maxNodesDown, minIntactCopies, maxDriftPpm, distance, maxClockSuspension);
+        maxNodesDown, minIntactReplicas, maxDriftPpm, distance, maxClockSuspension);
   }
 
   /**
@@ -122,6 +122,6 @@ public record FaultBudget(
    * @return the changed budget
    */
   public FaultBudget withMaxClockSuspension(Duration duration) {
-    return new FaultBudget(maxNodesDown, minIntactCopies, maxDriftPpm, maxClockJump, duration);
+    return new FaultBudget(maxNodesDown, minIntactReplicas, maxDriftPpm, maxClockJump, duration);
   }
 }

@@ -102,9 +102,9 @@ final class FaultEffects {
 
   /** Ends a fault of one life of a node; does nothing in a later life. */
   private static Runnable ofLife(SimulatedNode node, Runnable end) {
-    int life = node.lives();
+    int life = node.incarnations();
     return () -> {
-      if (node.lives() == life) {
+      if (node.incarnations() == life) {
         end.run();
       }
     };
@@ -112,7 +112,7 @@ final class FaultEffects {
 
   private Effect loseDisk(SimulatedNode node) {
     RecordLedger ledger = injector.ledger();
-    if (!ledger.canLose(node, injector.effectiveBudget().minIntactCopies())) {
+    if (!ledger.canLose(node, injector.effectiveBudget().minIntactReplicas())) {
       return Effect.BEYOND_BUDGET;
     }
     Effect effect = crash(node, CrashKind.DISK_LOSS);
@@ -124,7 +124,7 @@ final class FaultEffects {
 
   private Effect corrupt(SimulatedNode node) {
     RecordLedger ledger = injector.ledger();
-    if (!ledger.canLose(node, injector.effectiveBudget().minIntactCopies())) {
+    if (!ledger.canLose(node, injector.effectiveBudget().minIntactReplicas())) {
       return Effect.BEYOND_BUDGET;
     }
     NodeDisk disk = simulation.disk();

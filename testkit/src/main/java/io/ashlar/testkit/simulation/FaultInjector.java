@@ -32,7 +32,7 @@ public final class FaultInjector {
   private final FaultEffects effects;
   private final List<Fault> applied = new ArrayList<>();
   private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
-  private final Map<FaultKind, Integer> refusals = new EnumMap<>(FaultKind.class);
+  private final Map<FaultKind, Integer> rejections = new EnumMap<>(FaultKind.class);
 
   /** The faults that a test has planned itself and that have not had their time. */
   private final Set<Strike> outstanding = new LinkedHashSet<>();
@@ -155,7 +155,7 @@ public final class FaultInjector {
             if (fault != null) {
               propose(fault);
             } else {
-              refusals.merge(kind, 1, Integer::sum);
+              rejections.merge(kind, 1, Integer::sum);
             }
             time += 1 + (long) (mean * random.nextExponential());
           }
@@ -275,8 +275,8 @@ public final class FaultInjector {
    *
    * @return the kinds that were refused at all; unmodifiable
    */
-  public Map<FaultKind, Integer> refusals() {
-    return Collections.unmodifiableMap(refusals);
+  public Map<FaultKind, Integer> rejections() {
+    return Collections.unmodifiableMap(rejections);
   }
 
   /** Records a message fault that was drawn, unless this run is to go without it. */
@@ -426,7 +426,7 @@ public final class FaultInjector {
       outstanding.remove(this);
       note(effect.kind());
       if (!effect.happened()) {
-        refusals.merge(fault.kind(), 1, Integer::sum);
+        rejections.merge(fault.kind(), 1, Integer::sum);
         if (demanded && allowed == null) {
           String reason =
               effect.kind() == TraceKind.FAULT_REFUSED

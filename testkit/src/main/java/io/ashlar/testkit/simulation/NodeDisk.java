@@ -71,7 +71,7 @@ public interface NodeDisk {
    *
    * <p>By default, a {@link CrashFileSystem} {@linkplain CrashFileSystem#decay decays} by one bit,
    * and no other file system is damaged: a planned corruption is refused then, as {@link
-   * FaultInjector#refusals} and the trace tell.
+   * FaultInjector#rejections} and the trace tell.
    *
    * @param fileSystem the file system of a node, which may be running
    * @param random the source of chance

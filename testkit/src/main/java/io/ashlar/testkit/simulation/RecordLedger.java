@@ -70,9 +70,9 @@ public final class RecordLedger {
   }
 
   /** Whether each record would keep so many copies if this node's were destroyed. */
-  boolean canLose(SimulatedNode node, int minIntactCopies) {
+  boolean canLose(SimulatedNode node, int minIntactReplicas) {
     for (BitSet nodes : copies.values()) {
-      if (nodes.get(node.index()) && nodes.cardinality() - 1 < minIntactCopies) {
+      if (nodes.get(node.index()) && nodes.cardinality() - 1 < minIntactReplicas) {
         return false;
       }
     }

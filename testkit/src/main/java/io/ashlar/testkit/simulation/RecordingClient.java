@@ -163,7 +163,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
       this.node = node;
       this.server = node.random().nextInt(servers.size());
       // A late answer to an earlier life must not be taken for one to this life.
-      this.number = (node.lives() - 1) * REQUESTS_OF_A_LIFE;
+      this.number = (node.incarnations() - 1) * REQUESTS_OF_A_LIFE;
     }
 
     void pause() {

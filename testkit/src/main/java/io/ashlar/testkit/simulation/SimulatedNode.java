@@ -62,7 +62,7 @@ public final class SimulatedNode {
   private boolean up;
   private boolean power = true;
   private boolean paused;
-  private int lives;
+  private int incarnations;
   private Life life = new Life();
 
   /** Whether events can take time, so that others must wait for their thread. */
@@ -335,14 +335,14 @@ public final class SimulatedNode {
    *
    * @return 1 for the first
    */
-  public int lives() {
-    return lives;
+  public int incarnations() {
+    return incarnations;
   }
 
   @Override
   public String toString() {
     String state = !up ? "down" : paused ? "paused" : "up";
-    return "SimulatedNode[" + name + ", " + state + ", life " + lives + "]";
+    return "SimulatedNode[" + name + ", " + state + ", life " + incarnations + "]";
   }
 
   int index() {
@@ -361,12 +361,12 @@ public final class SimulatedNode {
    * be another node's.
    */
   void act(Runnable action) {
-    int life = lives;
+    int life = incarnations;
     acting++;
     try {
       action.run();
     } catch (RuntimeException | Error thrown) {
-      boolean died = !up || lives != life;
+      boolean died = !up || incarnations != life;
       if (!died
           || thrown instanceof VirtualTimeLeakException
           || thrown instanceof VirtualMachineError) {
@@ -402,7 +402,7 @@ public final class SimulatedNode {
 
   /** Begins a life; its chance is keyed by the instant, so that no earlier crash affects it. */
   void boot() {
-    lives++;
+    incarnations++;
     life = new Life();
     up = true;
     power = true;
@@ -416,7 +416,7 @@ public final class SimulatedNode {
       fileSystem = simulation.newDisk(name);
     }
     observeDisk();
-    simulation.trace().add(TraceKind.NODE_STARTED, index, -1, lives, 0, null);
+    simulation.trace().add(TraceKind.NODE_STARTED, index, -1, incarnations, 0, null);
     executor.execute(this::start);
   }
 

@@ -337,7 +337,7 @@ public final class SimulationCheck {
         simulation.elapsed(),
         simulation.faults().applied(),
         simulation.faults().counts(),
-        simulation.faults().refusals(),
+        simulation.faults().rejections(),
         simulation.reached(),
         simulation.trace().notes(SHOWN_EVENTS),
         simulation.trace().messages(SHOWN_EVENTS),

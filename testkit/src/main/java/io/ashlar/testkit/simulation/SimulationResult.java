@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param elapsed how much virtual time passed
  * @param faults the faults that happened, in order
  * @param faultCounts how many of each kind
- * @param refusals how many planned faults of each kind did not happen
+ * @param rejections how many planned faults of each kind did not happen
  * @param reached how often each situation of {@link Simulation#reached(String)} occurred
  * @param notes the last notes, faults, and starts and crashes of nodes, as text
  * @param lastEvents the last messages, as text
@@ -27,7 +27,7 @@ public record SimulationResult(
     Duration elapsed,
     List<Fault> faults,
     Map<FaultKind, Integer> faultCounts,
-    Map<FaultKind, Integer> refusals,
+    Map<FaultKind, Integer> rejections,
     Map<String, Integer> reached,
     List<String> notes,
     List<String> lastEvents,
@@ -41,7 +41,7 @@ public record SimulationResult(
    * @param elapsed see the record
    * @param faults see the record
    * @param faultCounts see the record
-   * @param refusals see the record
+   * @param rejections see the record
    * @param reached see the record
    * @param notes see the record
    * @param lastEvents see the record

@@ -25,7 +25,7 @@ final class Sweep {
   private final SweepPlan plan;
   private final long startNanos = System.nanoTime();
   private final Map<FaultKind, Integer> faultCounts = new EnumMap<>(FaultKind.class);
-  private final Map<FaultKind, Integer> refusals = new EnumMap<>(FaultKind.class);
+  private final Map<FaultKind, Integer> rejections = new EnumMap<>(FaultKind.class);
   private final Map<String, Integer> reached = new TreeMap<>();
   private final List<Long> failing = new ArrayList<>();
   private @Nullable SimulationResult simplest;
@@ -67,7 +67,7 @@ final class Sweep {
     events += run.events();
     elapsed = elapsed.plus(run.elapsed());
     run.faultCounts().forEach((kind, count) -> faultCounts.merge(kind, count, Integer::sum));
-    run.refusals().forEach((kind, count) -> refusals.merge(kind, count, Integer::sum));
+    run.rejections().forEach((kind, count) -> rejections.merge(kind, count, Integer::sum));
     run.reached().forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
     if (!run.passed()) {
       failing.add(run.seed());
@@ -111,7 +111,7 @@ final class Sweep {
   /** Returns the sums, unless the sweep did not do what the test relies on. */
   SweepResult conclude(List<String> demanded) {
     SweepResult result =
-        new SweepResult(plan.firstSeed(), runs, events, elapsed, faultCounts, refusals, reached);
+        new SweepResult(plan.firstSeed(), runs, events, elapsed, faultCounts, rejections, reached);
     if (reached.containsKey(RecordingClient.ASKED)
         && !reached.containsKey(RecordingClient.ANSWERED)) {
       throw new AssertionError("no client was ever answered in " + result);
@@ -121,12 +121,12 @@ final class Sweep {
         throw new AssertionError("never reached \"" + situation + "\" in " + result);
       }
     }
-    for (FaultKind kind : refusals.keySet()) {
+    for (FaultKind kind : rejections.keySet()) {
       if (!faultCounts.containsKey(kind)) {
         throw new AssertionError(
             kind
                 + " was planned "
-                + refusals.get(kind)
+                + rejections.get(kind)
                 + " times and never happened: widen the budget or leave the kind out; "
                 + result);
       }

@@ -11,7 +11,7 @@ import java.util.Map;
  * @param events how many events there were in all runs
  * @param elapsed how much virtual time passed in all runs
  * @param faultCounts how many faults of each kind happened
- * @param refusals how many planned faults of each kind did not happen
+ * @param rejections how many planned faults of each kind did not happen
  * @param reached how often each situation of {@link Simulation#reached(String)} occurred
  */
 public record SweepResult(
@@ -20,7 +20,7 @@ public record SweepResult(
     long events,
     Duration elapsed,
     Map<FaultKind, Integer> faultCounts,
-    Map<FaultKind, Integer> refusals,
+    Map<FaultKind, Integer> rejections,
     Map<String, Integer> reached) {
 
   /** Returns one line with the counts: the content of the sweep. */
@@ -28,6 +28,6 @@ public record SweepResult(
   public String toString() {
     return String.format(
         "%d seeds from %d: %d events in %s, faults %s, refused %s, reached %s",
-        runs, firstSeed, events, elapsed, faultCounts, refusals, reached);
+        runs, firstSeed, events, elapsed, faultCounts, rejections, reached);
   }
 }

@@ -165,7 +165,7 @@ class LinearizabilityCheckerTest {
     }
     var concurrent = recorder.invoke(1, new CompareAndSet<>(10, 11));
     read(2, 3);
-    concurrent.ok(Reply.refused());
+    concurrent.ok(Reply.rejected());
 
     var violation = (Verdict.Violation<Integer, Input<Integer>, Reply<Integer>>) verdict();
 

@@ -17,7 +17,7 @@ class ModelsTest {
   void aLockIsHandedFromOneOwnerToTheNext() {
     var waiting = lock.invoke(1, new Lock("b"));
     done(0, new Lock("a"));
-    lock.invoke(2, new TryLock("c")).ok(Reply.refused());
+    lock.invoke(2, new TryLock("c")).ok(Reply.rejected());
     done(0, new Unlock("a"));
     waiting.ok(Reply.done());
     done(1, new Unlock("b"));
@@ -39,7 +39,7 @@ class ModelsTest {
   @Test
   void aLockWhoseOwnerIsGoneMayBeHeldForEver() {
     lock.invoke(0, new Lock("a"));
-    lock.invoke(1, new TryLock("b")).ok(Reply.refused());
+    lock.invoke(1, new TryLock("b")).ok(Reply.rejected());
 
     assertThat(lockVerdict().kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
@@ -47,7 +47,7 @@ class ModelsTest {
   @Test
   void aLockIsGivenBackByItsOwnerOnly() {
     done(0, new Lock("a"));
-    lock.invoke(1, new Unlock("b")).ok(Reply.refused());
+    lock.invoke(1, new Unlock("b")).ok(Reply.rejected());
     lock.invoke(1, new Unlock("b")).ok(Reply.done());
 
     assertThat(lockVerdict().toString()).contains("unlock(b) -> done, which would be refused");
@@ -81,7 +81,7 @@ class ModelsTest {
     Map<String, String> state = Map.of("a3", "w");
 
     assertThat(model.next(state, refused)).isEqualTo(state);
-    assertThat(model.output(state, refused)).containsExactly(Reply.done(), Reply.refused());
+    assertThat(model.output(state, refused)).containsExactly(Reply.done(), Reply.rejected());
     assertThat(model.next(state, List.of(new KeyValueModel.Delete("a3")))).isEmpty();
     assertThat(model.stateBytes(state)).isPositive();
     assertThat(model.partition(refused)).isEqualTo('a');
@@ -95,7 +95,7 @@ class ModelsTest {
   void repliesAreComparedByValue() {
     assertThat(Reply.value(3)).isEqualTo(Reply.value(3)).hasSameHashCodeAs(Reply.value(3));
     assertThat(Reply.value(3)).isNotEqualTo(Reply.value(4)).isNotEqualTo(Reply.done());
-    assertThat(Reply.doneIf(true)).isEqualTo(Reply.done()).isNotEqualTo(Reply.refused());
+    assertThat(Reply.doneIf(true)).isEqualTo(Reply.done()).isNotEqualTo(Reply.rejected());
     assertThat(Reply.done()).isNotEqualTo("done");
   }
 

@@ -76,7 +76,7 @@ class OutageHistoryTest {
       recorder.invoke(i, new TryLock("o" + i)).unknown();
       recorder.invoke(CLIENTS + i, new Unlock("o" + i)).unknown();
     }
-    recorder.invoke(2 * CLIENTS, new TryLock("last")).ok(Reply.refused());
+    recorder.invoke(2 * CLIENTS, new TryLock("last")).ok(Reply.rejected());
     recorder.invoke(2 * CLIENTS, new TryLock("last")).ok(Reply.done());
 
     assertThat(decide(new MutexModel(), recorder)).isEqualTo(Verdict.Kind.LINEARIZABLE);

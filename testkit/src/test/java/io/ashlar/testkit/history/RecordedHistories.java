@@ -97,7 +97,7 @@ final class RecordedHistories {
               // A refused compare has seen the register; a read that timed out has not been told.
               operations.add(
                   what.equals("cas")
-                      ? Operation.ok(process, input, Reply.refused(), call.time(), time)
+                      ? Operation.ok(process, input, Reply.rejected(), call.time(), time)
                       : Operation.failed(process, input, call.time(), time));
           default -> operations.add(Operation.unknown(process, input, call.time()));
         }

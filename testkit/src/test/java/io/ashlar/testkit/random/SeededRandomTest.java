@@ -47,7 +47,7 @@ class SeededRandomTest {
   @Tag("jdk")
   void givesTheSameDerivedValuesOnEveryJdk() {
     SeededRandom random = SeededRandom.of(42);
-    long[] drawn = {
+    long[] sampled = {
       random.nextLong(),
       random.nextInt(),
       random.nextInt(1000),
@@ -64,7 +64,7 @@ class SeededRandomTest {
       random.fork("a").nextLong()
     };
 
-    assertThat(drawn)
+    assertThat(sampled)
         .containsExactly(
             -3425465463722317665L,
             1369325940L,

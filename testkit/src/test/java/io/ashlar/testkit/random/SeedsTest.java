@@ -32,10 +32,10 @@ class SeedsTest {
     @Seeds(value = 40, pinned = 7)
     void failsSometimes(SeededRandom random, long seed, RandomGenerator sameAgain) {
       assertThat(random.seed()).isEqualTo(seed);
-      long drawn = random.nextLong();
-      DRAWN.add(drawn);
-      assertThat(sameAgain.nextLong()).isEqualTo(drawn);
-      assertThat(drawn & 3).isNotZero();
+      long sampled = random.nextLong();
+      DRAWN.add(sampled);
+      assertThat(sameAgain.nextLong()).isEqualTo(sampled);
+      assertThat(sampled & 3).isNotZero();
     }
   }
 
@@ -61,7 +61,7 @@ class SeedsTest {
         continue;
       }
       failures++;
-      long drawn = DRAWN.get(0);
+      long sampled = DRAWN.get(0);
       DRAWN.clear();
       Matcher printed =
           Pattern.compile("replay with '-Dtest=SeedsTest\\$Subject#failsSometimes' -D(\\S+)=(\\S+)")
@@ -75,7 +75,7 @@ class SeedsTest {
       assertThat(replayed).hasSize(1);
       assertThat(replayed.get(0).getDisplayName(1)).isEqualTo(invocation.getDisplayName(1));
       assertThat(run(replayed.get(0))).hasMessage(failure.getMessage());
-      assertThat(DRAWN).containsExactly(drawn);
+      assertThat(DRAWN).containsExactly(sampled);
     }
     assertThat(failures).isBetween(1, 40);
   }

@@ -31,9 +31,9 @@ class ToyStoreTest extends DurableStoreContract {
   void aBrokenStoreBreaksTheContract(ToyStore.Mutant broken) {
     mutant = broken;
     List<String> rules = new ArrayList<>();
-    note(rules, "lives", this::keepsItsEntriesOverManyLives);
+    note(rules, "lives", this::keepsItsEntriesOverManyRestarts);
     note(rules, "crashes", () -> leavesAPrefixOfTheCommitsAfterACrash(SeededRandom.of(1)));
-    note(rules, "forces", this::acknowledgesNothingThatAFailedForceHasLost);
+    note(rules, "forces", this::acknowledgesNothingThatAFailedFsyncHasLost);
 
     List<String> expected =
         switch (broken) {

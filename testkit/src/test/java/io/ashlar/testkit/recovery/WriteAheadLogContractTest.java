@@ -34,12 +34,12 @@ class WriteAheadLogContractTest {
   private static final String APPEND_AFTER_HOLE =
       "keepsWhatIsAppendedAfterAHoleAndNothingFromBehindIt";
   private static final String STALE = "neverReturnsAStaleRecordOfARecycledSegment";
-  private static final String FALL_BACK = "neverFallsBackToAnEarlierLifeWhenDamaged";
+  private static final String FALL_BACK = "neverFallsBackToAnEarlierIncarnationWhenCorrupted";
   private static final String POWER_LOSS =
       "keepsEveryAcknowledgedRecordThroughPowerLossAtEveryOperation";
   private static final String RECYCLING = "recyclesThroughPowerLossAtEveryOperation";
   private static final String RECOVERY = "keepsWhatItRecoversThroughPowerLossAtEveryOperation";
-  private static final String FAILED_FORCE = "acknowledgesNothingThatAFailedForceHasLost";
+  private static final String FAILED_FORCE = "acknowledgesNothingThatAFailedFsyncHasLost";
 
   private static final Map<ToyLog.Mutant, Set<String>> TOY_LOG_CAUGHT_BY =
       Map.ofEntries(

@@ -30,7 +30,7 @@ class BrokenProtocolTest {
     FailingSchedule schedule = found.schedule();
     assertThat(found).hasMessageContaining("p1 says");
     assertThat(schedule.minimal()).isTrue();
-    assertThat(schedule.faults()).hasSizeLessThan(schedule.drawn()).hasSizeBetween(1, 10);
+    assertThat(schedule.faults()).hasSizeLessThan(schedule.sampled()).hasSizeBetween(1, 10);
     assertThat(schedule.faults())
         .extracting(Fault::kind)
         .containsAnyOf(FaultKind.PROCESS_KILL, FaultKind.POWER_LOSS);
@@ -54,7 +54,7 @@ class BrokenProtocolTest {
     FailingSchedule schedule = found.schedule();
     assertThat(found).hasMessageContaining("after token");
     assertThat(schedule.minimal()).isTrue();
-    assertThat(schedule.faults()).hasSizeLessThan(schedule.drawn()).hasSizeBetween(1, 3);
+    assertThat(schedule.faults()).hasSizeLessThan(schedule.sampled()).hasSizeBetween(1, 3);
     assertThat(found.getMessage().lines().count()).isLessThanOrEqualTo(60);
     assertThat(Path.of("docs/simulation.md"))
         .content()
@@ -114,7 +114,7 @@ class BrokenProtocolTest {
     SimulationFailedError found =
         firstFailure(
             SimulationCheck.of(
-                world -> register(world, FaultBudget.ofQuorum(3).withMinIntactCopies(1))));
+                world -> register(world, FaultBudget.ofQuorum(3).withMinIntactReplicas(1))));
 
     assertThat(found).hasMessageContaining("acknowledged");
     assertThat(found.schedule().faults()).extracting(Fault::kind).containsOnly(FaultKind.DISK_LOSS);
@@ -245,14 +245,14 @@ class BrokenProtocolTest {
   }
 
   /** Three nodes; a record is acknowledged when two have it, and copied to the third later. */
-  private static void replicate(Simulation world, int minIntactCopies) {
+  private static void replicate(Simulation world, int minIntactReplicas) {
     List<String> names = List.of("a", "b", "c");
     Map<String, Set<String>> disks = new LinkedHashMap<>();
     for (String name : names) {
       disks.put(name, new LinkedHashSet<>());
       world.addNode(name, (Passive) (node, kind) -> disks.get(name).clear());
     }
-    world.faults().budget(FaultBudget.ofQuorum(3).withMinIntactCopies(minIntactCopies));
+    world.faults().budget(FaultBudget.ofQuorum(3).withMinIntactReplicas(minIntactReplicas));
     world
         .faults()
         .unleash(

@@ -139,7 +139,7 @@ class DiskTimeTest {
 
     assertThat(events).containsExactly("request at 101", "reply at 102");
     assertThat(size(server)).isZero();
-    assertThat(server.lives()).isEqualTo(2);
+    assertThat(server.incarnations()).isEqualTo(2);
     assertThat(simulation.trace().notes(4))
         .anySatisfy(note -> assertThat(note).startsWith("0.105000000s  server crashed"));
   }
@@ -256,7 +256,7 @@ class DiskTimeTest {
     simulation.node("client").send("server", new byte[1]);
     simulation.runFor(Duration.ofMillis(100));
 
-    assertThat(simulation.nodes()).allMatch(node -> node.isUp() && node.lives() == 2);
+    assertThat(simulation.nodes()).allMatch(node -> node.isUp() && node.incarnations() == 2);
     assertThat(size(server)).isZero();
     List<String> crashes =
         simulation.trace().notes(20).stream().filter(note -> note.contains("crashed")).toList();

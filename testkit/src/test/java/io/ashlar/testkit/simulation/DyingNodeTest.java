@@ -177,7 +177,7 @@ class DyingNodeTest {
 
     assertThat(heard).containsExactly("down");
     assertThat(node.isUp()).isTrue();
-    assertThat(node.lives()).isEqualTo(2);
+    assertThat(node.incarnations()).isEqualTo(2);
   }
 
   /** Red when fileSystem hands the disk of the next life to the last one. */
@@ -188,7 +188,7 @@ class DyingNodeTest {
         new NodeProgram() {
           @Override
           public void start(SimulatedNode self) {
-            if (self.lives() == 1) {
+            if (self.incarnations() == 1) {
               seen.add(self.fileSystem());
               self.crash(CrashKind.POWER_LOSS);
               seen.add(self.fileSystem());
@@ -229,7 +229,7 @@ class DyingNodeTest {
     return simulation.addNode(
         "a",
         node -> {
-          if (node.lives() == 1) {
+          if (node.incarnations() == 1) {
             node.crash(CrashKind.POWER_LOSS);
             lastWords.start(node);
           }

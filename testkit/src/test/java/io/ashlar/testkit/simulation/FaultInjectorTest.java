@@ -77,7 +77,7 @@ class FaultInjectorTest {
     simulation.node("a").crash(CrashKind.PROCESS_KILL);
     simulation.runFor(SECOND.multipliedBy(9));
 
-    assertThat(simulation.node("a").lives()).isEqualTo(2);
+    assertThat(simulation.node("a").incarnations()).isEqualTo(2);
     assertThat(simulation.node("a").isUp()).isFalse();
   }
 
@@ -90,7 +90,7 @@ class FaultInjectorTest {
 
     assertThat(simulation.node("b").isUp()).isTrue();
     assertThat(faults.counts()).isEqualTo(Map.of(FaultKind.PROCESS_KILL, 1));
-    assertThat(faults.refusals()).isEqualTo(Map.of(FaultKind.POWER_LOSS, 2));
+    assertThat(faults.rejections()).isEqualTo(Map.of(FaultKind.POWER_LOSS, 2));
   }
 
   @Test
@@ -119,7 +119,7 @@ class FaultInjectorTest {
     simulation.runFor(SECOND);
 
     assertThat(simulation.node("client").isUp()).isFalse();
-    assertThat(faults.refusals()).isEqualTo(Map.of(FaultKind.POWER_LOSS, 1));
+    assertThat(faults.rejections()).isEqualTo(Map.of(FaultKind.POWER_LOSS, 1));
   }
 
   /** Red when the fault of one life ends the pause or the suspension of a later one. */
@@ -160,7 +160,7 @@ class FaultInjectorTest {
     assertThat(simulation.node("b").isPaused()).isFalse();
     assertThat(simulation.node("a").clock().localNow()).isEqualTo(10_000_000_000L);
     assertThat(simulation.node("b").clock().localNow()).isEqualTo(5_000_000_000L);
-    assertThat(faults.refusals()).containsOnlyKeys(FaultKind.NODE_PAUSE);
+    assertThat(faults.rejections()).containsOnlyKeys(FaultKind.NODE_PAUSE);
   }
 
   @Test
@@ -178,7 +178,7 @@ class FaultInjectorTest {
         .isEqualTo(simulation.instantSource().instant().plusNanos(200_005));
     assertThat(simulation.node("b").clock().instant())
         .isEqualTo(simulation.instantSource().instant());
-    assertThat(faults.refusals())
+    assertThat(faults.rejections())
         .isEqualTo(Map.of(FaultKind.CLOCK_DRIFT, 1, FaultKind.CLOCK_JUMP, 1));
   }
 
@@ -265,7 +265,7 @@ class FaultInjectorTest {
   void suspensionsStayWithinTheBudget() {
     faults.propose(fault(FaultKind.CLOCK_SUSPEND, "a"));
     simulation.runFor(SECOND.multipliedBy(2));
-    assertThat(faults.refusals()).isEqualTo(Map.of(FaultKind.CLOCK_SUSPEND, 1));
+    assertThat(faults.rejections()).isEqualTo(Map.of(FaultKind.CLOCK_SUSPEND, 1));
 
     faults.budget(FaultBudget.ofQuorum(3).withMaxClockSuspension(Duration.ofMillis(50)));
     faults.propose(at(3, FaultKind.CLOCK_SUSPEND, "b"));
@@ -357,7 +357,7 @@ class FaultInjectorTest {
 
   @Test
   void diskFaultsSpareTheLastIntactCopy() {
-    faults.budget(FaultBudget.ofQuorum(3).withMinIntactCopies(1));
+    faults.budget(FaultBudget.ofQuorum(3).withMinIntactReplicas(1));
     RecordLedger ledger = faults.ledger();
     ledger.acknowledged("r", List.of("b", "a"));
     ledger.copied("r", "c");
@@ -372,19 +372,19 @@ class FaultInjectorTest {
 
     assertThat(ledger.holders("r")).containsExactly("c");
     assertThat(corrupted).hasSize(1);
-    assertThat(faults.refusals())
+    assertThat(faults.rejections())
         .isEqualTo(Map.of(FaultKind.DISK_LOSS, 1, FaultKind.CORRUPTION, 1));
 
     ledger.released("r");
     assertThat(ledger.holders("r")).isEmpty();
     faults.propose(at(21, FaultKind.CORRUPTION, "c"));
     simulation.runFor(SECOND.multipliedBy(5));
-    assertThat(faults.refusals()).containsEntry(FaultKind.CORRUPTION, 2);
+    assertThat(faults.rejections()).containsEntry(FaultKind.CORRUPTION, 2);
   }
 
   @Test
   void aDiskThatIsLostWhileTheNodeIsDownIsNotStruckOut() {
-    faults.budget(FaultBudget.ofQuorum(3).withMinIntactCopies(1));
+    faults.budget(FaultBudget.ofQuorum(3).withMinIntactReplicas(1));
     faults.ledger().acknowledged("r", List.of("a", "b"));
     simulation.node("a").crash(CrashKind.PROCESS_KILL);
     faults.propose(fault(FaultKind.DISK_LOSS, "a"));
@@ -456,7 +456,7 @@ class FaultInjectorTest {
       assertThat(world.nodes().stream().filter(node -> !node.isUp())).hasSizeLessThanOrEqualTo(2);
     }
 
-    assertThat(world.node("n4").lives()).isEqualTo(1);
+    assertThat(world.node("n4").incarnations()).isEqualTo(1);
     for (Fault fault : world.faults().applied()) {
       PlannedFault planned = (PlannedFault) fault;
       if (!planned.kind().isOfLink()) {
@@ -537,7 +537,7 @@ class FaultInjectorTest {
     FaultBudget good = FaultBudget.ofQuorum(5);
 
     assertThat(good).isEqualTo(new FaultBudget(2, 3, 200, SECOND, Duration.ZERO));
-    assertThat(FaultBudget.ofQuorum(4).minIntactCopies()).isEqualTo(3);
+    assertThat(FaultBudget.ofQuorum(4).minIntactReplicas()).isEqualTo(3);
     assertThat(good.withMaxClockJump(Duration.ZERO).withMaxClockSuspension(SECOND))
         .isEqualTo(new FaultBudget(2, 3, 200, Duration.ZERO, SECOND));
     assertThatThrownBy(() -> good.withMaxClockJump(SECOND.negated()))
@@ -546,7 +546,7 @@ class FaultInjectorTest {
         .hasMessageContaining("maxClockSuspension=PT-1S");
     assertThatThrownBy(() -> FaultBudget.ofQuorum(0)).hasMessageContaining("nodes=0");
     assertThatThrownBy(() -> good.withMaxNodesDown(-1)).hasMessageContaining("maxNodesDown=-1");
-    assertThatThrownBy(() -> good.withMinIntactCopies(-1)).hasMessageContaining("=-1");
+    assertThatThrownBy(() -> good.withMinIntactReplicas(-1)).hasMessageContaining("=-1");
     assertThatThrownBy(() -> good.withMaxDriftPpm(-1)).hasMessageContaining("maxDriftPpm=-1");
     assertThatThrownBy(() -> good.withMaxDriftPpm(900_001)).hasMessageContaining("900001");
   }
@@ -630,7 +630,7 @@ class FaultInjectorTest {
     faults.unleash(new Swarm(LinkConditions.ofDefaults(), intervals), Duration.ofMinutes(1));
     simulation.runFor(Duration.ofMinutes(1));
 
-    assertThat(simulation.node("client").lives()).isEqualTo(1);
+    assertThat(simulation.node("client").incarnations()).isEqualTo(1);
     for (FaultKind kind :
         List.of(
             FaultKind.PARTITION,

@@ -188,7 +188,7 @@ class PowerLossOfNodesTest {
   private static NodeProgram crashingAt(int nth, CrashKind kind) {
     return node -> {
       CrashFileSystem disk = (CrashFileSystem) node.fileSystem();
-      if (node.lives() == 1) {
+      if (node.incarnations() == 1) {
         disk.onOperation(operation -> {
           if (operation.index() == nth) {
             node.crash(kind);

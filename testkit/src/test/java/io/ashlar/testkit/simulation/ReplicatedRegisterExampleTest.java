@@ -101,6 +101,6 @@ class ReplicatedRegisterExampleTest {
             SimulationFailedError.class, () -> check(bug, BugHunt.TIME).withMaxRuns(5).check(seed));
 
     assertThat(found).hasCauseInstanceOf(InvariantViolatedError.class);
-    assertThat(found.schedule().faults()).hasSizeLessThanOrEqualTo(found.schedule().drawn());
+    assertThat(found.schedule().faults()).hasSizeLessThanOrEqualTo(found.schedule().sampled());
   }
 }

@@ -40,7 +40,7 @@ class SimulatedNodeTest {
             new NodeProgram() {
               @Override
               public void start(SimulatedNode self) {
-                log.add("life " + self.lives());
+                log.add("life " + self.incarnations());
                 self.onMessage((from, message) -> log.add("message"));
                 self.executor().schedule(() -> log.add("timer"), 1, TimeUnit.SECONDS);
               }
@@ -65,20 +65,20 @@ class SimulatedNodeTest {
 
     assertThat(log).containsExactly("life 1", "POWER_LOSS", "life 2");
     assertThat(node.isUp()).isTrue();
-    assertThat(node.lives()).isEqualTo(2);
+    assertThat(node.incarnations()).isEqualTo(2);
   }
 
   @Test
   void eachLifeHasItsOwnChance() {
-    List<Long> drawn = new ArrayList<>();
-    SimulatedNode node = simulation.addNode("a", self -> drawn.add(self.random().nextLong()));
+    List<Long> sampled = new ArrayList<>();
+    SimulatedNode node = simulation.addNode("a", self -> sampled.add(self.random().nextLong()));
     simulation.runFor(Duration.ZERO);
 
     node.crash(CrashKind.PROCESS_KILL);
     node.restart();
     simulation.runFor(Duration.ZERO);
 
-    assertThat(drawn).doesNotHaveDuplicates().hasSize(2);
+    assertThat(sampled).doesNotHaveDuplicates().hasSize(2);
   }
 
   /** What lets a failing schedule shrink. Red when a life's chance is keyed by its number. */
@@ -88,7 +88,7 @@ class SimulatedNodeTest {
   }
 
   private static List<Long> lifeFromSecondThree(int crashes) {
-    List<Long> drawn = new ArrayList<>();
+    List<Long> sampled = new ArrayList<>();
     Simulation world = Simulation.of(1);
     SimulatedNode node = world.addNode("a", self -> {});
     for (int i = 0; i < crashes; i++) {
@@ -96,9 +96,9 @@ class SimulatedNodeTest {
       node.crash(CrashKind.PROCESS_KILL);
       node.restart();
     }
-    drawn.add(node.random().nextLong());
-    drawn.add(node.clock().nanoTime());
-    return drawn;
+    sampled.add(node.random().nextLong());
+    sampled.add(node.clock().nanoTime());
+    return sampled;
   }
 
   @Test
@@ -217,7 +217,7 @@ class SimulatedNodeTest {
               "a",
               self -> {
                 Path file = self.fileSystem().getPath("/never-forced");
-                log.add("life " + self.lives() + (Files.exists(file) ? " kept" : " lost"));
+                log.add("life " + self.incarnations() + (Files.exists(file) ? " kept" : " lost"));
                 FileChannel channel = FileChannel.open(file, CREATE, WRITE);
                 assertThat(channel.tryLock()).isNotNull();
                 channel.write(ByteBuffer.wrap(new byte[] {1}));

@@ -41,7 +41,7 @@ class SimulationCheckTest {
         .containsExactly(
             new MessageFault(FaultKind.LOSS, Duration.ZERO, "a", "b", 7),
             new MessageFault(FaultKind.LOSS, Duration.ZERO, "a", "b", 11));
-    assertThat(error.schedule().drawn()).isGreaterThan(10);
+    assertThat(error.schedule().sampled()).isGreaterThan(10);
     assertThat(error)
         .hasMessageContaining("LOSS at 0.000000000s of message 7 of that instant a > b")
         .hasCauseInstanceOf(AssertionError.class);

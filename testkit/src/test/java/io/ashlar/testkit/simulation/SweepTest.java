@@ -110,7 +110,7 @@ class SweepTest {
     SimulationFailedError found =
         catchThrowableOfType(SimulationFailedError.class, () -> check.sweep(1, 50));
 
-    assertThat(found.schedule().drawn()).isEqualTo(8);
+    assertThat(found.schedule().sampled()).isEqualTo(8);
     assertThat(found.getMessage()).containsPattern("^\\d+ of 50 seeds fail: \\[\\d+, ");
   }
 

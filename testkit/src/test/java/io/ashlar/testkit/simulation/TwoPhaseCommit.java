@@ -74,7 +74,7 @@ final class TwoPhaseCommit {
     node.executor()
         .scheduleAtFixedRate(
             () -> {
-              String transaction = "t" + node.lives() + "." + ++number[0];
+              String transaction = "t" + node.incarnations() + "." + ++number[0];
               votes.put(transaction, new LinkedHashSet<>());
               PARTICIPANTS.forEach(p -> send(node, p, "prepare " + transaction));
             },

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * has no effect.
  */
 final class Lives {
-  private static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
+  private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
   private final ExpiryPolicy policy;
 
   Lives(ExpiryPolicy policy) {
@@ -24,7 +24,7 @@ final class Lives {
 
   Duration ofNew() {
     Duration life = ask(policy::getExpiryForCreation);
-    return life == null ? FOR_EVER : life;
+    return life == null ? FOREVER : life;
   }
 
   /** Null if it stays as it is. */
@@ -48,7 +48,7 @@ final class Lives {
       return null;
     }
     return answer.isEternal()
-        ? FOR_EVER
+        ? FOREVER
         : Duration.of(answer.getDurationAmount(), answer.getTimeUnit().toChronoUnit());
   }
 }

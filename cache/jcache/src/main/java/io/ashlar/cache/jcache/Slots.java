@@ -183,7 +183,7 @@ final class Slots<K, V> {
     }
 
     private Duration rest(Held<V> old) {
-      return entries.inspection().remainingLife(key).orElse(old.life());
+      return entries.inspection().remainingTimeToLive(key).orElse(old.life());
     }
 
     private void keep(Held<V> next) {

@@ -155,8 +155,8 @@ public final class Compactions implements Maintenance.Work {
   }
 
   /** Returns a description of the damage for each damaged table. */
-  public List<String> damage() {
-    return damaged.values().stream().map(damage -> String.valueOf(damage.getMessage())).toList();
+  public List<String> corruption() {
+    return damaged.values().stream().map(corruption -> String.valueOf(corruption.getMessage())).toList();
   }
 
   @Override
@@ -220,9 +220,9 @@ public final class Compactions implements Maintenance.Work {
     }
     requests.remove();
     for (FileMetadata file : files) {
-      CorruptionException damage = damaged.get(file);
-      if (damage != null) {
-        return cancelled -> request.end(damage);
+      CorruptionException corruption = damaged.get(file);
+      if (corruption != null) {
+        return cancelled -> request.end(corruption);
       }
     }
     if (files.isEmpty()) {
@@ -266,11 +266,11 @@ public final class Compactions implements Maintenance.Work {
   private StorageException notMade(CompactionPlan plan, StorageException met) {
     CorruptionException first = null;
     for (FileMetadata file : plan.files()) {
-      CorruptionException damage = files.damageOf(file);
-      if (damage != null) {
-        damaged.put(file, damage);
-        LOG.error("a table is damaged, and compactions leave it alone from now on", damage);
-        first = first == null ? damage : first;
+      CorruptionException corruption = files.damageOf(file);
+      if (corruption != null) {
+        damaged.put(file, corruption);
+        LOG.error("a table is damaged, and compactions leave it alone from now on", corruption);
+        first = first == null ? corruption : first;
       }
     }
     if (first != null) {

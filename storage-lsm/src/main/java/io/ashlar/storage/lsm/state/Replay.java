@@ -54,8 +54,8 @@ public final class Replay {
       throw new CorruptionException(
           e.getMessage() + "; " + RecoveryMode.SKIP_CORRUPT + " would take what is left", e);
     }
-    if (result.damage() != null) {
-      LOG.warn("{}; taken from it: {} writes", result.damage(), result.records());
+    if (result.corruption() != null) {
+      LOG.warn("{}; taken from it: {} writes", result.corruption(), result.records());
     }
   }
 

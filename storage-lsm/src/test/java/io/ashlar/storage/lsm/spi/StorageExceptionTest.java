@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 class StorageExceptionTest {
   @Test
   void isTheRootOfErrorsThatAreNotTheCallersFault() {
-    CorruptionException damage = new CorruptionException("000012.sst, block 7: checksum differs");
+    CorruptionException corruption = new CorruptionException("000012.sst, block 7: checksum differs");
 
-    assertThat(damage).isInstanceOf(StorageException.class).hasNoCause();
-    assertThat(new CorruptionException("000012.sst is damaged", damage)).hasCause(damage);
-    assertThat(new StorageException("cannot read 000012.sst", damage)).hasCause(damage);
+    assertThat(corruption).isInstanceOf(StorageException.class).hasNoCause();
+    assertThat(new CorruptionException("000012.sst is damaged", corruption)).hasCause(corruption);
+    assertThat(new StorageException("cannot read 000012.sst", corruption)).hasCause(corruption);
   }
 }

@@ -241,8 +241,8 @@ public final class LsmTool implements Runnable {
   @Command(name = "dump-wal", description = "Shows each change in the log that can be read.")
   void dumpLog(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
     LogRecovery.Result result = readLog(directory, this::print);
-    if (result.damage() != null) {
-      out().println(result.damage());
+    if (result.corruption() != null) {
+      out().println(result.corruption());
     }
   }
 

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of the value
  */
-public final class Answer<V extends @Nullable Object> {
+public final class BatchResult<V extends @Nullable Object> {
   private final V value;
   private final @Nullable Throwable failure;
 
-  private Answer(V value, @Nullable Throwable failure) {
+  private BatchResult(V value, @Nullable Throwable failure) {
     this.value = value;
     this.failure = failure;
   }
@@ -25,8 +25,8 @@ public final class Answer<V extends @Nullable Object> {
    * @param <V> the type of the value
    * @return the answer
    */
-  public static <V extends @Nullable Object> Answer<V> value(V value) {
-    return new Answer<>(value, null);
+  public static <V extends @Nullable Object> BatchResult<V> value(V value) {
+    return new BatchResult<>(value, null);
   }
 
   /**
@@ -37,8 +37,8 @@ public final class Answer<V extends @Nullable Object> {
    * @return the answer
    */
   @SuppressWarnings("NullAway") // the value is not read
-  public static <V extends @Nullable Object> Answer<V> failure(Throwable failure) {
-    return new Answer<>(null, Objects.requireNonNull(failure, "failure"));
+  public static <V extends @Nullable Object> BatchResult<V> failure(Throwable failure) {
+    return new BatchResult<>(null, Objects.requireNonNull(failure, "failure"));
   }
 
   /** Returns whether the value has reached the caller of a request. */

@@ -11,18 +11,18 @@ import java.util.Comparator;
  *
  * @param <K> the type of the keys
  */
-public interface HeadOrder<K> extends Comparator<K> {
+public interface KeyPrefixComparator<K> extends Comparator<K> {
 
   /**
    * Returns the head of a key.
    *
    * <p>Heads are compared as signed numbers and must not contradict the order: if {@code compare(a,
-   * b) <= 0} then {@code head(a) <= head(b)}. The head of a key must never change.
+   * b) <= 0} then {@code prefix(a) <= prefix(b)}. The head of a key must never change.
    *
    * @param key a key that the comparator supports
    * @return the head
    */
-  long head(K key);
+  long prefix(K key);
 
   /**
    * Returns whether the head alone determines the order of a key.
@@ -39,7 +39,7 @@ public interface HeadOrder<K> extends Comparator<K> {
    *
    * @return the comparator. Arrays must not be modified while they are keys
    */
-  static HeadOrder<byte[]> unsignedBytes() {
+  static KeyPrefixComparator<byte[]> unsignedBytes() {
     return UnsignedBytes.ORDER;
   }
 }

@@ -6,26 +6,26 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The natural ordering of a type, with heads. */
-final class NaturalHeads implements HeadOrder<Object> {
+final class NaturalPrefixes implements KeyPrefixComparator<Object> {
   private static final int CHARS = 4;
-  private static final Map<Class<?>, NaturalHeads> KNOWN =
+  private static final Map<Class<?>, NaturalPrefixes> KNOWN =
       Map.of(
-          Integer.class, new NaturalHeads(key -> (Integer) key, true),
-          Long.class, new NaturalHeads(key -> (Long) key, true),
-          Double.class, new NaturalHeads(key -> ofDouble((Double) key), true),
-          String.class, new NaturalHeads(key -> ofString((String) key), false),
-          UUID.class, new NaturalHeads(key -> ((UUID) key).getMostSignificantBits(), false));
+          Integer.class, new NaturalPrefixes(key -> (Integer) key, true),
+          Long.class, new NaturalPrefixes(key -> (Long) key, true),
+          Double.class, new NaturalPrefixes(key -> ofDouble((Double) key), true),
+          String.class, new NaturalPrefixes(key -> ofString((String) key), false),
+          UUID.class, new NaturalPrefixes(key -> ((UUID) key).getMostSignificantBits(), false));
 
-  private final ToLongFunction<Object> heads;
+  private final ToLongFunction<Object> prefixes;
   private final boolean exact;
 
-  private NaturalHeads(ToLongFunction<Object> heads, boolean exact) {
-    this.heads = heads;
+  private NaturalPrefixes(ToLongFunction<Object> prefixes, boolean exact) {
+    this.prefixes = prefixes;
     this.exact = exact;
   }
 
   /** Returns the order for keys of a type, or null if no heads are defined for it. */
-  static @Nullable NaturalHeads of(Class<?> type) {
+  static @Nullable NaturalPrefixes of(Class<?> type) {
     return KNOWN.get(type);
   }
 
@@ -37,17 +37,17 @@ final class NaturalHeads implements HeadOrder<Object> {
 
   /** Returns the first four UTF-16 code units, padded with zeros. */
   private static long ofString(String key) {
-    long head = 0;
+    long prefix = 0;
     int length = Math.min(key.length(), CHARS);
     for (int i = 0; i < length; i++) {
-      head |= (long) key.charAt(i) << (48 - 16 * i);
+      prefix |= (long) key.charAt(i) << (48 - 16 * i);
     }
-    return head ^ Long.MIN_VALUE;
+    return prefix ^ Long.MIN_VALUE;
   }
 
   @Override
-  public long head(Object key) {
-    return heads.applyAsLong(key);
+  public long prefix(Object key) {
+    return prefixes.applyAsLong(key);
   }
 
   @Override

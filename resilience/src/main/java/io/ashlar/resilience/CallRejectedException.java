@@ -10,7 +10,7 @@ import java.util.Objects;
  * <p>It has no stack trace and no suppressed exceptions, because an overloaded process refuses many
  * calls. The name identifies the guard that refused.
  */
-public class CallRefusedException extends ResilienceException {
+public class CallRejectedException extends ResilienceException {
   private static final long serialVersionUID = 1L;
 
   /** The guard that refused. */
@@ -26,7 +26,7 @@ public class CallRefusedException extends ResilienceException {
    * @param retryAfterNanos the nanoseconds until another attempt may succeed, not negative; {@link
    *     Long#MAX_VALUE} for never
    */
-  protected CallRefusedException(String name, long retryAfterNanos) {
+  protected CallRejectedException(String name, long retryAfterNanos) {
     this(name, "", retryAfterNanos);
   }
 
@@ -38,7 +38,7 @@ public class CallRefusedException extends ResilienceException {
    * @param retryAfterNanos the nanoseconds until another attempt may succeed, not negative; {@link
    *     Long#MAX_VALUE} for never
    */
-  public CallRefusedException(String name, String message, long retryAfterNanos) {
+  public CallRejectedException(String name, String message, long retryAfterNanos) {
     super(message, null, false);
     this.name = Objects.requireNonNull(name, "name");
     this.retryAfterNanos = retryAfterNanos;
