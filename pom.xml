@@ -21,6 +21,8 @@
   </licenses>
 
   <modules>
+    <module>bom</module>
+    <module>testkit/conventions</module>
     <module>testkit</module>
     <module>cache</module>
     <module>cache/jcache</module>
@@ -31,6 +33,7 @@
     <module>storage-btree</module>
     <module>storage-lsm</module>
     <module>storage-lsm/tool</module>
+    <module>network</module>
     <module>rpc</module>
     <module>raft</module>
     <module>distributed-kv</module>
@@ -51,10 +54,17 @@
     <argLine/>
     <!-- Memory and flags every test JVM gets. -->
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true</ashlar.test.argLine>
-    <!-- Tags left out of a normal run; -Psoak empties it. -->
-    <ashlar.excludedGroups>soak</ashlar.excludedGroups>
-    <ashlar.soak>false</ashlar.soak>
-    <!-- A room that holds no code yet turns these off; they come back with its first public type. -->
+    <!-- The tier of tests, see docs/testing.md: quick, ci (CI=true) or soak (-Psoak). -->
+    <ashlar.tier>quick</ashlar.tier>
+    <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
+    <!-- Short tests end before the optimizing compiler pays off. -->
+    <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
+    <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. -->
+    <ashlar.tests>**/*Test.java</ashlar.tests>
+    <!-- What tests print goes to target/surefire-reports, unless -Dtest selects some. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
+    <!-- Applications have no API to document. -->
     <ashlar.skipJavadoc>false</ashlar.skipJavadoc>
     <skipTests>false</skipTests>
     <!-- No tests, no coverage to judge. -->
@@ -79,7 +89,6 @@
     <lz4.version>1.10.1</lz4.version>
     <zstd.version>1.5.7-4</zstd.version>
     <picocli.version>4.7.7</picocli.version>
-    <xz.version>1.12</xz.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
 
@@ -87,35 +96,20 @@
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <embedded-redis.version>1.4.3</embedded-redis.version>
+    <netty-pkitesting.version>4.2.18.Final</netty-pkitesting.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <lincheck.version>3.7</lincheck.version>
-    <jmh.version>1.37</jmh.version>
     <jol.version>0.17</jol.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <cache2k.version>2.6.1.Final</cache2k.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <fastutil.version>8.5.19</fastutil.version>
-    <artemis.version>2.40.0</artemis.version>
     <rocksdb.version>11.1.1</rocksdb.version>
-    <leveldb.version>0.12</leveldb.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
     <concurrency-limits.version>0.5.4</concurrency-limits.version>
-    <resilience4j.version>2.4.0</resilience4j.version>
-    <failsafe.version>3.3.2</failsafe.version>
     <bucket4j.version>8.19.0</bucket4j.version>
     <spymemcached.version>2.12.3</spymemcached.version>
-    <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
-    <ribbon.version>2.7.18</ribbon.version>
-    <finagle.version>24.2.0</finagle.version>
-    <grpc.version>1.84.1</grpc.version>
-    <rsocket.version>1.1.5</rsocket.version>
-    <jraft.version>1.4.1</jraft.version>
-    <ratis.version>3.3.0</ratis.version>
-    <hazelcast.version>5.7.0</hazelcast.version>
-    <infinispan.version>15.2.6.Final</infinispan.version>
 
     <!-- Tools -->
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <jacoco.version>0.8.15</jacoco.version>
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -147,67 +141,6 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-testkit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-cache</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-capacity</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-distributed-kv</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-loadbalancer</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-loadbalancer-proxy</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-raft</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-resilience</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-rpc</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-storage-log</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-storage-btree</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ashlar</groupId>
-        <artifactId>ashlar-storage-lsm</artifactId>
-        <version>${project.version}</version>
       </dependency>
 
       <dependency>
@@ -266,54 +199,9 @@
         <version>${caffeine.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.cache2k</groupId>
-        <artifactId>cache2k-core</artifactId>
-        <version>${cache2k.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>it.unimi.dsi</groupId>
-        <artifactId>fastutil</artifactId>
-        <version>${fastutil.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.alipay.sofa</groupId>
-        <artifactId>jraft-core</artifactId>
-        <version>${jraft.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-server</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-grpc</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.activemq</groupId>
-        <artifactId>artemis-journal</artifactId>
-        <version>${artemis.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.iq80.leveldb</groupId>
-        <artifactId>leveldb</artifactId>
-        <version>${leveldb.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.lmdbjava</groupId>
-        <artifactId>lmdbjava</artifactId>
-        <version>${lmdbjava.version}</version>
       </dependency>
       <dependency>
         <groupId>com.netflix.concurrency-limits</groupId>
@@ -321,84 +209,14 @@
         <version>${concurrency-limits.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.github.resilience4j</groupId>
-        <artifactId>resilience4j-all</artifactId>
-        <version>${resilience4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.failsafe</groupId>
-        <artifactId>failsafe</artifactId>
-        <version>${failsafe.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.bucket4j</groupId>
         <artifactId>bucket4j_jdk17-core</artifactId>
-        <version>${bucket4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.bucket4j</groupId>
-        <artifactId>bucket4j_jdk17-lettuce</artifactId>
         <version>${bucket4j.version}</version>
       </dependency>
       <dependency>
         <groupId>net.spy</groupId>
         <artifactId>spymemcached</artifactId>
         <version>${spymemcached.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.cloud</groupId>
-        <artifactId>spring-cloud-starter-loadbalancer</artifactId>
-        <version>${spring-cloud-loadbalancer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.netflix.ribbon</groupId>
-        <artifactId>ribbon-loadbalancer</artifactId>
-        <version>${ribbon.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.twitter</groupId>
-        <artifactId>finagle-core_2.13</artifactId>
-        <version>${finagle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-netty-shaded</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-protobuf</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-stub</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.rsocket</groupId>
-        <artifactId>rsocket-core</artifactId>
-        <version>${rsocket.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.rsocket</groupId>
-        <artifactId>rsocket-transport-netty</artifactId>
-        <version>${rsocket.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.hazelcast</groupId>
-        <artifactId>hazelcast</artifactId>
-        <version>${hazelcast.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.infinispan</groupId>
-        <artifactId>infinispan-core</artifactId>
-        <version>${infinispan.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.infinispan</groupId>
-        <artifactId>infinispan-component-annotations</artifactId>
-        <version>${infinispan.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>
@@ -416,11 +234,6 @@
         <version>${fastexcel.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.dhatim</groupId>
-        <artifactId>fastexcel-reader</artifactId>
-        <version>${fastexcel.version}</version>
-      </dependency>
-      <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
@@ -434,11 +247,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.tukaani</groupId>
-        <artifactId>xz</artifactId>
-        <version>${xz.version}</version>
       </dependency>
       <dependency>
         <groupId>io.lettuce</groupId>
@@ -480,6 +288,12 @@
         </exclusions>
       </dependency>
       <dependency>
+        <!-- Exists only for Netty 4.2; the tests that run on 4.1 use it, too. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-pkitesting</artifactId>
+        <version>${netty-pkitesting.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
@@ -498,16 +312,6 @@
         <groupId>org.jetbrains.lincheck</groupId>
         <artifactId>lincheck</artifactId>
         <version>${lincheck.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jol</groupId>
@@ -529,7 +333,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every room has: null annotations that exist only at compile time, and the tests' tools. -->
+  <!-- What every module has: null annotations that exist only at compile time, and the tests' tools. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -583,7 +387,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>${maven-dependency-plugin.version}</version>
         </plugin>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
@@ -627,15 +431,14 @@
           <version>3.6.1</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} ${ashlar.test.argLine}</argLine>
+            <argLine>@{argLine} ${ashlar.test.argLine} ${ashlar.tier.argLine}</argLine>
             <excludedGroups>${ashlar.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
-            <!-- One name rule, frozen by each room's ArchitectureTest: a test class ends in Test. -->
             <includes>
-              <include>**/*Test.java</include>
+              <include>${ashlar.tests}</include>
             </includes>
             <systemPropertyVariables>
-              <ashlar.soak>${ashlar.soak}</ashlar.soak>
+              <ashlar.tier>${ashlar.tier}</ashlar.tier>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -718,6 +521,7 @@
         <executions>
           <execution>
             <id>tools</id>
+            <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -732,142 +536,11 @@
               </rules>
             </configuration>
           </execution>
-          <execution>
-            <id>convergence</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <dependencyConvergence/>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Coverage of the packages that only a server reaches; none if its tests were skipped. -->
-            <id>server-coverage</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
-                <condition property="skipped">
-                  <resourcecount when="greater" count="0">
-                    <restrict>
-                      <fileset dir="${project.build.directory}" includes="surefire-reports/*.xml"/>
-                      <contains text="no redis-server runs here"/>
-                    </restrict>
-                  </resourcecount>
-                </condition>
-                <delete if:set="skipped" file="${project.build.directory}/jacoco-server.exec"/>
-                <copy unless:set="skipped" failonerror="false" quiet="true"
-                      file="${project.build.directory}/jacoco.exec"
-                      tofile="${project.build.directory}/jacoco-server.exec"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>agent</id>
-            <goals>
-              <goal>prepare-agent</goal>
-            </goals>
-            <configuration>
-              <!-- Data of an earlier build belongs to other classes. -->
-              <append>false</append>
-            </configuration>
-          </execution>
-          <execution>
-            <id>report</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report</goal>
-            </goals>
-          </execution>
-          <execution>
-            <id>gate</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <skip>${ashlar.skipCoverage}</skip>
-              <rules>
-                <rule>
-                  <element>PACKAGE</element>
-                  <excludes>
-                    <exclude>${ashlar.coverage.server}</exclude>
-                  </excludes>
-                  <limits>
-                    <limit>
-                      <counter>LINE</counter>
-                      <value>COVEREDRATIO</value>
-                      <minimum>${ashlar.coverage.line}</minimum>
-                    </limit>
-                    <limit>
-                      <counter>BRANCH</counter>
-                      <value>COVEREDRATIO</value>
-                      <minimum>${ashlar.coverage.branch}</minimum>
-                    </limit>
-                  </limits>
-                </rule>
-              </rules>
-            </configuration>
-          </execution>
-          <execution>
-            <id>gate-server</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <skip>${ashlar.skipCoverage}</skip>
-              <dataFile>${project.build.directory}/jacoco-server.exec</dataFile>
-              <rules>
-                <rule>
-                  <element>PACKAGE</element>
-                  <includes>
-                    <include>${ashlar.coverage.server}</include>
-                  </includes>
-                  <limits>
-                    <limit>
-                      <counter>LINE</counter>
-                      <value>COVEREDRATIO</value>
-                      <minimum>${ashlar.coverage.line}</minimum>
-                    </limit>
-                    <limit>
-                      <counter>BRANCH</counter>
-                      <value>COVEREDRATIO</value>
-                      <minimum>${ashlar.coverage.branch}</minimum>
-                    </limit>
-                  </limits>
-                </rule>
-              </rules>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <executions>
-          <execution>
-            <id>doclint</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>javadoc-no-fork</goal>
-            </goals>
-          </execution>
           <execution>
             <!-- The site of all libraries: ./mvnw javadoc:aggregate -->
             <id>default-cli</id>
@@ -886,10 +559,14 @@
 
   <profiles>
     <profile>
-      <!-- Format, bug patterns and null contracts: tools that need JDK 21 to run, not to be used. -->
-      <id>jdk21-tools</id>
+      <!-- Format, bug patterns and null contracts. These tools need JDK 21. -->
+      <id>linters</id>
       <activation>
         <jdk>[21,)</jdk>
+        <property>
+          <name>env.CI</name>
+          <value>true</value>
+        </property>
       </activation>
       <build>
         <pluginManagement>
@@ -938,14 +615,19 @@
     </profile>
 
     <profile>
-      <!-- Warnings are errors where we build; a newer JDK's new warning must not break a user's build. -->
-      <id>strict</id>
+      <!-- The second tier: longer tests, coverage gates and Javadoc. Warnings are errors here only, because a newer JDK must not break a user's build. -->
+      <id>ci</id>
       <activation>
         <property>
           <name>env.CI</name>
           <value>true</value>
         </property>
       </activation>
+      <properties>
+        <ashlar.tier>ci</ashlar.tier>
+        <ashlar.excludedGroups>soak</ashlar.excludedGroups>
+        <ashlar.tier.argLine/>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -959,15 +641,173 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>convergence</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <dependencyConvergence/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Coverage of the packages that only a server reaches; none if its tests were skipped. -->
+                <id>server-coverage</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                    <condition property="skipped">
+                      <resourcecount when="greater" count="0">
+                        <restrict>
+                          <fileset dir="${project.build.directory}" includes="surefire-reports/*.xml"/>
+                          <contains text="no redis-server runs here"/>
+                        </restrict>
+                      </resourcecount>
+                    </condition>
+                    <delete if:set="skipped" file="${project.build.directory}/jacoco-server.exec"/>
+                    <copy unless:set="skipped" failonerror="false" quiet="true"
+                          file="${project.build.directory}/jacoco.exec"
+                          tofile="${project.build.directory}/jacoco-server.exec"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <!-- Data of an earlier build belongs to other classes. -->
+                  <append>false</append>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>gate</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <skip>${ashlar.skipCoverage}</skip>
+                  <rules>
+                    <rule>
+                      <element>PACKAGE</element>
+                      <excludes>
+                        <exclude>${ashlar.coverage.server}</exclude>
+                      </excludes>
+                      <limits>
+                        <limit>
+                          <counter>LINE</counter>
+                          <value>COVEREDRATIO</value>
+                          <minimum>${ashlar.coverage.line}</minimum>
+                        </limit>
+                        <limit>
+                          <counter>BRANCH</counter>
+                          <value>COVEREDRATIO</value>
+                          <minimum>${ashlar.coverage.branch}</minimum>
+                        </limit>
+                      </limits>
+                    </rule>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>gate-server</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <skip>${ashlar.skipCoverage}</skip>
+                  <dataFile>${project.build.directory}/jacoco-server.exec</dataFile>
+                  <rules>
+                    <rule>
+                      <element>PACKAGE</element>
+                      <includes>
+                        <include>${ashlar.coverage.server}</include>
+                      </includes>
+                      <limits>
+                        <limit>
+                          <counter>LINE</counter>
+                          <value>COVEREDRATIO</value>
+                          <minimum>${ashlar.coverage.line}</minimum>
+                        </limit>
+                        <limit>
+                          <counter>BRANCH</counter>
+                          <value>COVEREDRATIO</value>
+                          <minimum>${ashlar.coverage.branch}</minimum>
+                        </limit>
+                      </limits>
+                    </rule>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>doclint</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>javadoc-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
+    </profile>
+
+    <profile>
+      <!-- Selected tests show what they print. -->
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
+      </properties>
     </profile>
 
     <profile>
       <!-- The long versions: every seed, every crash point, every kill. -->
       <id>soak</id>
       <properties>
+        <ashlar.tier>soak</ashlar.tier>
         <ashlar.excludedGroups/>
-        <ashlar.soak>true</ashlar.soak>
+        <ashlar.tier.argLine/>
       </properties>
     </profile>
 
@@ -1027,10 +867,10 @@
     </profile>
 
     <profile>
-      <!-- What ./bench needs beyond the jar: a class path of its own for every peer. -->
+      <!-- What ./bench needs beyond the jar: a class path for every peer, from POMs that ./bench generates. -->
       <id>bench</id>
       <modules>
-        <module>benchmarks/peers</module>
+        <module>benchmarks/target/peers</module>
       </modules>
     </profile>
 

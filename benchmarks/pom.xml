@@ -22,54 +22,91 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- LMDB for Java writes the addresses of its pages into buffers of the JDK. -->
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
+
+    <!-- Libraries that only this module uses. peers.txt refers to these versions, too. -->
+    <xz.version>1.12</xz.version>
+    <jmh.version>1.37</jmh.version>
+    <cache2k.version>2.6.1.Final</cache2k.version>
+    <fastutil.version>8.5.19</fastutil.version>
+    <artemis.version>2.40.0</artemis.version>
+    <leveldb.version>0.12</leveldb.version>
+    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <resilience4j.version>2.4.0</resilience4j.version>
+    <failsafe.version>3.3.2</failsafe.version>
+    <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
+    <ribbon.version>2.7.18</ribbon.version>
+    <finagle.version>24.2.0</finagle.version>
+    <grpc.version>1.84.1</grpc.version>
+    <rsocket.version>1.1.5</rsocket.version>
+    <jraft.version>1.4.1</jraft.version>
+    <ratis.version>3.3.0</ratis.version>
+    <hazelcast.version>5.7.0</hazelcast.version>
+    <infinispan.version>15.2.6.Final</infinispan.version>
+    <snappy.version>0.4</snappy.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-cache</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-capacity</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-distributed-kv</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer-proxy</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-network</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-raft</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-resilience</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-rpc</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-btree</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm</artifactId>
+      <version>${project.version}</version>
     </dependency>
 
     <!-- The harness -->
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- A redis-server where none is installed. -->
@@ -79,6 +116,7 @@
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
+      <version>${jmh.version}</version>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -103,6 +141,7 @@
     <dependency>
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
+      <version>${xz.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -114,7 +153,7 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- Peers: here to compile the adapters, never shaded; each fork gets its own copy, see peers/ -->
+    <!-- Peers: here to compile the adapters, never shaded; each fork gets its own copy, see peers.txt -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
@@ -123,6 +162,7 @@
     <dependency>
       <groupId>org.cache2k</groupId>
       <artifactId>cache2k-core</artifactId>
+      <version>${cache2k.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -138,11 +178,13 @@
     <dependency>
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-all</artifactId>
+      <version>${resilience4j.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>dev.failsafe</groupId>
       <artifactId>failsafe</artifactId>
+      <version>${failsafe.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -153,11 +195,13 @@
     <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-lettuce</artifactId>
+      <version>${bucket4j.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>it.unimi.dsi</groupId>
       <artifactId>fastutil</artifactId>
+      <version>${fastutil.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -169,16 +213,19 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+      <version>${spring-cloud-loadbalancer.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.netflix.ribbon</groupId>
       <artifactId>ribbon-loadbalancer</artifactId>
+      <version>${ribbon.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.twitter</groupId>
       <artifactId>finagle-core_2.13</artifactId>
+      <version>${finagle.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -189,67 +236,80 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
+      <version>${grpc.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+      <version>${grpc.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
+      <version>${grpc.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.rsocket</groupId>
       <artifactId>rsocket-core</artifactId>
+      <version>${rsocket.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.rsocket</groupId>
       <artifactId>rsocket-transport-netty</artifactId>
+      <version>${rsocket.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
+      <version>${jraft.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
+      <version>${ratis.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
+      <version>${ratis.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
+      <version>${ratis.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
+      <version>${hazelcast.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.infinispan</groupId>
       <artifactId>infinispan-core</artifactId>
+      <version>${infinispan.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <!-- The compiler reads the annotations of infinispan-core. -->
       <groupId>org.infinispan</groupId>
       <artifactId>infinispan-component-annotations</artifactId>
+      <version>${infinispan.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>artemis-journal</artifactId>
+      <version>${artemis.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -260,17 +320,25 @@
     <dependency>
       <groupId>org.iq80.leveldb</groupId>
       <artifactId>leveldb</artifactId>
+      <version>${leveldb.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>
+      <version>${lmdbjava.version}</version>
       <scope>provided</scope>
     </dependency>
 
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -23,22 +23,26 @@
     <dependency>
       <!-- The transport between nodes, and the codecs of keys and values. -->
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-rpc</artifactId>
+      <artifactId>ashlar-network</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- The cells of buckets on disk. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- Hashing and failure detection. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- Deadlines and load shedding. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-resilience</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -52,6 +56,7 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -63,6 +68,12 @@
       <!-- Certificates for tests. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

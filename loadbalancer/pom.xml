@@ -19,6 +19,7 @@
       <!-- The circuit breaker of each endpoint. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-resilience</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -32,6 +33,7 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -54,6 +56,12 @@
       <!-- What the ketama ring must equal. -->
       <groupId>net.spy</groupId>
       <artifactId>spymemcached</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -16,13 +16,14 @@
 
   <dependencies>
     <dependency>
-      <!-- Of it only the package transport. -->
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-rpc</artifactId>
+      <artifactId>ashlar-network</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-log</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -37,6 +38,7 @@
       <!-- The package simulation. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -49,11 +51,18 @@
       <!-- A replicated store as an example. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

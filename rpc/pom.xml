@@ -12,7 +12,7 @@
 
   <artifactId>ashlar-rpc</artifactId>
   <name>Ashlar rpc</name>
-  <description>Remote calls over a binary protocol, and the transport below them.</description>
+  <description>Remote calls over a binary protocol.</description>
 
   <properties>
     <ashlar.coverage.line>0.85</ashlar.coverage.line>
@@ -21,18 +21,21 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-network</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <!-- Discovery and the choice of a server. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- Deadlines, retries and hedges. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-resilience</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- The queue between callers and the thread of a connection. -->
@@ -44,27 +47,9 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- JsonCodec. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- The package simulation. -->
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-testkit</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- The compiler needs it to read the module of testkit. -->
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
@@ -75,6 +60,23 @@
       <!-- Certificates for tests. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

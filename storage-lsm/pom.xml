@@ -18,6 +18,7 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-log</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -36,6 +37,7 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -58,6 +60,12 @@
       <!-- The same histories must read the same in it. -->
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -19,6 +19,7 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-cache</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>javax.cache</groupId>
@@ -27,6 +28,7 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -51,6 +53,12 @@
       <groupId>javax.cache</groupId>
       <artifactId>cache-tests</artifactId>
       <classifier>tests</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -28,15 +28,24 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-cache</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- Contains the contract of a log, which a learner's log implements. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -30,18 +30,22 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-cache</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-resilience</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -55,6 +59,7 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -8,7 +8,7 @@
 module io.ashlar.kv {
   requires transitive io.ashlar.loadbalancer;
   requires io.ashlar.resilience;
-  requires transitive io.ashlar.rpc;
+  requires transitive io.ashlar.network;
   requires io.ashlar.storage.lsm;
   requires org.slf4j;
   requires static transitive micrometer.core;

@@ -6,7 +6,7 @@
  * whole clusters. Micrometer and {@code io.ashlar.testkit} are optional.
  */
 module io.ashlar.raft {
-  requires transitive io.ashlar.rpc;
+  requires transitive io.ashlar.network;
   requires io.ashlar.storage.log;
   requires org.slf4j;
   requires static transitive io.ashlar.testkit;

@@ -1,12 +1,10 @@
 /** Tools for tests of storage engines, protocols and other code that must not lose data. */
 module io.ashlar.testkit {
   requires jdk.management;
-  requires static com.tngtech.archunit;
   requires static org.jspecify;
   requires static transitive org.junit.jupiter.api;
 
-  exports io.ashlar.testkit.architecture;
-  exports io.ashlar.testkit.docs;
+  exports io.ashlar.testkit;
   exports io.ashlar.testkit.files;
   exports io.ashlar.testkit.history;
   exports io.ashlar.testkit.process;

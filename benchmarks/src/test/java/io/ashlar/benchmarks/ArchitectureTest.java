@@ -1,6 +1,6 @@
 package io.ashlar.benchmarks;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
+import io.ashlar.conventions.ModuleArchitecture;
 
 /** Benchmarks may depend on every module and library. */
 class ArchitectureTest extends ModuleArchitecture {

@@ -24,13 +24,15 @@ class BenchScriptTest {
       """
       #!/bin/sh
       mkdir -p benchmarks/target/lib
+      for pom in benchmarks/target/peers/*-*.xml; do
+        mkdir -p "benchmarks/target/lib/$(basename "$pom" .xml | tr - /)"
+      done
       touch benchmarks/target/benchmarks.jar
       echo built >> builds
       """;
 
   @TempDir Path root;
   private Path source;
-  private Path peer;
 
   @BeforeEach
   void layOut() throws IOException {
@@ -39,7 +41,12 @@ class BenchScriptTest {
     write("jdk/bin/java", "#!/bin/sh\n");
     source = write("cache/src/main/java/a/b/Source.java", "");
     write("cache/src/main/java/a/b/Other.java", "");
-    peer = write("benchmarks/peers/peer.xml", "");
+    write("pom.xml", "<version>0.1</version>");
+    write("benchmarks/pom.xml", "<rocksdb.version>11</rocksdb.version>");
+    write("benchmarks/peers.awk", Files.readString(Path.of("peers.awk")));
+    write(
+        "benchmarks/peers.txt",
+        "cache/ashlar* ashlar-cache\nlsm/rocksdb org.rocksdb:rocksdbjni:rocksdb\n");
     bench();
     assertThat(builds()).isEqualTo(1);
     // What was there before the build is an hour older than it, and that an hour older than now.
@@ -72,13 +79,33 @@ class BenchScriptTest {
     assertThat(builds()).isEqualTo(2);
   }
 
-  /** Red without the folders' times, too: a peer that is gone stays on a class path. */
   @Test
   void buildsWhenAPeerIsGone() throws IOException {
-    Files.delete(peer);
+    write("benchmarks/peers.txt", "cache/ashlar* ashlar-cache\n");
     bench();
 
     assertThat(builds()).isEqualTo(2);
+  }
+
+  @Test
+  void resolvesAPeerWhenItsSuiteIsFirstMeasured() throws IOException {
+    Path pom = root.resolve("benchmarks/target/peers/lsm-rocksdb.xml");
+    assertThat(pom).doesNotExist();
+
+    bench("lsm/get", "--full");
+    bench("lsm");
+
+    assertThat(pom).content().contains("<artifactId>rocksdbjni</artifactId><version>11</version>");
+    assertThat(builds()).isEqualTo(2);
+  }
+
+  @Test
+  void versionThatNoPomDefinesIsReported() throws IOException {
+    write("benchmarks/pom.xml", "");
+
+    assertThat(exitCode("lsm")).isNotZero();
+
+    assertThat(log()).contains("peers.txt:2: no POM has the property rocksdb.version");
   }
 
   /** Red when every folder counts: the build makes some itself, and would be stale for ever. */

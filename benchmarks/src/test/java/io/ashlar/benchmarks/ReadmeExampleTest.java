@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.RegisterModel;

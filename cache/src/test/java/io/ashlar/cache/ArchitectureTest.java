@@ -3,8 +3,8 @@ package io.ashlar.cache;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.conventions.ModuleArchitecture;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,7 @@
 package io.ashlar.cache;
 
 import io.ashlar.cache.policy.Lru;
+import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 @Order(1)
 @Param(name = "key", gen = IntGen.class, conf = "1:3")
+@Tag("ci")
 public class CacheLincheckTest {
   private final LocalCache<Integer, Integer> cache =
       Cache.builder().policy(Lru::new).maximumSize(2).build();
@@ -46,8 +48,8 @@ public class CacheLincheckTest {
   @Test
   void explainsEveryInterleavingTriedBySomeSequentialOrder() {
     new ModelCheckingOptions()
-        .iterations(Boolean.getBoolean("ashlar.soak") ? 50 : 8)
-        .invocationsPerIteration(Boolean.getBoolean("ashlar.soak") ? 1_000 : 40)
+        .iterations(Tier.select(2, 8, 50))
+        .invocationsPerIteration(Tier.select(8, 40, 1_000))
         .threads(2)
         .actorsPerThread(3)
         .check(getClass());

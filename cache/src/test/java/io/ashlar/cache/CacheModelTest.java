@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.policy.Lru;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class CacheModelTest {
   private static final int OPERATIONS = 400;
-  private static final int SEEDS = Boolean.getBoolean("ashlar.soak") ? 5_000 : 100;
+  private static final int SEEDS = Tier.select(20, 100, 5_000);
 
   /** A key that collides with others as much as the option set wants. */
   private record Key(int id, int hashes) implements Comparable<Key> {

@@ -3,6 +3,7 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.policy.Lru;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("jdk")
 class CacheStressTest {
   private static final int THREADS = 4;
-  private static final int OPERATIONS = Boolean.getBoolean("ashlar.soak") ? 5_000_000 : 100_000;
+  private static final int OPERATIONS = Tier.select(20_000, 100_000, 5_000_000);
   private static final long SEED = Long.getLong("ashlar.cache.seed", 1);
 
   private record Value(int key, int weight) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class CaffeineDifferentialTest {
   private static final int OPERATIONS = 400;
-  private static final int SEEDS = Boolean.getBoolean("ashlar.soak") ? 5_000 : 100;
+  private static final int SEEDS = Tier.select(20, 100, 5_000);
   private static final int KEYS = 6;
   private static final Duration LIFE = Duration.ofSeconds(60);
   private static final Duration IDLE = Duration.ofSeconds(20);

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 @Order(2)
 @Param(name = "key", gen = IntGen.class, conf = "1:3")
 @Param(name = "value", gen = IntGen.class, conf = "1:2")
+@Tag("ci")
 public class DefaultCacheLincheckTest {
   private final LocalCache<Integer, Integer> cache =
       Cache.builder()
@@ -50,8 +52,8 @@ public class DefaultCacheLincheckTest {
   @Test
   void explainsEveryInterleavingTriedBySomeSequentialOrder() {
     new ModelCheckingOptions()
-        .iterations(Boolean.getBoolean("ashlar.soak") ? 50 : 10)
-        .invocationsPerIteration(Boolean.getBoolean("ashlar.soak") ? 3_000 : 60)
+        .iterations(Tier.select(2, 10, 50))
+        .invocationsPerIteration(Tier.select(12, 60, 3_000))
         .threads(2)
         .actorsPerThread(3)
         .check(getClass());

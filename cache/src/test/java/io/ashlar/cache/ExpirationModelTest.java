@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.cache.policy.Arc;
 import io.ashlar.cache.policy.Lru;
 import io.ashlar.cache.policy.PolicyFactory;
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ExpirationModelTest {
   private static final int OPERATIONS = 500;
-  private static final int SEEDS = Boolean.getBoolean("ashlar.soak") ? 2_000 : 40;
+  private static final int SEEDS = Tier.select(8, 40, 2_000);
   private static final long LIFE = 10_000_000_000L;
   private static final long IDLE = 3_000_000_000L;
 

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 @Order(3)
 @Param(name = "key", gen = IntGen.class, conf = "1:2")
 @Param(name = "value", gen = IntGen.class, conf = "0:2")
+@Tag("ci")
 public class ExpiredEntriesLincheckTest {
   private static final Duration NO_TIME = Duration.ZERO;
   private static final Duration LONG = Duration.ofDays(1);
@@ -59,8 +61,8 @@ public class ExpiredEntriesLincheckTest {
   @Test
   void explainsEveryInterleavingTriedBySomeSequentialOrder() {
     new ModelCheckingOptions()
-        .iterations(Boolean.getBoolean("ashlar.soak") ? 50 : 8)
-        .invocationsPerIteration(Boolean.getBoolean("ashlar.soak") ? 3_000 : 40)
+        .iterations(Tier.select(2, 8, 50))
+        .invocationsPerIteration(Tier.select(8, 40, 3_000))
         .threads(2)
         .actorsPerThread(3)
         .check(getClass());

@@ -23,11 +23,13 @@ import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Guava's tests of what any concurrent map must do, for every policy, with and without time. */
+@Tag("ci")
 class GuavaMapSuiteTest {
 
   static Stream<Arguments> policies() {

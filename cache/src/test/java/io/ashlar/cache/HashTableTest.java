@@ -3,6 +3,7 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -110,7 +111,7 @@ class HashTableTest {
    */
   @Test
   void missesNoEntryWhileItGrows() {
-    int rounds = Boolean.getBoolean("ashlar.soak") ? 3_000 : 60;
+    int rounds = Tier.select(12, 60, 3_000);
     for (int round = 0; round < rounds; round++) {
       ReentrantLock roundLock = new ReentrantLock();
       HashTable<Integer, Integer> growing = new HashTable<>(roundLock, 1);

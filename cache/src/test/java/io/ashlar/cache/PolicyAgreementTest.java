@@ -15,10 +15,12 @@ import io.ashlar.cache.policy.WTinyLfu;
 import io.ashlar.testkit.random.KeyDistribution;
 import io.ashlar.testkit.random.SeededRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the simulator promises of a policy, a cache that was given the policy keeps. */
+@Tag("ci")
 class PolicyAgreementTest {
   private static final int CAPACITY = 200;
   private static final int REQUESTS = 200_000;

@@ -9,6 +9,7 @@ import io.ashlar.cache.policy.S3Fifo;
 import io.ashlar.cache.policy.Sieve;
 import io.ashlar.cache.policy.TwoQueue;
 import io.ashlar.cache.policy.WTinyLfu;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class PolicyCacheModelTest {
   private static final int OPERATIONS = 600;
-  private static final int SEEDS = Boolean.getBoolean("ashlar.soak") ? 2_000 : 40;
+  private static final int SEEDS = Tier.select(8, 40, 2_000);
 
   private record Key(int id, int hashes) {
     @Override

@@ -43,6 +43,7 @@ class SizeAdviceTest {
   @Tag("jdk")
   @ParameterizedTest
   @CsvSource({"20000, 0.9", "5000, 0.7", "5000, 1.0"})
+  @Tag("ci")
   void isWithinThreePointsOfTheTruth(int maximum, double exponent) {
     long seed = Long.getLong("ashlar.seed", 20_261_217);
     LocalCache<Long, Long> cache = Cache.builder().maximumSize(maximum).sizeAdvice().build();

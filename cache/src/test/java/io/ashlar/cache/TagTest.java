@@ -3,6 +3,7 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -247,7 +248,7 @@ class TagTest {
   /** Random operations against a map; a failure names its seed. */
   @Test
   void agreesWithAMapOfValuesAndTheirTags() {
-    int seeds = Boolean.getBoolean("ashlar.soak") ? 500 : 40;
+    int seeds = Tier.select(8, 40, 500);
     Long only = Long.getLong("ashlar.cache.seed");
     for (long seed = only == null ? 0 : only; seed < (only == null ? seeds : only + 1); seed++) {
       try {

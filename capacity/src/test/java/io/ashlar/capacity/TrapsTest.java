@@ -1,6 +1,6 @@
 package io.ashlar.capacity;
 
-import io.ashlar.testkit.docs.TestedTraps;
+import io.ashlar.conventions.TestedTraps;
 import org.junit.jupiter.api.Test;
 
 class TrapsTest {

@@ -1,6 +1,6 @@
 package io.ashlar.kv;
 
-import io.ashlar.rpc.codec.Format;
+import io.ashlar.network.codec.Format;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.ashlar.kv;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.CompactCodec;
-import io.ashlar.rpc.codec.Format;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Format;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.ashlar.kv;
 
-import io.ashlar.rpc.codec.Format;
-import io.ashlar.rpc.transport.Listener;
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.Listener;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
+import io.ashlar.network.codec.Format;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

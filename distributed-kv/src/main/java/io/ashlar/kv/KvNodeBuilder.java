@@ -2,8 +2,8 @@ package io.ashlar.kv;
 
 import io.ashlar.kv.placement.Host;
 import io.ashlar.loadbalancer.hash.Murmur3;
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;

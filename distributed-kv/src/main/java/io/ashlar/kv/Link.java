@@ -1,10 +1,10 @@
 package io.ashlar.kv;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.CodecException;
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.ConnectionHandler;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

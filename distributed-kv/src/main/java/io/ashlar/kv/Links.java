@@ -1,9 +1,9 @@
 package io.ashlar.kv;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.Connection;
+import io.ashlar.network.Transport;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

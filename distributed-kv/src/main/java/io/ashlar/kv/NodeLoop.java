@@ -1,11 +1,11 @@
 package io.ashlar.kv;
 
 import io.ashlar.kv.clock.HybridLogicalClock;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.Transport;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.ConnectionHandler;
-import io.ashlar.rpc.transport.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.ashlar.kv;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.ReadOptions;

@@ -3,7 +3,7 @@ package io.ashlar.kv;
 import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.version.LastWriteWins;
 import io.ashlar.kv.version.SiblingSet;
-import io.ashlar.rpc.codec.CodecException;
+import io.ashlar.network.bytes.CodecException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.kv.version.LastWriteWins;
 import io.ashlar.kv.version.SiblingSet;
-import io.ashlar.rpc.transport.TcpTransport;
+import io.ashlar.network.TcpTransport;
 import io.ashlar.storage.lsm.LsmStore;
 import java.io.IOException;
 import java.net.InetAddress;

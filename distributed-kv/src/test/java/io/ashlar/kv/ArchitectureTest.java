@@ -1,6 +1,6 @@
 package io.ashlar.kv;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
+import io.ashlar.conventions.ModuleArchitecture;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
@@ -9,7 +9,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "org.slf4j..",
         "io.micrometer.core..",
         "io.netty..",
-        "io.ashlar.rpc..",
+        "io.ashlar.network..",
         "io.ashlar.storage.lsm..",
         "io.ashlar.loadbalancer..",
         "io.ashlar.resilience..");

@@ -2,10 +2,10 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.kv.ShortHistory.Combination;
 import io.ashlar.kv.ShortHistory.Guarantee;
 import io.ashlar.kv.ShortHistory.Result;
-import io.ashlar.testkit.docs.MarkdownSnippets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.KillCycles;
 import io.ashlar.testkit.random.SeededRandom;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class KillTest {
   private static final int CYCLES =
-      Integer.getInteger("ashlar.kv.kills", Boolean.getBoolean("ashlar.soak") ? 1_000 : 10);
+      Integer.getInteger("ashlar.kv.kills", Tier.select(1, 10, 1_000));
 
   @TempDir Path directory;
 

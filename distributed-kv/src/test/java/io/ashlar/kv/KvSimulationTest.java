@@ -2,6 +2,7 @@ package io.ashlar.kv;
 
 import io.ashlar.kv.SimulatedCluster.Clocks;
 import io.ashlar.kv.SimulatedCluster.Setting;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SweepPlan;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class KvSimulationTest {
         Setting.ofDefaults()
             .check()
             .demanding("read", "write", "siblings", "data destroyed")
-            .sweep(SweepPlan.ofProperties(FIRST, 300, 100_000)));
+            .sweep(SweepPlan.ofProperties(FIRST, Tier.select(20, 300, 100_000))));
   }
 
   @Test
@@ -25,7 +26,7 @@ class KvSimulationTest {
         Setting.ofDefaults()
             .with(Clocks.WRONG)
             .check()
-            .sweep(SweepPlan.ofProperties(FIRST + 1_000, 30, 10_000)));
+            .sweep(SweepPlan.ofProperties(FIRST + 1_000, Tier.select(3, 30, 10_000))));
   }
 
   @Test

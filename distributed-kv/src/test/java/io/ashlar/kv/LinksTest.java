@@ -2,10 +2,10 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.ConnectionHandler;
-import io.ashlar.rpc.transport.HandlerFactory;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Transport;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation finds each known mistake: it can fail, and for the right reasons. */
+@Tag("ci")
 class MutantsTest {
   private static final int MOST_SEEDS = Integer.getInteger("ashlar.kv.search", 20);
 

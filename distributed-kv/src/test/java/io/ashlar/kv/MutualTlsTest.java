@@ -2,8 +2,8 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Tls;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Tls;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.placement.PartitionTable;
 import io.ashlar.loadbalancer.hash.Murmur3;
-import io.ashlar.testkit.docs.MarkdownSnippets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.ashlar.kv;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import org.junit.jupiter.api.Test;
 
 /** The README shows code that runs. */

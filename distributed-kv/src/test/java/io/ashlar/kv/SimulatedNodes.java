@@ -1,6 +1,6 @@
 package io.ashlar.kv;
 
-import io.ashlar.rpc.simulation.SimulatedTransport;
+import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.testkit.simulation.CrashKind;

@@ -1,6 +1,6 @@
 package io.ashlar.loadbalancer;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
+import io.ashlar.conventions.ModuleArchitecture;
 import java.util.Set;
 
 class ArchitectureTest extends ModuleArchitecture {

@@ -1,5 +1,7 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.FrameFormat;
@@ -8,8 +10,6 @@ import io.ashlar.raft.wire.FrameWriter;
 import io.ashlar.raft.wire.Hello;
 import io.ashlar.raft.wire.MalformedFrameException;
 import io.ashlar.raft.wire.MessageFormat;
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.ConnectionHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,7 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Listener;
+import io.ashlar.network.Transport;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.storage.MemberRecord;
@@ -7,8 +9,6 @@ import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.FrameWriter;
 import io.ashlar.raft.wire.Hello;
-import io.ashlar.rpc.transport.Listener;
-import io.ashlar.rpc.transport.Transport;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.Transport;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.FrameFormat;
@@ -7,9 +10,6 @@ import io.ashlar.raft.wire.FrameKind;
 import io.ashlar.raft.wire.FrameWriter;
 import io.ashlar.raft.wire.Hello;
 import io.ashlar.raft.wire.MalformedFrameException;
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.ConnectionHandler;
-import io.ashlar.rpc.transport.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;

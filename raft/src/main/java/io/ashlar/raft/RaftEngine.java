@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Transport;
 import io.ashlar.raft.core.CoreOptions;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Message;
@@ -20,7 +21,6 @@ import io.ashlar.raft.wire.ForwardedCommand;
 import io.ashlar.raft.wire.ForwardedResult;
 import io.ashlar.raft.wire.SnapshotFetch;
 import io.ashlar.raft.wire.SnapshotPiece;
-import io.ashlar.rpc.transport.Transport;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

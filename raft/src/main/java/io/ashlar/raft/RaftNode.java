@@ -1,11 +1,11 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.storage.MemberStorage;
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Transport;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

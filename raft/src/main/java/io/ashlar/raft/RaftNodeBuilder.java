@@ -1,7 +1,7 @@
 package io.ashlar.raft;
 
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -3,7 +3,7 @@ package io.ashlar.raft;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
+import io.ashlar.conventions.ModuleArchitecture;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
@@ -12,8 +12,8 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.raft",
         "org.slf4j..",
         "io.micrometer.core..",
-        "io.ashlar.rpc.transport",
-        "io.ashlar.rpc.simulation",
+        "io.ashlar.network",
+        "io.ashlar.network.simulation",
         "io.ashlar.storage.log",
         "io.ashlar.testkit..");
   }
@@ -36,7 +36,7 @@ class ArchitectureTest extends ModuleArchitecture {
         .resideOutsideOfPackage("io.ashlar.raft.simulation..")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("io.ashlar.testkit..", "io.ashlar.rpc.simulation..")
+        .resideInAnyPackage("io.ashlar.testkit..", "io.ashlar.network.simulation..")
         .check(mainClasses());
   }
 }

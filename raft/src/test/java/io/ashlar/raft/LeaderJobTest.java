@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The README's job in three processes, whose leader is killed. */
+@Tag("ci")
 class LeaderJobTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
 

@@ -3,6 +3,7 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LeaderKillTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
-  private static final int KILLS =
-      Integer.getInteger("ashlar.raft.kills", Boolean.getBoolean("ashlar.soak") ? 50 : 10);
+  private static final int KILLS = Integer.getInteger("ashlar.raft.kills", Tier.select(1, 10, 50));
   private static final int KILLED = 128 + 9;
 
   @TempDir Path directory;

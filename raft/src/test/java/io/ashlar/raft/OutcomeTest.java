@@ -2,6 +2,7 @@ package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.FaultKind;
 import io.ashlar.testkit.simulation.SimulatedNode;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 class OutcomeTest {
   private static final int SEEDS =
-      Integer.getInteger("ashlar.raft.seeds", Boolean.getBoolean("ashlar.soak") ? 1_000 : 5);
+      Integer.getInteger("ashlar.raft.seeds", Tier.select(2, 5, 1_000));
 
   private static final Duration FAULTS = Duration.ofSeconds(10);
   private static final Set<FaultKind> KINDS =

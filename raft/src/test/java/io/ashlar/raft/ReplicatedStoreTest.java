@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A key-value store on disk that three members keep the same. Its snapshots are checkpoints. */
+@Tag("ci")
 class ReplicatedStoreTest {
   /** The state of one member. */
   private static final class ReplicatedStore implements StateMachine, AutoCloseable {

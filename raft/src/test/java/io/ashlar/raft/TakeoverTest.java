@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long a cluster commits nothing after its leader was killed, in virtual time. */
+@Tag("ci")
 class TakeoverTest {
   private static final int SEEDS = 50;
 

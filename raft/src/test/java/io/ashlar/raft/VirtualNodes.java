@@ -1,6 +1,6 @@
 package io.ashlar.raft;
 
-import io.ashlar.rpc.simulation.SimulatedTransport;
+import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.ashlar.resilience;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
+import io.ashlar.conventions.ModuleArchitecture;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

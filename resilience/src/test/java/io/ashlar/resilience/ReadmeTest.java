@@ -1,6 +1,6 @@
 package io.ashlar.resilience;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import org.junit.jupiter.api.Test;
 
 class ReadmeTest {

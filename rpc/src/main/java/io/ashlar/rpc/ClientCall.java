@@ -2,9 +2,9 @@ package io.ashlar.rpc;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.Lease;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.resilience.Outcome;
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
 import io.ashlar.rpc.timer.DeadlineWheel;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,10 +1,10 @@
 package io.ashlar.rpc;
 
+import io.ashlar.network.Connection;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.resilience.Outcome;
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
 import io.ashlar.rpc.timer.DeadlineWheel;
-import io.ashlar.rpc.transport.Connection;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.Preface;
 import io.ashlar.rpc.wire.ProtocolException;

@@ -1,8 +1,8 @@
 package io.ashlar.rpc;
 
 import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.network.Transport;
 import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.rpc.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;

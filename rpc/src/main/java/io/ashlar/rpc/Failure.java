@@ -1,12 +1,12 @@
 package io.ashlar.rpc;
 
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Outcome;
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.CodecException;
-import io.ashlar.rpc.codec.CompactCodec;
 import java.lang.reflect.Type;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.CodecException;
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.ConnectionHandler;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.FrameReader;
 import io.ashlar.rpc.wire.Preface;

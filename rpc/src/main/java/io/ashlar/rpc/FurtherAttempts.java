@@ -52,7 +52,7 @@ final class FurtherAttempts {
     TriedEndpoints tried = TriedEndpoints.after(first);
     return deadlineOf(first)
         .call(() ->
-            retry.<byte[], RuntimeException>repeat(
+            retry.<byte[], RuntimeException>retryAfterFirstAttempt(
                 () -> {
                   BlockingCall next = new BlockingCall(first, tried, client.now());
                   client.begin(next);

@@ -1,9 +1,9 @@
 package io.ashlar.rpc;
 
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.CodecException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.codec.Codec;
-import io.ashlar.rpc.codec.Format;
+import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.Format;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,6 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.Transport;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.ashlar.rpc;
 
 import io.ashlar.loadbalancer.policy.LoadReport;
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.transport.Connection;
+import io.ashlar.network.Connection;
+import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.Preface;
 import io.ashlar.rpc.wire.ProtocolException;

@@ -1,9 +1,9 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.Codec;
-import io.ashlar.rpc.codec.Format;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.Format;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

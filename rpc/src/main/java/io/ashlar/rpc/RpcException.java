@@ -1,8 +1,8 @@
 package io.ashlar.rpc;
 
+import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.ResilienceException;
-import io.ashlar.rpc.codec.CompactCodec;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -131,7 +131,7 @@ public final class RpcException extends ResilienceException {
    * @param type the class of the detail, which both sides know
    * @param <T> the class
    * @return the detail, or nothing if there is none of a class with this simple name
-   * @throws io.ashlar.rpc.codec.CodecException if the class differs from the server's
+   * @throws io.ashlar.network.bytes.CodecException if the class differs from the server's
    */
   public <T> Optional<T> detail(Class<T> type) {
     if (received == null) {

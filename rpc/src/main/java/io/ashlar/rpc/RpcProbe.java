@@ -4,7 +4,7 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.health.HealthProbe;
 import io.ashlar.loadbalancer.policy.LoadProbe;
 import io.ashlar.loadbalancer.policy.LoadReport;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.Transport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

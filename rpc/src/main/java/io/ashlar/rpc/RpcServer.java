@@ -2,9 +2,9 @@ package io.ashlar.rpc;
 
 import io.ashlar.loadbalancer.policy.LoadMeter;
 import io.ashlar.loadbalancer.policy.LoadReport;
+import io.ashlar.network.Listener;
+import io.ashlar.network.Transport;
 import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.rpc.transport.Listener;
-import io.ashlar.rpc.transport.Transport;
 import io.ashlar.rpc.wire.Preface;
 import java.net.InetSocketAddress;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.ashlar.rpc;
 
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
+import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.rpc.codec.Codec;
-import io.ashlar.rpc.codec.CompactCodec;
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

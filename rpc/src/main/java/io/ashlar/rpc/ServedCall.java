@@ -1,13 +1,13 @@
 package io.ashlar.rpc;
 
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.CodecException;
-import io.ashlar.rpc.codec.Format;
 import io.ashlar.rpc.wire.FrameLayout;
 import java.net.InetSocketAddress;
 import java.security.Principal;

@@ -1,6 +1,6 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.codec.Codec;
+import io.ashlar.network.codec.Codec;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

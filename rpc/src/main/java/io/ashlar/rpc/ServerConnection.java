@@ -1,11 +1,11 @@
 package io.ashlar.rpc;
 
 import io.ashlar.loadbalancer.policy.LoadReport;
+import io.ashlar.network.Connection;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.Format;
-import io.ashlar.rpc.transport.Connection;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.Preface;
 import io.ashlar.rpc.wire.ProtocolException;

@@ -2,11 +2,11 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.HandlerFactory;
-import io.ashlar.rpc.transport.InProcessTransport;
-import io.ashlar.rpc.transport.Listener;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.Connection;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.InProcessTransport;
+import io.ashlar.network.Listener;
+import io.ashlar.network.Transport;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

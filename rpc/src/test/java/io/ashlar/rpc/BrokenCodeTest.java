@@ -3,7 +3,7 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.rpc.transport.NettyLeaks;
+import io.ashlar.conventions.NettyLeaks;
 import java.net.HttpURLConnection;
 import java.net.URL;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.rpc.codec.JsonCodec;
-import io.ashlar.rpc.transport.InProcessTransport;
-import io.ashlar.rpc.transport.NettyLeaks;
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.network.InProcessTransport;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
+import io.ashlar.network.codec.JsonCodec;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;

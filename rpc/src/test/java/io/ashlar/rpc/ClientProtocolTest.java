@@ -3,8 +3,8 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.TcpTransport;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.rpc.transport.TcpTransport;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.network.TcpTransport;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.rpc.transport.NettyLeaks;
-import io.ashlar.rpc.transport.TcpTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

@@ -1,16 +1,16 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.buffer.UnreadBytes;
-import io.ashlar.rpc.codec.Codec;
-import io.ashlar.rpc.codec.CodecException;
-import io.ashlar.rpc.codec.CompactCodec;
-import io.ashlar.rpc.codec.Format;
-import io.ashlar.rpc.codec.JsonCodec;
-import io.ashlar.rpc.transport.Connection;
-import io.ashlar.rpc.transport.ConnectionHandler;
-import io.ashlar.rpc.transport.HandlerFactory;
-import io.ashlar.rpc.transport.Listener;
-import io.ashlar.rpc.transport.Transport;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Listener;
+import io.ashlar.network.Transport;
+import io.ashlar.network.buffer.UnreadBytes;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Format;
+import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.ByteArrayOutputStream;

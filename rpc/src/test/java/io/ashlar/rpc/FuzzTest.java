@@ -2,13 +2,15 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
 
 /** Damaged messages crash nothing, hang nothing and fill no memory. */
 class FuzzTest {
-  private static final int SESSIONS = Integer.getInteger("ashlar.rpc.fuzz", 20_000);
+  private static final int SESSIONS =
+      Integer.getInteger("ashlar.rpc.fuzz", Tier.select(2_000, 20_000, 20_000));
 
   @Seeds(1)
   void damagedMessagesAreRefusedInASmallHeap(long seed) {

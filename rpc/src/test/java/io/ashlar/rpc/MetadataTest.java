@@ -3,9 +3,9 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.rpc.codec.ByteInput;
-import io.ashlar.rpc.codec.ByteOutput;
-import io.ashlar.rpc.codec.CodecException;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.rpc.simulation.SimulatedTransport;
-import io.ashlar.rpc.transport.NettyLeaks;
+import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import java.net.InetSocketAddress;

@@ -2,10 +2,11 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.policy.Policies;
-import io.ashlar.rpc.transport.NettyLeaks;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -23,7 +24,7 @@ class RollingRestartTest {
   private static final int SERVERS = 3;
   private static final int THREADS = 8;
   private static final int MOST_CALLS = 10_000_000;
-  private static final int ROUNDS = Integer.getInteger("ashlar.rpc.restarts", 3);
+  private static final int ROUNDS = Integer.getInteger("ashlar.rpc.restarts", Tier.select(1, 3, 3));
 
   interface Orders {
     int place(int id);

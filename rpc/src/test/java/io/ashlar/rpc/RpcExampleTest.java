@@ -3,12 +3,12 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Tls;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.rpc.transport.TcpTransport;
-import io.ashlar.rpc.transport.Tls;
-import io.ashlar.testkit.docs.MarkdownSnippets;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
@@ -19,7 +20,8 @@ class RpcSimulationTest {
 
   @Test
   void callsKeepTheirPromisesUnderFaults() {
-    SweepResult result = check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", 300));
+    SweepResult result =
+        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(20, 300, 300)));
     System.out.println(result);
   }
 

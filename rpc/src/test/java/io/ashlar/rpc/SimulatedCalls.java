@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.rpc.simulation.SimulatedTransport;
 import io.ashlar.rpc.timer.DeadlineWheel;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;

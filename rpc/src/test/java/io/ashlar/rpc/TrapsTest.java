@@ -1,6 +1,6 @@
 package io.ashlar.rpc;
 
-import io.ashlar.testkit.docs.TestedTraps;
+import io.ashlar.conventions.TestedTraps;
 import org.junit.jupiter.api.Test;
 
 /** Each trap of the documentation has a test. */

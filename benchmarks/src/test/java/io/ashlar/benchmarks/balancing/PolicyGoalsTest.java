@@ -6,6 +6,7 @@ import io.ashlar.loadbalancer.policy.Policies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The goals of the policies, in a short simulation: 20 servers, 2 of them slow, load 0.9, 20
  * balancers. {@code ./bench simulate balancing} runs longer.
  */
+@Tag("ci")
 class PolicyGoalsTest {
   private static final Duration WARM_UP = Duration.ofSeconds(10);
   private static final Duration LENGTH = Duration.ofSeconds(25);

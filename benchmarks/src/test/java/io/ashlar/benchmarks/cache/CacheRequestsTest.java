@@ -9,11 +9,13 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests that are timed, replayed without a clock. */
+@Tag("ci")
 class CacheRequestsTest {
   private static final int ENTRIES = CacheBenchmark.ENTRIES;
   private static final int REQUESTS = CacheBenchmark.REQUESTS;

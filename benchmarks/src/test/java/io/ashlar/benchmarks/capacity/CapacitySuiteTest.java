@@ -11,8 +11,10 @@ import io.ashlar.benchmarks.jmh.Versions;
 import io.ashlar.capacity.scalability.LoadPoint;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class CapacitySuiteTest {
   private final Suite suite = CapacitySuite.suite(new Versions(Path.of("nowhere")));
 

@@ -8,6 +8,7 @@ import io.ashlar.benchmarks.trace.Trace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * traces do not lie in the repository: {@code -Dashlar.traces=FOLDER}, or {@code
  * ../shared/data/traces} beside it, or skipped.
  */
+@Tag("ci")
 class ReferenceTracesTest {
 
   @ParameterizedTest

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real children of this test's class path, as short as they can be. */
+@Tag("ci")
 class JmhCaseTest {
   private static final Subject OURS = Subject.ours("plain", "Plain", "1");
   private static final Subject BROKEN = Subject.peer("broken", "Broken", "1");

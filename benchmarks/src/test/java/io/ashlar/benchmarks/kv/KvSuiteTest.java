@@ -17,11 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each system does the work before it is timed, and each count gives its figures. */
+@Tag("ci")
 class KvSuiteTest {
   private static final Suite SUITE = KvSuite.suite(new Versions(Path.of("nowhere")));
   private static final String ASHLAR = AshlarStore.class.getName();

@@ -7,8 +7,10 @@ import io.ashlar.benchmarks.fork.Schedule;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class CountsTest {
   private static final String ASHLAR = AshlarStore.class.getName();
   private static final long MOMENT = TimeUnit.MILLISECONDS.toNanos(20);

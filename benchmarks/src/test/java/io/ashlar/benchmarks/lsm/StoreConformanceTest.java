@@ -8,9 +8,11 @@ import io.ashlar.benchmarks.fork.TemporaryFolder;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDB;
 
+@Tag("ci")
 class StoreConformanceTest {
   private final StoreConformance conformance = new StoreConformance();
 

@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.w3c.dom.Element;
 import org.xml.sax.InputSource;
 import picocli.CommandLine;
 
+@Tag("ci")
 class OverloadCommandTest {
   /** A tenth of the default service, for a shorter time. */
   private static final String SMALL = "--workers 1 --length 90s --surge-begin 10s ";

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Our adapter does the work before it is measured. Those of the peers are checked in their forks,
  * where each has a class path of its own.
  */
+@Tag("ci")
 class RaftSuiteTest {
   private static final Suite SUITE = RaftSuite.suite(new Versions(Path.of("nowhere")));
   private static final ClusterLoad SHORT =

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("jdk")
+@Tag("ci")
 class GuardConformanceTest {
 
   @ParameterizedTest

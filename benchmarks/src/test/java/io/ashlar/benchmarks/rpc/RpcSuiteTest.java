@@ -13,12 +13,14 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each adapter does the work before it is timed. */
+@Tag("ci")
 class RpcSuiteTest {
   private static final Suite SUITE = RpcSuite.suite(new Versions(Path.of("nowhere")));
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Published traces, against the figures of an independent simulator: hit ratios in percent of
  * requests; a figure that is missing was not published. Skipped if the traces are not here.
  */
+@Tag("ci")
 class PolicyTracesTest {
 
   @ParameterizedTest

@@ -16,8 +16,8 @@ public final class RemoteValue {
    * Creates a value.
    *
    * @param bytes the value; not copied, and must not be changed afterwards
-   * @param remainingTtl the remaining time to live, counted from any moment after the request; zero or
-   *     less if the value has expired, {@link #FOREVER} if it does not expire
+   * @param remainingTtl the remaining time to live, counted from any moment after the request; zero
+   *     or less if the value has expired, {@link #FOREVER} if it does not expire
    */
   public RemoteValue(byte[] bytes, Duration remainingTtl) {
     this.bytes = Objects.requireNonNull(bytes, "bytes");

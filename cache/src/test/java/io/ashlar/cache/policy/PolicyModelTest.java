@@ -2,6 +2,7 @@ package io.ashlar.cache.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * alone.
  */
 class PolicyModelTest {
-  private static final int SEEDS = Boolean.getBoolean("ashlar.soak") ? 5_000 : 150;
+  private static final int SEEDS = Tier.select(30, 150, 5_000);
   private static final int REQUESTS = 600;
 
   @FunctionalInterface

@@ -129,6 +129,7 @@ class StampedeTest {
   }
 
   @Test
+  @Tag("ci")
   void spreadsAnAvalancheOverThePossibleEnds() {
     int without = peakLoads(0);
     int with = peakLoads(0.1);

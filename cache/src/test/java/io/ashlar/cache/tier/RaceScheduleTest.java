@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -132,6 +133,7 @@ class RaceScheduleTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("ci")
   void leavesNoStaleCopyInTenThousandLongRaces(boolean noloop) {
     for (long seed = 0; seed < 5_000; seed++) {
       Race race = longRace(seed, noloop, TwoLevels::new);

@@ -123,7 +123,8 @@ class RedisStoreTest {
 
     assertThat(result(store.get("a".getBytes(UTF_8))).remainingTtl())
         .isBetween(Duration.ofSeconds(50), Duration.ofSeconds(100));
-    assertThat(result(store.get("b".getBytes(UTF_8))).remainingTtl()).isEqualTo(RemoteValue.FOREVER);
+    assertThat(result(store.get("b".getBytes(UTF_8))).remainingTtl())
+        .isEqualTo(RemoteValue.FOREVER);
     result(store.put("c".getBytes(UTF_8), new byte[0], Duration.ofSeconds(100)));
     assertThat(others.pttl("words:c")).isBetween(50_000L, 100_000L);
   }

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two levels with a primary, two replicas and three sentinels. */
+@Tag("ci")
 class SentinelTest {
   private final List<RedisServer> servers = new ArrayList<>();
 

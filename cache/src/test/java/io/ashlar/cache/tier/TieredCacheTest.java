@@ -411,8 +411,10 @@ class TieredCacheTest {
   @Test
   void refusesOptionsOutOfRange() {
     assertThatThrownBy(() -> options.jitter(1)).hasMessage("jitter=1.0, must be >= 0 and < 1");
-    assertThatThrownBy(() -> options.localTimeToLive(Duration.ZERO)).hasMessageContaining("localTimeToLive=");
-    assertThatThrownBy(() -> options.remoteTimeToLive(Duration.ZERO)).hasMessageContaining("remoteTimeToLive=");
+    assertThatThrownBy(() -> options.localTimeToLive(Duration.ZERO))
+        .hasMessageContaining("localTimeToLive=");
+    assertThatThrownBy(() -> options.remoteTimeToLive(Duration.ZERO))
+        .hasMessageContaining("remoteTimeToLive=");
     assertThatThrownBy(() -> options.leaseTime(Duration.ZERO)).hasMessageContaining("leaseTime=");
     assertThatThrownBy(() -> options.staleWhenLost(Duration.ofMillis(-1)))
         .hasMessageContaining("staleWhenLost=");

@@ -3,7 +3,7 @@ package io.ashlar.capacity.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.capacity.model.CapacityModel;
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

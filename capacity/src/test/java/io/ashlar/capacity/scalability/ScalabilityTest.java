@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class ScalabilityTest {
   }
 
   @Test
+  @Tag("ci")
   void coversTheTruthWithItsIntervals() {
     int covered = 0;
     for (int seed = 0; seed < 100; seed++) {

@@ -37,7 +37,7 @@ public interface ConflictRules {
    * Checks that bytes from another node are a cell.
    *
    * @param bytes the bytes
-   * @throws io.ashlar.rpc.codec.CodecException if they are not
+   * @throws io.ashlar.network.bytes.CodecException if they are not
    */
   void check(byte[] bytes);
 }

@@ -1,6 +1,6 @@
 package io.ashlar.kv.version;
 
-import io.ashlar.rpc.codec.CodecException;
+import io.ashlar.network.bytes.CodecException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PartitionTableTest {
@@ -85,6 +86,7 @@ class PartitionTableTest {
 
   /** 100 nodes of weights 1, 2 and 4 in three zones, then 1,000 of them join or leave. */
   @Seeds(1)
+  @Tag("ci")
   void joiningAndLeavingMovesLittleAndKeepsTheLoadEven(SeededRandom random) {
     List<Host> hosts = new ArrayList<>();
     int named = 0;

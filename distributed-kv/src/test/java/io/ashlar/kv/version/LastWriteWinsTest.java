@@ -4,7 +4,7 @@ import static io.ashlar.kv.version.LastWriteWins.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.rpc.codec.CodecException;
+import io.ashlar.network.bytes.CodecException;
 import org.junit.jupiter.api.Test;
 
 class LastWriteWinsTest {

@@ -3,7 +3,7 @@ package io.ashlar.kv.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.rpc.codec.CodecException;
+import io.ashlar.network.bytes.CodecException;
 import org.junit.jupiter.api.Test;
 
 class SiblingsTest {

@@ -12,12 +12,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AnchorTableTest {
 
   /** The promise of this placement: ten million keys, and a random one leaves. */
   @Test
+  @Tag("ci")
   void hasEqualSharesAndMovesNothingNeedlesslyWhoeverLeaves() {
     long[] keys = hashes(10_000_000, 1);
     List<KeyOwner<String>> members = members(100);

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +128,7 @@ class PlacementPolicyTest {
     "maglev, 0.04",
     "ketama, 0.06"
   })
+  @Tag("ci")
   void movesNoKeysBetweenOtherEndpoints(String policy, double tolerated) {
     SplittableRandom random = new SplittableRandom(11);
     for (int size : new int[] {3, 10, 64, 100, 128, 655, 1_048}) {

@@ -7,6 +7,7 @@ import io.ashlar.raft.kv.Command.Operation;
 import io.ashlar.raft.simulation.MutantsTest;
 import io.ashlar.raft.simulation.RaftSimulation;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -61,6 +62,7 @@ class KvStoreSimulationTest {
   }
 
   @Test
+  @Tag("ci")
   void membersAgreeOnAllResults() {
     System.out.println(simulation().sweep(11, 20));
   }

@@ -2,8 +2,8 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
-import io.ashlar.testkit.docs.TestedTraps;
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.conventions.TestedTraps;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;

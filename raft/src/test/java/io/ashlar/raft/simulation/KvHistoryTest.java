@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.kv.KvCommands;
 import io.ashlar.raft.kv.KvStore;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.KeyValueModel;
 import io.ashlar.testkit.history.KeyValueModel.Append;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class KvHistoryTest {
   private static final int SEEDS =
-      Integer.getInteger("ashlar.raft.kv.seeds", Boolean.getBoolean("ashlar.soak") ? 10_000 : 50);
+      Integer.getInteger("ashlar.raft.kv.seeds", Tier.select(10, 50, 10_000));
 
   private static final int CLIENTS = 5;
 

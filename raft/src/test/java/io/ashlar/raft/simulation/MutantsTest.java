@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Classic mistakes in consensus protocols, and the seeds that find them. {@code docs/traps.md}
  * explains each.
  */
+@Tag("ci")
 public class MutantsTest {
   private static final String LEADER = "core/Replication";
   private static final String FOLLOWER = "core/Acceptance";

@@ -1,5 +1,6 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
@@ -7,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /** The situations of part 3C of MIT's course 6.5840, "persistence". Servers lose their power. */
 class PersistenceScenariosTest {
-  private static final int ITERATIONS = Integer.getInteger("ashlar.raft.iterations", 1_000);
+  private static final int ITERATIONS =
+      Integer.getInteger("ashlar.raft.iterations", Tier.select(100, 1_000, 1_000));
 
   @Test
   @DisplayName("3C Persist1")

@@ -2,6 +2,7 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
@@ -21,7 +22,7 @@ class RaftSimulationTest {
                 "a leader was elected while entries were not committed",
                 "a member crashed at a transition",
                 "a leader crashed before the others heard from it")
-            .sweep(SweepPlan.ofProperties(1, 300, 100_000));
+            .sweep(SweepPlan.ofProperties(1, Tier.select(20, 300, 100_000)));
 
     System.out.println(result);
     assertThat(result.elapsed()).isGreaterThan(Duration.ofMinutes(result.runs()));

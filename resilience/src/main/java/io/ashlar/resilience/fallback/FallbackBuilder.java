@@ -50,7 +50,8 @@ public final class FallbackBuilder<T extends @Nullable Object> {
    * @param answer supplies the result
    * @return this builder
    */
-  public FallbackBuilder<T> to(Predicate<? super Throwable> applies, Alternative<? extends T> answer) {
+  public FallbackBuilder<T> to(
+      Predicate<? super Throwable> applies, Alternative<? extends T> answer) {
     Objects.requireNonNull(applies, "applies");
     Objects.requireNonNull(answer, "answer");
     steps.add(new Fallback.Step<>(applies, answer));

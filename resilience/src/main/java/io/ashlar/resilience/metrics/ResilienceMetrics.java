@@ -94,7 +94,8 @@ public final class ResilienceMetrics implements MeterBinder {
 
   /** By the name of the guard that refused, and by the class of the exception. */
   private final Registry<Registry<Rejections>> rejections =
-      Registry.of(name -> Registry.of(exception -> new Rejections(name, exception, new LongAdder())));
+      Registry.of(
+          name -> Registry.of(exception -> new Rejections(name, exception, new LongAdder())));
 
   private record Rejections(String name, String exception, LongAdder count) {}
 

@@ -9,4 +9,5 @@ import io.ashlar.resilience.ResilienceEvent;
  * @param name the part that refused
  * @param rejection the exception that the caller gets
  */
-public record CallRejected(String name, CallRejectedException rejection) implements ResilienceEvent {}
+public record CallRejected(String name, CallRejectedException rejection)
+    implements ResilienceEvent {}

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Three exceptions</b> tell what happened: {@link TimeLimitExceededException} if this limit
  * expired during the call, {@link CallAbandonedException} if the caller's own {@link Deadline}
- * passed first, and {@link CallRejectedException} if the call had not begun, for example because the
- * executor was full. Only the first one counts against the service.
+ * passed first, and {@link CallRejectedException} if the call had not begun, for example because
+ * the executor was full. Only the first one counts against the service.
  *
  * <p><b>An interrupt hits this call or none</b>: it is not sent after the call has ended, and it is
  * never left behind in a thread that makes other calls.

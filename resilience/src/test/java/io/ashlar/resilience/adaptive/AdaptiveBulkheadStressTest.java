@@ -3,6 +3,7 @@ package io.ashlar.resilience.adaptive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("jdk")
 class AdaptiveBulkheadStressTest {
   private static final int THREADS = 4;
-  private static final int ROUNDS = Boolean.getBoolean("ashlar.soak") ? 2_000_000 : 50_000;
+  private static final int ROUNDS = Tier.select(10_000, 50_000, 2_000_000);
   private static final int HIGHEST_LIMIT = 3;
 
   private final AtomicInteger inside = new AtomicInteger();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,11 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * could be (in the last phase, of what was asked for), the median latency in milliseconds, and the
  * highest limit.
  */
+@Tag("ci")
 class LimitPhasesTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final int PHASE_SECONDS = 60;
-  private static final int SEEDS =
-      Integer.getInteger("ashlar.seeds", Boolean.getBoolean("ashlar.soak") ? 20 : 2);
+  private static final int SEEDS = Integer.getInteger("ashlar.seeds", Tier.select(2, 2, 20));
 
   private record Phase(int workers, double serviceMillis, double load) {
     double perSecond() {

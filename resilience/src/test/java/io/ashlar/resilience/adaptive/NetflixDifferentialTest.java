@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.netflix.concurrency.limits.limit.AIMDLimit;
 import com.netflix.concurrency.limits.limit.AbstractLimit;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -23,7 +24,7 @@ class NetflixDifferentialTest {
   private static final int SAMPLES = 100_000;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Boolean.getBoolean("ashlar.soak") ? 3 : 1);
+    return LongStream.rangeClosed(1, Tier.select(1, 1, 3));
   }
 
   /** What is fed to both. */

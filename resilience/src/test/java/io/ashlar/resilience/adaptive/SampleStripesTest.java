@@ -2,6 +2,7 @@ package io.ashlar.resilience.adaptive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SampleStripesTest {
   private static final long EACH = 7_000_000_000L;
   private static final int THREADS = 4;
-  private static final int CALLS = Boolean.getBoolean("ashlar.soak") ? 5_000_000 : 200_000;
+  private static final int CALLS = Tier.select(40_000, 200_000, 5_000_000);
 
   /** Each call takes as long as the others, so does each mean. Red when {@code lock} says yes. */
   @Test

@@ -1,6 +1,7 @@
 package io.ashlar.resilience.breaker;
 
 import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -16,8 +17,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("jdk")
 @Order(2)
+@Tag("ci")
 public class CircuitBreakerLincheckTest {
-  private static final int SCENARIOS = Boolean.getBoolean("ashlar.soak") ? 50 : 3;
+  private static final int SCENARIOS = Tier.select(2, 3, 50);
 
   private long now;
   private final CircuitBreaker breaker =

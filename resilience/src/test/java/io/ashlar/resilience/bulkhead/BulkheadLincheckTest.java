@@ -1,5 +1,6 @@
 package io.ashlar.resilience.bulkhead;
 
+import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.junit.jupiter.api.Order;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 @Order(3)
 public class BulkheadLincheckTest {
-  private static final int SCENARIOS = Boolean.getBoolean("ashlar.soak") ? 50 : 3;
+  private static final int SCENARIOS = Tier.select(2, 3, 50);
 
   private final Bulkhead bulkhead = Bulkhead.builder(2).queue(1).build();
 

@@ -206,7 +206,12 @@ class CollapserTest {
     unlucky.cancel(true);
     answers.complete(
         Map.of(
-            1, BatchResult.value(1), 2, BatchResult.value(4), 13, BatchResult.failure(new IOException("late"))));
+            1,
+            BatchResult.value(1),
+            2,
+            BatchResult.value(4),
+            13,
+            BatchResult.failure(new IOException("late"))));
 
     assertThat(two).isCompletedWithValue(4);
     assertThat(unclaimed).containsExactly(1);

@@ -69,7 +69,7 @@ class FlightRecorderEventsTest {
     assertThat(byName.get("again").getClass("failure").getName())
         .isEqualTo(IOException.class.getName());
     assertThat(byName.get("twice").getDuration("delay")).isEqualTo(Duration.ofMillis(9));
-    assertThat(byName.get("rooms").getClass("refusal").getName())
+    assertThat(byName.get("rooms").getClass("rejection").getName())
         .isEqualTo(BulkheadFullException.class.getName());
     assertThat(byName.get("slow").getDuration("limit")).isEqualTo(Duration.ofSeconds(1));
   }

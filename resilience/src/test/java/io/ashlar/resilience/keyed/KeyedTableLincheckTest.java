@@ -1,5 +1,6 @@
 package io.ashlar.resilience.keyed;
 
+import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -17,8 +18,9 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 @Order(4)
 @Param(name = "key", gen = IntGen.class, conf = "1:3")
+@Tag("ci")
 public class KeyedTableLincheckTest {
-  private static final int SCENARIOS = Boolean.getBoolean("ashlar.soak") ? 50 : 4;
+  private static final int SCENARIOS = Tier.select(2, 4, 50);
 
   private static final long LATE = 12;
 

@@ -3,6 +3,7 @@ package io.ashlar.resilience.limiter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
@@ -20,7 +21,7 @@ class ArrivalPlansTest {
   private static final int LIMIT = 100;
   private static final Rate RATE = Rate.perSecond(LIMIT);
 
-  private static final int PLANS = Boolean.getBoolean("ashlar.soak") ? 100_000 : 1_200;
+  private static final int PLANS = Tier.select(240, 1_200, 100_000);
   private static final int POISSON_WINDOWS = 2_000;
 
   /** The grants of a run, and the most of them in any time W. */

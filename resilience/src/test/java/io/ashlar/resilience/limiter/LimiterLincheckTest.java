@@ -1,5 +1,6 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
@@ -17,8 +18,9 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 @Order(1)
 @Param(name = "permits", gen = IntGen.class, conf = "1:2")
+@Tag("ci")
 public class LimiterLincheckTest {
-  private static final int SCENARIOS = Boolean.getBoolean("ashlar.soak") ? 50 : 3;
+  private static final int SCENARIOS = Tier.select(2, 3, 50);
 
   private static final long WAKES_UP = Duration.ofSeconds(60).toNanos();
 

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RedisLimiterTest {
@@ -331,7 +332,7 @@ class RedisLimiterTest {
 
     count(limiter, "key", 3);
 
-    assertThat(meters.get("ashlar.resilience.redislimiter.refused").functionCounter().count())
+    assertThat(meters.get("ashlar.resilience.redislimiter.rejected").functionCounter().count())
         .isEqualTo(2);
     assertThat(meters.get("ashlar.resilience.redislimiter.local").functionCounter().count())
         .isZero();
@@ -339,6 +340,7 @@ class RedisLimiterTest {
 
   /** A cluster refuses a script that touches keys of different slots. */
   @Test
+  @Tag("ci")
   void worksOnACluster() throws Exception {
     try (RedisServer node = RedisServer.startOrSkip("--cluster-enabled", "yes");
         RedisClusterClient client = RedisClusterClient.create(node.uri())) {

@@ -73,8 +73,10 @@ class RetryTest {
     assertThat(retry.isFinal("result", null)).isTrue();
     assertThat(retry.isFinal(null, new InterruptedException())).isTrue();
     assertThat(retry.isFinal(null, failure)).isFalse();
-    assertThat(retry.retryAfterFirstAttempt(failing(0, failure), start, null, failure)).isEqualTo("result");
-    assertThatThrownBy(() -> retry.retryAfterFirstAttempt(failing(9, failure), start, null, failure))
+    assertThat(retry.retryAfterFirstAttempt(failing(0, failure), start, null, failure))
+        .isEqualTo("result");
+    assertThatThrownBy(
+            () -> retry.retryAfterFirstAttempt(failing(9, failure), start, null, failure))
         .as("the time of the first attempt counts")
         .isSameAs(failure);
     assertThat(retry.stats()).isEqualTo(new RetryStats(1, 1, 1, 0, 0, 0));

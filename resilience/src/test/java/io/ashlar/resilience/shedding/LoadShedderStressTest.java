@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Permits;
+import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 class LoadShedderStressTest {
   private static final int THREADS = 8;
-  private static final int ROUNDS = Boolean.getBoolean("ashlar.soak") ? 200_000 : 5_000;
+  private static final int ROUNDS = Tier.select(1_000, 5_000, 200_000);
   private static final int HIGHEST_LIMIT = 3;
 
   private final LoadShedder shedder =

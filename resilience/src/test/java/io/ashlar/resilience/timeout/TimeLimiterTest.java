@@ -176,6 +176,7 @@ class TimeLimiterTest {
 
   /** Red in most runs when one limiter takes the interrupt of the other for that of the caller. */
   @Test
+  @Tag("ci")
   void leavesNoInterruptBehindWhenNestedLimitsExpireTogether() {
     TimeLimiter outer = TimeLimiter.builder(Duration.ofMillis(1)).inCallerThread().build();
     TimeLimiter inner = TimeLimiter.builder(LONG).inCallerThread().build();

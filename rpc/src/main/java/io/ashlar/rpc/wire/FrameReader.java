@@ -1,6 +1,6 @@
 package io.ashlar.rpc.wire;
 
-import io.ashlar.rpc.codec.ByteInput;
+import io.ashlar.network.bytes.ByteInput;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

@@ -105,8 +105,8 @@ public final class BPlusTreeMapBuilder {
   }
 
   /**
-   * Creates an empty map ordered by a comparator. If it is a {@link KeyPrefixComparator}, the map uses its
-   * heads.
+   * Creates an empty map ordered by a comparator. If it is a {@link KeyPrefixComparator}, the map
+   * uses its heads.
    *
    * @param comparator determines the order of keys, and which keys are equal
    * @param <K> the type of the keys

@@ -39,7 +39,8 @@ final class KeyOrder {
       compact((left, right) -> ((Comparable<Object>) left).compareTo(requireNonNull(right)));
 
   private KeyOrder(
-      Comparator<@Nullable Object> comparator, @Nullable KeyPrefixComparator<@Nullable Object> prefixes) {
+      Comparator<@Nullable Object> comparator,
+      @Nullable KeyPrefixComparator<@Nullable Object> prefixes) {
     this.comparator = comparator;
     this.prefixes = prefixes;
     this.exact = prefixes != null && prefixes.isExact();

@@ -2,6 +2,7 @@ package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * tree. A failure names its seed; {@code -Dashlar.btree.seed=N} runs that one alone.
  */
 class BPlusTreeMapModelTest {
-  private static final int SEEDS = Boolean.getBoolean("ashlar.soak") ? 5_000 : 500;
+  private static final int SEEDS = Tier.select(100, 500, 5_000);
   private static final int OPERATIONS = 200;
 
   /** Every order with and without heads; the other two properties change with the seed. */

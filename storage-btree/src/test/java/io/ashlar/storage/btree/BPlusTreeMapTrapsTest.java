@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +98,7 @@ class BPlusTreeMapTrapsTest {
 
   @ParameterizedTest(name = "order {0}")
   @ValueSource(ints = {3, 4, 5, 6, 7, 8})
+  @Tag("ci")
   void evenAndOddOrdersAtMinimumFill(int order) {
     BPlusTreeMap<Integer, Integer> map = textbookTree(order, 300);
     List<Integer> keys = new ArrayList<>(map.keySet());
@@ -189,7 +191,8 @@ class BPlusTreeMapTrapsTest {
 
   @Test
   void unsignedBytesAreNotSigned() {
-    BPlusTreeMap<byte[], String> map = BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
+    BPlusTreeMap<byte[], String> map =
+        BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
     map.put(new byte[] {(byte) 0x80}, "80");
     map.put(new byte[] {0x7f}, "7f");
     map.put(new byte[] {1, 2, 3, 4, 5, 6, 7, 8, 9}, "longer than a head");
@@ -201,7 +204,8 @@ class BPlusTreeMapTrapsTest {
 
   @Test
   void equalHeadsWithDifferentLength() {
-    BPlusTreeMap<byte[], Integer> bytes = BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
+    BPlusTreeMap<byte[], Integer> bytes =
+        BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
     for (int length = 12; length >= 0; length--) {
       bytes.put(new byte[length], length);
     }

@@ -3,6 +3,7 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.btree.BLinkInvariants.Fill;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -29,7 +30,7 @@ class ConcurrentMapFuzzTest {
   private static final int THREADS = 4;
   private static final int OPERATIONS = 2_000;
   private static final int KINDS = 9;
-  private static final int ROUNDS = Boolean.getBoolean("ashlar.soak") ? 50_000 : 150;
+  private static final int ROUNDS = Tier.select(30, 150, 50_000);
   private static final long FIRST_SEED = Long.getLong("ashlar.btree.seed", 1);
 
   @Test

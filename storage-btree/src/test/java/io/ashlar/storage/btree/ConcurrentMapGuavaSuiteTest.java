@@ -13,10 +13,12 @@ import java.util.SortedMap;
 import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guava's tests of what any concurrent sorted map, and every view of it, must do. */
+@Tag("ci")
 class ConcurrentMapGuavaSuiteTest {
 
   @ParameterizedTest(name = "order {0}")

@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 @Order(1)
 @Param(name = "key", gen = IntGen.class, conf = "1:7")
+@Tag("ci")
 public class ConcurrentMapLincheckTest {
   private final ConcurrentBPlusTreeMap<Integer, Integer> map =
       new ConcurrentBPlusTreeMap<>(null, 3, 2);
@@ -52,10 +54,9 @@ public class ConcurrentMapLincheckTest {
 
   @Test
   void explainsEveryInterleavingTriedBySomeSequentialOrder() {
-    boolean soak = Boolean.getBoolean("ashlar.soak");
     new ModelCheckingOptions()
-        .iterations(soak ? 100 : 10)
-        .invocationsPerIteration(soak ? 2_000 : 60)
+        .iterations(Tier.select(2, 10, 100))
+        .invocationsPerIteration(Tier.select(12, 60, 2_000))
         .threads(2)
         .actorsPerThread(3)
         .actorsBefore(5)

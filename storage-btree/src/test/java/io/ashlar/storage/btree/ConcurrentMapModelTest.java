@@ -3,6 +3,7 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.btree.BLinkInvariants.Fill;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever one thread does, a {@link ConcurrentBPlusTreeMap} answers as a {@link TreeMap} does. */
 class ConcurrentMapModelTest {
-  private static final int SEEDS = Boolean.getBoolean("ashlar.soak") ? 2_000 : 100;
+  private static final int SEEDS = Tier.select(20, 100, 2_000);
   private static final int STEPS = 300;
   private static final long FIRST_SEED = Long.getLong("ashlar.btree.seed", 1);
 

@@ -3,6 +3,7 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.btree.BLinkInvariants.Fill;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("jdk")
 class ConcurrentMapStressTest {
   private static final int THREADS = 4;
-  private static final int OPERATIONS = Boolean.getBoolean("ashlar.soak") ? 5_000_000 : 60_000;
+  private static final int OPERATIONS = Tier.select(12_000, 60_000, 5_000_000);
   private static final long SEED = Long.getLong("ashlar.btree.seed", 1);
 
   @ParameterizedTest(name = "order {0}")

@@ -13,10 +13,12 @@ import java.util.SortedMap;
 import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guava's tests of what any sorted map must do: the map, and each view of each view. */
+@Tag("ci")
 class GuavaNavigableMapSuiteTest {
 
   @ParameterizedTest(name = "order {0}")

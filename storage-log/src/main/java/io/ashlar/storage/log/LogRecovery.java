@@ -32,7 +32,8 @@ public final class LogRecovery {
    * The outcome of a recovery.
    *
    * @param records the number of records
-   * @param corruption where the log was invalid and what was left out, or null if the log ended cleanly
+   * @param corruption where the log was invalid and what was left out, or null if the log ended
+   *     cleanly
    */
   public record Result(long records, @Nullable String corruption) {}
 

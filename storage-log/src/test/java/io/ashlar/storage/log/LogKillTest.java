@@ -3,6 +3,7 @@ package io.ashlar.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.KillCycles;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LogKillTest {
   private static final int CYCLES =
-      Integer.getInteger("ashlar.lsm.log.kills", Boolean.getBoolean("ashlar.soak") ? 200 : 10);
+      Integer.getInteger("ashlar.lsm.log.kills", Tier.select(1, 10, 200));
 
   private final long seed = Long.getLong("ashlar.lsm.log.seed", 1);
 

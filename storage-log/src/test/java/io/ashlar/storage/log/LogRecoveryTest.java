@@ -278,7 +278,8 @@ class LogRecoveryTest {
     try (StoreDirectory directory = StoreDirectory.lock(path, false)) {
       assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, NOBODY).corruption())
           .isNull();
-      assertThat(LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, NOBODY).corruption())
+      assertThat(
+              LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, NOBODY).corruption())
           .isEqualTo("the log in / is not valid at byte 0 of segment 7, and no record follows");
       assertThatThrownBy(() -> LogRecovery.replay(directory, 7, 0, RecoveryMode.ABSOLUTE, NOBODY))
           .isInstanceOf(CorruptionException.class);

@@ -103,7 +103,12 @@ public final class LsmMetrics implements MeterBinder {
     count(registry, "cache", tags.and("result", "hit"), "blocks", LsmStats::cacheHits);
     count(registry, "cache", tags.and("result", "miss"), "blocks", LsmStats::cacheMisses);
     count(registry, "filter", tags.and("result", "spared"), "tables", LsmStats::filterNegatives);
-    count(registry, "filter", tags.and("result", "in_vain"), "tables", LsmStats::filterFalsePositives);
+    count(
+        registry,
+        "filter",
+        tags.and("result", "in_vain"),
+        "tables",
+        LsmStats::filterFalsePositives);
     count(registry, "delayed", tags, "writes", LsmStats::delayedWrites);
     TimeGauge.builder("ashlar.lsm.delay", store, TimeUnit.NANOSECONDS, of(LsmStats::delayedNanos))
         .description(DESCRIPTIONS.get("delay"))

@@ -16,10 +16,10 @@ import java.util.List;
  * @param cacheCapacityBytes the maximum memory for cached blocks
  * @param cacheHits the number of blocks found in the cache
  * @param cacheMisses the number of blocks that had to be read
- * @param filterNegatives the number of tables that lookups skipped because a Bloom filter excluded the
- *     key
- * @param filterFalsePositives the number of tables that lookups searched although they did not contain
- *     the key. With filters, these are their false positives
+ * @param filterNegatives the number of tables that lookups skipped because a Bloom filter excluded
+ *     the key
+ * @param filterFalsePositives the number of tables that lookups searched although they did not
+ *     contain the key. With filters, these are their false positives
  * @param writtenBytes the size of the keys and values written by users, plus a few bytes for each
  * @param tableBytesWritten the number of bytes written by flushes and compactions
  * @param debtBytes the number of bytes waiting to be compacted
@@ -28,8 +28,8 @@ import java.util.List;
  * @param delayedWrites the number of writes that had to wait for flushes and compactions
  * @param delayedNanos the total time that they waited
  * @param snapshots the number of open snapshots
- * @param corruption a description of each damaged table found by a compaction. Compactions leave such
- *     tables alone. The command-line tool's {@code repair} recovers their intact entries
+ * @param corruption a description of each damaged table found by a compaction. Compactions leave
+ *     such tables alone. The command-line tool's {@code repair} recovers their intact entries
  * @param isWritable false if the store is read-only, because it was opened that way or has failed
  */
 public record LsmStats(

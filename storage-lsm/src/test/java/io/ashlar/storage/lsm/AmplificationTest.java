@@ -6,12 +6,14 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What each byte costs that is written, in a whole store: each of so many keys is overwritten five
  * times in random order, and a memtable holds less than a hundredth of them.
  */
+@Tag("ci")
 class AmplificationTest {
   private static final int KEYS = Integer.getInteger("ashlar.lsm.keys", 10_000);
   private static final int VALUE = 100;

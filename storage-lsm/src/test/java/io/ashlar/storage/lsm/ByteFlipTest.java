@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.SeededRandom;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 class ByteFlipTest {
   /** Every how many bytes one is changed; 1 for all of them. */
   private static final int STEP =
-      Integer.getInteger("ashlar.lsm.flips.step", Boolean.getBoolean("ashlar.soak") ? 1 : 5);
+      Integer.getInteger("ashlar.lsm.flips.step", Tier.select(20, 5, 1));
 
   @Seeds(1)
   void neverGivesAWrongAnswer(SeededRandom random) throws IOException {

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.nio.ByteBuffer;
@@ -22,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("jdk")
 class ConcurrencyTest {
   private static final int TRANSFERS =
-      Integer.getInteger(
-          "ashlar.lsm.transfers", Boolean.getBoolean("ashlar.soak") ? 1_000_000 : 20_000);
+      Integer.getInteger("ashlar.lsm.transfers", Tier.select(4_000, 20_000, 1_000_000));
   private static final int ACCOUNTS = 200;
   private static final int WRITERS = 3;
   private static final long EACH = 1000;

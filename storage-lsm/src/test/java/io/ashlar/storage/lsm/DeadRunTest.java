@@ -45,7 +45,7 @@ class DeadRunTest {
    * Red when writers do not say what they write, when a reader does not look in the memtable for
    * what is newer than his snapshot, or when an older one may use a note.
    */
-  @Seeds(12)
+  @Seeds(value = 12, quick = 2)
   void readsLikeASortedMapThatIsMostlyEmptied(SeededRandom random) {
     StoreModel model = new StoreModel(LsmOptions.ofDefaults().comparator);
     Deque<Kept> kept = new ArrayDeque<>();

@@ -8,6 +8,7 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.state.FilterMemory;
 import io.ashlar.storage.lsm.state.OpenTable;
 import io.ashlar.storage.lsm.state.ReadState;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
@@ -27,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Situations after which a store must go on as before, and open again. */
 class EverydayTroubleTest {
   private static final int OPENINGS =
-      Integer.getInteger("ashlar.lsm.openings", Boolean.getBoolean("ashlar.soak") ? 10_000 : 1_000);
+      Integer.getInteger("ashlar.lsm.openings", Tier.select(200, 1_000, 10_000));
   private static final byte[] VALUE = {1};
 
   private final CrashFileSystem disk = CrashFileSystem.create();
@@ -320,6 +322,7 @@ class EverydayTroubleTest {
 
   /** Red when memory is allocated after the batch is in the log. */
   @Test
+  @Tag("ci")
   void aValueThatDoesNotFitIntoTheHeapLeavesNoTrace(@TempDir Path real) {
     try (ChildJvm child =
         ChildJvm.builder(LargeValues.class)
@@ -361,6 +364,7 @@ class EverydayTroubleTest {
 
   /** Red when a write needs less memory than its flush, which then fails in every later run. */
   @Test
+  @Tag("ci")
   void aValueThatCannotBeFlushedIsRefused(@TempDir Path real) {
     try (ChildJvm child =
         ChildJvm.builder(GrowingValues.class)
@@ -395,6 +399,7 @@ class EverydayTroubleTest {
 
   /** Red when all filters are in memory: the cache has nothing then. */
   @Test
+  @Tag("ci")
   void filtersAndIndexesStayWithinMemoryBytes() {
     LsmOptions options = options().compression(Compression.none()).build();
     int keys = 600_000;

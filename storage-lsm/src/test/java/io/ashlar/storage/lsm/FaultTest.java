@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
@@ -18,7 +19,7 @@ import java.util.List;
  */
 class FaultTest {
   private static final int STEP =
-      Integer.getInteger("ashlar.lsm.faults.step", Boolean.getBoolean("ashlar.soak") ? 1 : 7);
+      Integer.getInteger("ashlar.lsm.faults.step", Tier.select(13, 7, 1));
   private static final int WRITES = 150;
 
   private static final List<FileFault> ERRORS = List.of(FileFault.ioError(), FileFault.noSpace());

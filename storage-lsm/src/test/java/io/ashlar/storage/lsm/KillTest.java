@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.KillCycles;
 import io.ashlar.testkit.random.SeededRandom;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class KillTest {
   private static final int CYCLES =
-      Integer.getInteger("ashlar.lsm.kills", Boolean.getBoolean("ashlar.soak") ? 1_000 : 10);
+      Integer.getInteger("ashlar.lsm.kills", Tier.select(1, 10, 1_000));
   private static final int THREADS = 4;
   private static final int KEYS = 2_000;
 

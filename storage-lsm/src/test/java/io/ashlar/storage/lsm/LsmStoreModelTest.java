@@ -291,7 +291,7 @@ class LsmStoreModelTest {
           .with(1, r -> new Reopen(true))
           .build();
 
-  @Seeds(50)
+  @Seeds(value = 50, quick = 4)
   void readsLikeASortedMap(SeededRandom random) {
     check(random, CHOSEN);
   }

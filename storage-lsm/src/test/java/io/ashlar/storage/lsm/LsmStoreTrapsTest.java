@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.spi.MergeOperator;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
@@ -65,8 +66,7 @@ class LsmStoreTrapsTest {
   @Test
   void aTombstoneIsNotDroppedAboveOlderData() {
     int keys =
-        Integer.getInteger(
-            "ashlar.lsm.issue178.keys", Boolean.getBoolean("ashlar.soak") ? 1_100_000 : 20_000);
+        Integer.getInteger("ashlar.lsm.issue178.keys", Tier.select(20_000, 20_000, 1_100_000));
     store.close();
     store =
         LsmStore.open(

@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.file.FileKind;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.recovery.DurableStore;
 import io.ashlar.testkit.recovery.DurableStoreContract;
@@ -19,16 +20,15 @@ import java.util.stream.Stream;
  * on the file system, and the store is opened on the remaining data.
  */
 class PowerLossTest extends DurableStoreContract {
-  private static final boolean SOAK = Boolean.getBoolean("ashlar.soak");
 
   @Override
   protected int commits() {
-    return Integer.getInteger("ashlar.lsm.writes", SOAK ? 2_000 : 400);
+    return Integer.getInteger("ashlar.lsm.writes", Tier.select(80, 400, 2_000));
   }
 
   @Override
   protected int sample() {
-    return Integer.getInteger("ashlar.lsm.sample", SOAK ? 1 : 16);
+    return Integer.getInteger("ashlar.lsm.sample", Tier.select(64, 16, 1));
   }
 
   @Override

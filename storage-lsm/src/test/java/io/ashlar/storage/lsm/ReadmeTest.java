@@ -2,11 +2,12 @@ package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class ReadmeTest {
   }
 
   @Test
+  @Tag("ci")
   void theFirstExampleRunsWhenItIsPastedIntoAFile(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("Birds.java"), BIRDS);
 

@@ -24,7 +24,7 @@ final class SeveralKeysModel
   @Override
   public Map<String, String> next(Map<String, String> state, List<Input> inputs) {
     Map<String, String> after = new TreeMap<>(state);
-    return replies(after, inputs).contains(Reply.<String>refused()) ? state : after;
+    return replies(after, inputs).contains(Reply.<String>rejected()) ? state : after;
   }
 
   @Override
@@ -49,7 +49,7 @@ final class SeveralKeysModel
 
   @Override
   public boolean isRead(List<Input> inputs, List<Reply<String>> outputs) {
-    return outputs.contains(Reply.<String>refused())
+    return outputs.contains(Reply.<String>rejected())
         || inputs.stream().allMatch(KeyValueModel.Get.class::isInstance);
   }
 

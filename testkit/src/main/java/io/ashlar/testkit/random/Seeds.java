@@ -42,6 +42,14 @@ public @interface Seeds {
   int value() default 10;
 
   /**
+   * The maximum number of derived seeds in the {@linkplain io.ashlar.testkit.Tier#QUICK quick
+   * tier}.
+   *
+   * @return at least 1
+   */
+  int quick() default 20;
+
+  /**
    * Seeds that once failed; they run first, beside the derived ones.
    *
    * @return the seeds, none by default

@@ -1,5 +1,6 @@
 package io.ashlar.testkit.random;
 
+import io.ashlar.testkit.Tier;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -42,7 +43,8 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     if (replayed != null) {
       return LongStream.of(SeedText.parse(replayed));
     }
-    int count = Integer.getInteger(COUNT, seeds.value());
+    int all = seeds.value();
+    int count = Integer.getInteger(COUNT, Tier.select(Math.min(all, seeds.quick()), all, all));
     if (count < 1) {
       throw new IllegalArgumentException("seeds=" + count + " of " + test + ", must be >= 1");
     }

@@ -57,7 +57,12 @@ public record FailingSchedule(
     text.append(
         String.format(
             "seed 0x%016x, trace %016x: %d of %d faults suffice%s (%d runs)",
-            seed, traceHash, faults.size(), sampled, minimal ? ", none can be left out" : "", runs));
+            seed,
+            traceHash,
+            faults.size(),
+            sampled,
+            minimal ? ", none can be left out" : "",
+            runs));
     int noted = Math.min(NOTES, notes.size());
     int shown = Math.min(faults.size(), LINES - noted - LEAST_EVENTS - 4);
     for (int i = 0; i < shown; i++) {

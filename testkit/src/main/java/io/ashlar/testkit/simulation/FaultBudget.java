@@ -43,7 +43,8 @@ public record FaultBudget(
       throw new IllegalArgumentException("maxNodesDown=" + maxNodesDown + ", must be >= 0");
     }
     if (minIntactReplicas < 0) {
-      throw new IllegalArgumentException("minIntactReplicas=" + minIntactReplicas + ", must be >= 0");
+      throw new IllegalArgumentException(
+          "minIntactReplicas=" + minIntactReplicas + ", must be >= 0");
     }
     if (maxDriftPpm < 0 || maxDriftPpm > 900_000) {
       throw new IllegalArgumentException("maxDriftPpm=" + maxDriftPpm + ", must be in [0, 900000]");

@@ -36,15 +36,13 @@ public record SweepPlan(long firstSeed, int seeds, int threads) {
    * </ul>
    *
    * @param firstSeed the first seed if none is left out
-   * @param seeds how many seeds a normal build runs
-   * @param soakSeeds how many seeds run if {@code ashlar.soak} is true
+   * @param seeds how many seeds run by default, usually from {@link io.ashlar.testkit.Tier#select}
    * @return the plan
    */
-  public static SweepPlan ofProperties(long firstSeed, int seeds, int soakSeeds) {
-    int usual = Boolean.getBoolean("ashlar.soak") ? soakSeeds : seeds;
+  public static SweepPlan ofProperties(long firstSeed, int seeds) {
     return new SweepPlan(
         firstSeed + Long.getLong("ashlar.seeds.skip", 0),
-        Integer.getInteger("ashlar.seeds", usual),
+        Integer.getInteger("ashlar.seeds", seeds),
         Integer.getInteger("ashlar.threads", Runtime.getRuntime().availableProcessors()));
   }
 }

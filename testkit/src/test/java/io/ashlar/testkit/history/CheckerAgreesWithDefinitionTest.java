@@ -2,6 +2,7 @@ package io.ashlar.testkit.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,12 +18,12 @@ import org.junit.jupiter.api.Test;
 /**
  * Generated histories of a few operations, judged by the checker and by trying every order.
  *
- * <p>A failure names its seed; {@code -Dashlar.history.seed=N} runs that one alone, {@code
- * -Dashlar.soak=true} many more.
+ * <p>A failure names its seed; {@code -Dashlar.history.seed=N} runs that one alone, {@code -Psoak}
+ * many more.
  */
 @Tag("jdk")
 class CheckerAgreesWithDefinitionTest {
-  private static final int HISTORIES = Boolean.getBoolean("ashlar.soak") ? 2_000_000 : 6_000;
+  private static final int HISTORIES = Tier.select(6_000, 6_000, 2_000_000);
   private static final int MOST_OPERATIONS = 7;
 
   @Test

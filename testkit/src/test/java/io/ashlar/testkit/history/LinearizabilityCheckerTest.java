@@ -186,7 +186,7 @@ class LinearizabilityCheckerTest {
               process 0: write(9) -> done   [state 9]
               process 0: write(10) -> done   [state 10]
             in state 10 no operation can come next:
-              process 1: cas(10, 11) -> refused, which would be done
+              process 1: cas(10, 11) -> rejected, which would be done
               process 2: read -> 3, which would be 10
             yet by now this one had returned
               process 2: read -> 3\

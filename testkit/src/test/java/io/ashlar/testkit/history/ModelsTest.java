@@ -50,7 +50,7 @@ class ModelsTest {
     lock.invoke(1, new Unlock("b")).ok(Reply.rejected());
     lock.invoke(1, new Unlock("b")).ok(Reply.done());
 
-    assertThat(lockVerdict().toString()).contains("unlock(b) -> done, which would be refused");
+    assertThat(lockVerdict().toString()).contains("unlock(b) -> done, which would be rejected");
   }
 
   @Test

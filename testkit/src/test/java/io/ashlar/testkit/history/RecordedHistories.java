@@ -1,6 +1,6 @@
 package io.ashlar.testkit.history;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.testkit.history.RegisterModel.CompareAndSet;
 import io.ashlar.testkit.history.RegisterModel.Read;
 import io.ashlar.testkit.history.RegisterModel.Write;

@@ -144,6 +144,7 @@ class ChildJvmTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"spawn", "spawn-and-wait"})
+  @Tag("ci")
   void noChildOutlivesAParentThatIsKilled(String command) {
     try (ChildJvm parent = quick().start()) {
       parent.send(command);
@@ -194,6 +195,7 @@ class ChildJvmTest {
   /** Red (it never ends) when send() writes on the calling thread. */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("ci")
   void aChildThatDoesNotReadWhatItIsSentIsKilledWhenTheTimeIsUp() {
     String line = "x".repeat(1 << 20);
     try (ChildJvm child = quick().arguments("deaf").timeLimit(Duration.ofSeconds(2)).start()) {

@@ -21,6 +21,7 @@ class KillCyclesTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("ci")
   void twentyKillsLoseNothingThatWasAcknowledged() {
     // snippet: kill-cycles
     Path file = directory.resolve("numbers");

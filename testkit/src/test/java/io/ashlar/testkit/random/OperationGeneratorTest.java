@@ -18,7 +18,8 @@ class OperationGeneratorTest {
   @Test
   void drawsByWeight() {
     assertThat(LETTERS.generate(SeededRandom.of(1), 4_000))
-        .satisfies(sampled -> assertThat(Collections.frequency(sampled, "a")).isBetween(2_900, 3_100));
+        .satisfies(
+            sampled -> assertThat(Collections.frequency(sampled, "a")).isBetween(2_900, 3_100));
   }
 
   @Test

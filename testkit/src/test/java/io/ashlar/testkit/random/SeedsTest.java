@@ -29,7 +29,7 @@ class SeedsTest {
 
   /** A test that fails for about one seed in four. Never run by JUnit itself. */
   static final class Subject {
-    @Seeds(value = 40, pinned = 7)
+    @Seeds(value = 40, quick = 40, pinned = 7)
     void failsSometimes(SeededRandom random, long seed, RandomGenerator sameAgain) {
       assertThat(random.seed()).isEqualTo(seed);
       long sampled = random.nextLong();

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simplest store keeps the contract, and each of its broken variants does not. */
+@Tag("ci")
 class ToyStoreTest extends DurableStoreContract {
   private ToyStore.Mutant mutant = ToyStore.Mutant.NONE;
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -144,6 +145,7 @@ class WriteAheadLogContractTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("ci")
   void aBrokenLogOfOneFileBreaksExactlyItsRules(ToyLog.Mutant mutant) {
     BrokenLog broken =
         new BrokenLog(new ToyLogTest(), directory -> new ToyLog(directory, mutant), 6);
@@ -154,6 +156,7 @@ class WriteAheadLogContractTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("ci")
   void aBrokenLogOfSegmentsBreaksExactlyItsRules(SegmentedLog.Mutant mutant) {
     BrokenLog broken =
         new BrokenLog(new SegmentedLogTest(), directory -> new SegmentedLog(directory, mutant), 12);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,6 +96,7 @@ class ReplicatedRegisterExampleTest {
     "COMMIT_BY_COUNTING, 12",
     "FORGOTTEN_VOTE, 13"
   })
+  @Tag("ci")
   void eachBugIsFound(Bug bug, long seed) {
     SimulationFailedError found =
         catchThrowableOfType(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.RegisterModel;
@@ -89,7 +90,8 @@ class SweepTest {
     System.setProperty("ashlar.seeds.skip", "40");
     System.setProperty("ashlar.threads", "3");
     try {
-      assertThat(SweepPlan.ofProperties(5, 300, 100_000)).isEqualTo(new SweepPlan(45, 60, 3));
+      assertThat(SweepPlan.ofProperties(5, Tier.select(20, 300, 100_000)))
+          .isEqualTo(new SweepPlan(45, 60, 3));
     } finally {
       System.clearProperty("ashlar.seeds");
       System.clearProperty("ashlar.seeds.skip");

@@ -41,6 +41,7 @@ class JCacheTckTest {
   }
 
   @Test
+  @Tag("ci")
   void passesTheTestKit() throws Exception {
     Result result = run(false);
 

@@ -3,8 +3,8 @@ package io.ashlar.examples.course;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.docs.MarkdownLinks;
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownLinks;
+import io.ashlar.conventions.MarkdownSnippets;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

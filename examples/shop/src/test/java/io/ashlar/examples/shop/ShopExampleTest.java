@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class ShopExampleTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("ci")
   void servesWhatWasSavedBeforeARestart() throws Exception {
     try (PriceServer prices = new PriceServer("a")) {
       try (Shop shop = new Shop(0, directory, List.of(prices.endpoint()))) {
@@ -122,6 +124,7 @@ class ShopExampleTest {
   }
 
   @Test
+  @Tag("ci")
   void startsAsAProgram() throws Exception {
     Process program =
         new ProcessBuilder(

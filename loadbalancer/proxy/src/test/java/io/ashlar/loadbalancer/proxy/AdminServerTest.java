@@ -3,6 +3,7 @@ package io.ashlar.loadbalancer.proxy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.NettyLeaks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

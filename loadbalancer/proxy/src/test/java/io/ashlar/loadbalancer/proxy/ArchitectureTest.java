@@ -1,6 +1,6 @@
 package io.ashlar.loadbalancer.proxy;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
+import io.ashlar.conventions.ModuleArchitecture;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {

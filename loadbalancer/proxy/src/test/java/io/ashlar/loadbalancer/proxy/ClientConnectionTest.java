@@ -2,6 +2,7 @@ package io.ashlar.loadbalancer.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.NettyLeaks;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -130,6 +132,7 @@ class ClientConnectionTest {
 
   /** Many clients read the response only after they have sent their whole request. */
   @Test
+  @Tag("ci")
   void clientsMayCompleteARefusedUpload() throws IOException {
     events.submit(() -> connection().refuse(400, "refused")).syncUninterruptibly();
 

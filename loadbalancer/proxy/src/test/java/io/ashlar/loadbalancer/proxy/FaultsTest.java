@@ -3,7 +3,9 @@ package io.ashlar.loadbalancer.proxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.docs.TestedTraps;
+import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.conventions.TestedTraps;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,8 +23,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class FaultsTest {
   private static final int CLIENTS = 16;
   private static final int RESPONSES =
-      Integer.getInteger("ashlar.requests", Boolean.getBoolean("ashlar.soak") ? 100_000 : 1_000);
-  private static final int RELOADS = Boolean.getBoolean("ashlar.soak") ? 500 : 100;
+      Integer.getInteger("ashlar.requests", Tier.select(200, 1_000, 100_000));
+  private static final int RELOADS = Tier.select(20, 100, 500);
 
   private static final Origin.Handler OK =
       (request, out) -> {

@@ -2,7 +2,8 @@ package io.ashlar.loadbalancer.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.conventions.NettyLeaks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.ashlar.loadbalancer.proxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.testkit.Tier;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.io.IOException;
@@ -20,13 +22,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The proxy stays within its limits, and everything beyond them gets a clear answer. */
 @ExtendWith(NettyLeaks.class)
 class LimitsTest {
-  private static final boolean SOAK = Boolean.getBoolean("ashlar.soak");
+  private static final boolean SOAK = Tier.current() == Tier.SOAK;
   private static final int MEBIBYTE = 1 << 20;
   private static final long BODY_BYTES = SOAK ? 1L << 30 : 16 * MEBIBYTE;
   private static final int BODIES = 8;
   private static final long DIRECT_BYTES = 64 * MEBIBYTE;
-  private static final int SLOW_CLIENTS = SOAK ? 5_000 : 200;
-  private static final int OTHER_REQUESTS = SOAK ? 10_000 : 1_000;
+  private static final int SLOW_CLIENTS = Tier.select(40, 200, 5_000);
+  private static final int OTHER_REQUESTS = Tier.select(200, 1_000, 10_000);
   private static final Pattern UNHEALTHY = Pattern.compile("ashlar_proxy_endpoint_healthy\\{.*} 0");
   private static final Pattern BUSY = Pattern.compile("ashlar_proxy_endpoint_inflight\\{.*} [1-9]");
 

@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

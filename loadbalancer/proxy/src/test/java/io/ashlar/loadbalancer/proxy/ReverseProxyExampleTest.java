@@ -2,7 +2,7 @@ package io.ashlar.loadbalancer.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -156,7 +156,9 @@ public final class Compactions implements Maintenance.Work {
 
   /** Returns a description of the damage for each damaged table. */
   public List<String> corruption() {
-    return damaged.values().stream().map(corruption -> String.valueOf(corruption.getMessage())).toList();
+    return damaged.values().stream()
+        .map(corruption -> String.valueOf(corruption.getMessage()))
+        .toList();
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.ashlar.storage.lsm.version.VersionEdit;
 import io.ashlar.testkit.random.SeededRandom;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What strategies promise, on trees of metadata alone: 500,000 writes of 100,000 keys, with
  * memtables of 3,500: the proportions of a store of 116 MB with memtables of 4 MiB.
  */
+@Tag("ci")
 class StrategyTest {
   private static final int KEYS = 100_000;
   private static final int MEMTABLE = 3_500;

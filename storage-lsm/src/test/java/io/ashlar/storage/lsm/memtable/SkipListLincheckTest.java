@@ -4,6 +4,7 @@ import static org.jetbrains.lincheck.datastructures.ManagedStrategyGuaranteeKt.f
 
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.spi.KeyComparator;
+import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Param(name = "key", gen = IntGen.class, conf = "1:5")
 @Param(name = "trailer", gen = IntGen.class, conf = "1:9")
 @Isolated("Lincheck changes the code of classes that others use.")
+@Tag("ci")
 public class SkipListLincheckTest {
   private final SkipList list = new SkipList(KeyComparator.bytewise(), new ChunkPool(0));
 
@@ -54,10 +56,9 @@ public class SkipListLincheckTest {
 
   @Test
   void explainsEveryInterleavingTriedBySomeSequentialOrder() {
-    boolean soak = Boolean.getBoolean("ashlar.soak");
     new ModelCheckingOptions()
-        .iterations(soak ? 100 : 5)
-        .invocationsPerIteration(soak ? 2_000 : 50)
+        .iterations(Tier.select(2, 5, 100))
+        .invocationsPerIteration(Tier.select(10, 50, 2_000))
         .threads(2)
         .actorsPerThread(3)
         .addGuarantee(forClasses(EntryBytes.class.getName()).allMethods().ignore())

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class StorageExceptionTest {
   @Test
   void isTheRootOfErrorsThatAreNotTheCallersFault() {
-    CorruptionException corruption = new CorruptionException("000012.sst, block 7: checksum differs");
+    CorruptionException corruption =
+        new CorruptionException("000012.sst, block 7: checksum differs");
 
     assertThat(corruption).isInstanceOf(StorageException.class).hasNoCause();
     assertThat(new CorruptionException("000012.sst is damaged", corruption)).hasCause(corruption);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.Arrays;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Our decoder against that of lz4-java. */
 class Lz4DecoderTest {
   private static final LZ4Factory REFERENCE = LZ4Factory.safeInstance();
-  private static final int CASES = Boolean.getBoolean("ashlar.soak") ? 100_000 : 2_000;
+  private static final int CASES = Tier.select(400, 2_000, 100_000);
 
   /** Bytes around the target that must not change. */
   private static final int MARGIN = 9;

@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm.table;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.Arrays;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What our encoder packs, read by lz4-java and by our own decoder. */
 class Lz4EncoderTest {
   private static final LZ4Factory REFERENCE = LZ4Factory.safeInstance();
-  private static final int CASES = Boolean.getBoolean("ashlar.soak") ? 100_000 : 3_000;
+  private static final int CASES = Tier.select(600, 3_000, 100_000);
 
   /** Bytes around the target that must not change. */
   private static final int MARGIN = 9;

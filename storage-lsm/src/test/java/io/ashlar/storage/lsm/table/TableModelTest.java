@@ -8,6 +8,7 @@ import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
@@ -21,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tables of random shape and content against a sorted list of the same entries. */
 class TableModelTest {
-  private static final int TABLES = Boolean.getBoolean("ashlar.soak") ? 200 : 6;
+  private static final int TABLES = Tier.select(2, 6, 200);
   private static final CompressionCodec[] CODECS = {Codecs.none(), Codecs.lz4(), Codecs.zstd(1)};
 
   @TempDir private Path directory;
 
-  @Seeds(25)
+  @Seeds(value = 25, quick = 6)
   void readsAsASortedListDoes(SeededRandom random) throws IOException {
     for (int i = 0; i < TABLES; i++) {
       KeyComparator order =

@@ -1,6 +1,6 @@
 package io.ashlar.storage.lsm.tool;
 
-import io.ashlar.testkit.architecture.ModuleArchitecture;
+import io.ashlar.conventions.ModuleArchitecture;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {

@@ -2,13 +2,14 @@ package io.ashlar.storage.lsm.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.testkit.docs.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -17,6 +18,7 @@ import picocli.CommandLine;
  * Runs examples from the README of the store as programs of their own, and then the tool. Their
  * classes are not on the tool's class path.
  */
+@Tag("ci")
 class ReadmeExamplesTest {
   /** What the README's example of a merge operator needs around it. */
   private static final String VISITS =

@@ -1,0 +1,43 @@
+package io.ashlar.network;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The callbacks of one side of a connection.
+ *
+ * <p>All run in the connection's thread and must not block. An exception resets the connection.
+ */
+public interface ConnectionHandler {
+  /** The connection is open. Called at most once, before any byte is read. */
+  default void onOpen() {}
+
+  /**
+   * Bytes have arrived.
+   *
+   * <p>The handler consumes bytes by moving the buffer's position. The rest, typically the
+   * beginning of an incomplete message, is presented again together with the next bytes. So
+   * messages are parsed in place, and each one is contiguous.
+   *
+   * @param bytes backed by an accessible array; belongs to the transport and is valid only during
+   *     this call
+   */
+  void onRead(ByteBuffer bytes);
+
+  /**
+   * All bytes that had arrived were read. The place to {@linkplain Connection#flush flush} answers.
+   */
+  default void onReadComplete() {}
+
+  /** {@link Connection#isWritable} is true again. */
+  default void onWritable() {}
+
+  /**
+   * The connection has ended, or could not be opened. Called exactly once, also after {@link
+   * Connection#close}, and nothing follows.
+   *
+   * @param cause the reason, or null if one side closed the connection in order
+   */
+  void onClosed(@Nullable IOException cause);
+}

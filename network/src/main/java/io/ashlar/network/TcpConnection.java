@@ -1,0 +1,508 @@
+package io.ashlar.network;
+
+import io.ashlar.network.buffer.UnreadBytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.security.Principal;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection over TCP: the last handler of a Netty channel.
+ *
+ * <p><b>Writing.</b> Small pieces are copied into one direct buffer, so that a turn of the event
+ * loop costs one system call and one object of Netty's, however many messages it has produced.
+ *
+ * <p><b>Reading.</b> Netty's buffer is copied once into the thread's own, which is an array, and
+ * parsed there. The JDK would make the same copy to read into an array.
+ *
+ * <p><b>Closing.</b> A socket that is closed while unread bytes wait in it sends a reset, and a
+ * reset destroys what the other side has not read yet: the last answers of a server that shuts
+ * down. So {@link #close} ends only the output, reads on to the end of the input, and closes then,
+ * or after some seconds.
+ */
+final class TcpConnection extends ChannelInboundHandlerAdapter implements Connection {
+  private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);
+
+  /** The size of a batch, a compromise between copying and large writes. */
+  private static final int BATCH_SIZE = 1 << 14;
+
+  /** Buffers with at most so many bytes are copied. */
+  private static final int MOST_COPIED = 1 << 12;
+
+  /** How long a closed connection waits for the other side's end. */
+  private static final long LINGER_SECONDS = 2;
+
+  private enum State {
+    CONNECTING,
+    OPEN,
+    /** Closed by this side, whose last bytes may still be on their way. */
+    CLOSING,
+    CLOSED
+  }
+
+  private final EventLoop loop;
+  private final InetSocketAddress remoteAddress;
+  private final Set<TcpConnection> registry;
+  private final UnreadBytes unread = new UnreadBytes();
+  private final CountDownLatch end = new CountDownLatch(1);
+
+  /** Set before the connection is shared with its thread, as the next field. */
+  private @Nullable ConnectionHandler handler;
+
+  private Consumer<ByteBuffer> reader = bytes -> {};
+
+  // The following belong to the event loop.
+  private State state = State.CONNECTING;
+  private @Nullable ChannelHandlerContext context;
+  private @Nullable ByteBuf batch;
+
+  /** Whether bytes were given to the channel since the last flush. */
+  private boolean unflushed;
+
+  private boolean paused;
+  private @Nullable IOException cause;
+
+  TcpConnection(EventLoop loop, InetSocketAddress remoteAddress, Set<TcpConnection> registry) {
+    this.loop = loop;
+    this.remoteAddress = remoteAddress;
+    this.registry = registry;
+  }
+
+  void begin(ConnectionHandler newHandler) {
+    handler = newHandler;
+    reader = newHandler::onRead;
+    registry.add(this);
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  /** Whether it was closed before it could be opened. */
+  boolean isAbandoned() {
+    return state != State.CONNECTING;
+  }
+
+  /** Waits until the connection has ended. */
+  void awaitEnd(long nanos) {
+    try {
+      boolean unused = end.await(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public ScheduledExecutorService executor() {
+    return loop;
+  }
+
+  @Override
+  public InetSocketAddress remoteAddress() {
+    return remoteAddress;
+  }
+
+  @Override
+  public @Nullable Principal peer() {
+    SslHandler ssl = context == null ? null : context.pipeline().get(SslHandler.class);
+    if (ssl == null) {
+      return null;
+    }
+    try {
+      return ssl.engine().getSession().getPeerPrincipal();
+    } catch (SSLPeerUnverifiedException e) {
+      return null;
+    }
+  }
+
+  @Override
+  public boolean isOpen() {
+    return state == State.OPEN;
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) {
+    requireThread();
+    if (state == State.OPEN) {
+      batchFor(length).writeBytes(bytes, offset, length);
+    }
+  }
+
+  @Override
+  public void send(Runnable release, ByteBuffer... buffers) {
+    requireThread();
+    if (state != State.OPEN) {
+      release.run();
+      return;
+    }
+    long length = 0;
+    for (ByteBuffer buffer : buffers) {
+      length += buffer.remaining();
+    }
+    if (length <= MOST_COPIED) {
+      ByteBuf target = batchFor((int) length);
+      for (ByteBuffer buffer : buffers) {
+        target.writeBytes(buffer.duplicate());
+      }
+      release.run();
+    } else {
+      writeBatch();
+      unflushed = true;
+      ChannelFuture unused =
+          context()
+              .write(Unpooled.wrappedBuffer(buffers))
+              .addListener(sent -> {
+                if (!sent.isSuccess() && state == State.OPEN) {
+                  cause = asIoException(sent.cause());
+                }
+                release.run();
+              });
+    }
+  }
+
+  private ByteBuf batchFor(int length) {
+    ByteBuf current = batch;
+    if (current != null && current.writableBytes() >= length) {
+      return current;
+    }
+    writeBatch();
+    ByteBuf next = context().alloc().directBuffer(Math.max(length, BATCH_SIZE));
+    batch = next;
+    return next;
+  }
+
+  private void writeBatch() {
+    ByteBuf current = batch;
+    if (current != null) {
+      batch = null;
+      unflushed = true;
+      ChannelFuture unused = context().write(current, context().voidPromise());
+    }
+  }
+
+  @Override
+  public void flush() {
+    requireThread();
+    if (state == State.OPEN) {
+      writeBatch();
+      if (unflushed) {
+        unflushed = false;
+        context().flush();
+      }
+    }
+  }
+
+  @Override
+  public boolean isWritable() {
+    requireThread();
+    return state == State.OPEN && context().channel().isWritable();
+  }
+
+  @Override
+  public void pauseReading() {
+    requireThread();
+    if (!paused) {
+      paused = true;
+      if (context != null && state != State.CLOSING) {
+        context.channel().config().setAutoRead(false);
+      }
+    }
+  }
+
+  @Override
+  public void resumeReading() {
+    requireThread();
+    if (paused) {
+      paused = false;
+      loop.execute(this::readAgain);
+    }
+  }
+
+  private void readAgain() {
+    if (paused || state != State.OPEN) {
+      return;
+    }
+    try {
+      if (!unread.isEmpty()) {
+        unread.readAgain(reader);
+        handler().onReadComplete();
+      }
+    } catch (Exception e) {
+      exceptionCaught(context(), e);
+    }
+    if (!paused) {
+      context().channel().config().setAutoRead(true);
+    }
+  }
+
+  @Override
+  public void close() {
+    requireThread();
+    if (state == State.CONNECTING) {
+      abandon(null);
+    } else if (state == State.OPEN) {
+      writeBatch();
+      state = State.CLOSING;
+      unread.clear();
+      ChannelHandlerContext ctx = context();
+      ctx.channel().config().setAutoRead(true);
+      ChannelFuture unused =
+          ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> endOutput(ctx));
+      Future<?> limit = loop.schedule(() -> abort(ctx), LINGER_SECONDS, TimeUnit.SECONDS);
+      ChannelFuture unusedToo =
+          ctx.channel().closeFuture().addListener(closed -> limit.cancel(false));
+    }
+  }
+
+  /** Closes the channel without the farewell of TLS, which would wait for the other side. */
+  private static void abort(ChannelHandlerContext context) {
+    ChannelHandlerContext ssl = context.pipeline().context(SslHandler.class);
+    ChannelFuture unused = (ssl == null ? context : ssl).close();
+  }
+
+  private static void endOutput(ChannelHandlerContext context) {
+    SslHandler ssl = context.pipeline().get(SslHandler.class);
+    SocketChannel channel = (SocketChannel) context.channel();
+    ChannelFutureListener end =
+        notified -> {
+          ChannelFuture unused = channel.shutdownOutput();
+        };
+    ChannelFuture unused =
+        ssl == null ? channel.shutdownOutput() : ssl.closeOutbound().addListener(end);
+  }
+
+  @Override
+  public void reset() {
+    requireThread();
+    if (state == State.CONNECTING) {
+      abandon(null);
+    } else if (state != State.CLOSED) {
+      state = State.CLOSING;
+      unread.clear();
+      dropBatch();
+      SocketChannel channel = (SocketChannel) context().channel();
+      if (channel.isOpen()) {
+        channel.config().setSoLinger(0);
+      }
+      abort(context());
+    }
+  }
+
+  /** The connection could not be opened. */
+  void failed(Throwable reason) {
+    if (state == State.CONNECTING) {
+      abandon(asIoException(reason));
+    }
+  }
+
+  /** Ends a connection that is not open; its channel, if there is one, is closed once it opens. */
+  private void abandon(@Nullable IOException reason) {
+    cause = reason;
+    state = State.CLOSED;
+    if (context != null) {
+      ChannelFuture unused = context.close();
+    }
+    loop.execute(this::finish);
+  }
+
+  private void finish() {
+    registry.remove(this);
+    end.countDown();
+    handler().onClosed(cause);
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    context = ctx;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    if (ctx.pipeline().get(SslHandler.class) == null) {
+      opened(ctx);
+    }
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // an earlier channel may report its end
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof SslHandshakeCompletionEvent handshake) {
+      if (handshake.isSuccess()) {
+        opened(ctx);
+      } else if (ctx == context && state == State.CONNECTING) {
+        refused(handshake.cause());
+      }
+    }
+  }
+
+  private void refused(Throwable reason) {
+    if (reason instanceof ClosedChannelException) {
+      // Health checks connect and leave, every second.
+      LOG.debug("{} left before the connection was secure", remoteAddress);
+      failed(new IOException(remoteAddress + " ended the connection before it was secure", reason));
+    } else {
+      Throwable cause =
+          reason instanceof NotSslRecordException
+              ? new IOException(remoteAddress + " does not speak TLS", reason)
+              : reason;
+      LOG.warn("no secure connection with {}: {}", remoteAddress, cause.toString());
+      failed(cause);
+    }
+  }
+
+  /** A name with several addresses needs one channel after the other. */
+  @Override
+  public boolean isSharable() {
+    return true;
+  }
+
+  private void opened(ChannelHandlerContext ctx) {
+    if (state != State.CONNECTING) {
+      ChannelFuture unused = ctx.close();
+      return;
+    }
+    state = State.OPEN;
+    if (paused) {
+      ctx.channel().config().setAutoRead(false);
+    }
+    handler().onOpen();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    try {
+      ByteBuf arrived = (ByteBuf) message;
+      while (arrived.isReadable() && state == State.OPEN) {
+        ByteBuffer buffer = TransportThread.currentBuffer();
+        buffer.limit(Math.min(buffer.capacity(), arrived.readableBytes()));
+        arrived.readBytes(buffer);
+        buffer.flip();
+        if (paused) {
+          unread.append(buffer);
+        } else {
+          unread.read(buffer, reader);
+        }
+      }
+    } finally {
+      ReferenceCountUtil.release(message);
+      if (state != State.OPEN) {
+        unread.clear();
+      }
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    if (state == State.OPEN) {
+      handler().onReadComplete();
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    if (state == State.OPEN && ctx.channel().isWritable()) {
+      handler().onWritable();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    if (state == State.CONNECTING) {
+      failed(new IOException("closed by " + remoteAddress + " while connecting"));
+    } else if (state != State.CLOSED) {
+      if (state == State.OPEN && cause == null && isCutOff(ctx)) {
+        cause =
+            new IOException("the connection was lost: " + remoteAddress + " sent no end of TLS");
+      }
+      state = State.CLOSED;
+      unread.clear();
+      dropBatch();
+      finish();
+    }
+  }
+
+  /** Returns whether the bytes of an encrypted connection have ended without the end of TLS. */
+  private static boolean isCutOff(ChannelHandlerContext ctx) {
+    SslHandler ssl = ctx.pipeline().get(SslHandler.class);
+    return ssl != null && !ssl.sslCloseFuture().isSuccess();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
+    if (state != State.OPEN) {
+      return;
+    }
+    Throwable reason = failure.getCause() instanceof SSLException tls ? tls : failure;
+    if (reason instanceof IOException) {
+      cause = asIoException(reason);
+      abort(ctx);
+    } else {
+      LOG.error("the handler of the connection with {} failed", remoteAddress, failure);
+      cause = asIoException(failure);
+      reset();
+    }
+  }
+
+  private IOException asIoException(Throwable failure) {
+    return failure instanceof IOException exception
+        ? exception
+        : new IOException("the connection with " + remoteAddress + " failed", failure);
+  }
+
+  private void dropBatch() {
+    if (batch != null) {
+      batch.release();
+      batch = null;
+    }
+  }
+
+  private ChannelHandlerContext context() {
+    if (context == null) {
+      throw new IllegalStateException("the connection with " + remoteAddress + " has no channel");
+    }
+    return context;
+  }
+
+  private ConnectionHandler handler() {
+    if (handler == null) {
+      throw new IllegalStateException("the connection with " + remoteAddress + " has no handler");
+    }
+    return handler;
+  }
+
+  private void requireThread() {
+    if (!loop.inEventLoop()) {
+      throw new IllegalStateException(
+          "called by " + Thread.currentThread().getName() + ", not by the connection's thread");
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "TcpConnection[" + remoteAddress + "]";
+  }
+}

@@ -1,0 +1,231 @@
+package io.ashlar.network.bytes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bytes that are being read: the counterpart of {@link ByteOutput}.
+ *
+ * <p>The bytes may come from an attacker. Each length is compared with the bytes that are left
+ * before anything is allocated. Not thread-safe.
+ */
+public final class ByteInput {
+  private static final int MAX_VARINT_BYTES = 10;
+
+  private byte[] bytes;
+  private int position;
+  private int limit;
+  private int depth;
+
+  /**
+   * Creates an input.
+   *
+   * @param bytes the array; is not copied
+   * @param offset the first byte
+   * @param length the number of bytes
+   */
+  public ByteInput(byte[] bytes, int offset, int length) {
+    this.bytes = bytes;
+    reset(bytes, offset, length);
+  }
+
+  /**
+   * Begins to read other bytes.
+   *
+   * @param newBytes the array; is not copied
+   * @param offset the first byte
+   * @param length the number of bytes
+   */
+  public void reset(byte[] newBytes, int offset, int length) {
+    if (offset < 0 || length < 0 || offset > newBytes.length - length) {
+      throw new IllegalArgumentException(
+          "offset=" + offset + ", length=" + length + ", of " + newBytes.length + " bytes");
+    }
+    bytes = newBytes;
+    position = offset;
+    limit = offset + length;
+    depth = 0;
+  }
+
+  /**
+   * Returns the number of bytes that are left.
+   *
+   * @return 0 at the end
+   */
+  public int remaining() {
+    return limit - position;
+  }
+
+  /**
+   * Returns the array that is read.
+   *
+   * @return the array itself
+   */
+  public byte[] array() {
+    return bytes;
+  }
+
+  /**
+   * Returns the index of the next byte in the {@link #array}.
+   *
+   * @return the present position
+   */
+  public int position() {
+    return position;
+  }
+
+  /**
+   * Skips bytes.
+   *
+   * @param length the number of bytes
+   */
+  public void skip(int length) {
+    require(length);
+    position += length;
+  }
+
+  /**
+   * Reads one byte.
+   *
+   * @return from -128 to 127
+   */
+  public byte readByte() {
+    require(1);
+    return bytes[position++];
+  }
+
+  /**
+   * Reads four bytes.
+   *
+   * @return the number
+   */
+  public int readInt() {
+    require(4);
+    int at = position;
+    position = at + 4;
+    return bytes[at] << 24
+        | (bytes[at + 1] & 0xFF) << 16
+        | (bytes[at + 2] & 0xFF) << 8
+        | (bytes[at + 3] & 0xFF);
+  }
+
+  /**
+   * Reads eight bytes.
+   *
+   * @return the number
+   */
+  public long readLong() {
+    long high = readInt();
+    return high << 32 | (readInt() & 0xFFFFFFFFL);
+  }
+
+  /**
+   * Reads a number that {@link ByteOutput#writeVarint} has written.
+   *
+   * @return the number
+   */
+  public long readVarint() {
+    if (position < limit && bytes[position] >= 0) {
+      return bytes[position++];
+    }
+    long value = 0;
+    for (int i = 0; i < MAX_VARINT_BYTES; i++) {
+      byte next = readByte();
+      value |= (long) (next & 0x7F) << (7 * i);
+      if (next >= 0) {
+        return value;
+      }
+    }
+    throw new CodecException("a number has more than " + MAX_VARINT_BYTES + " bytes");
+  }
+
+  /**
+   * Reads a number that {@link ByteOutput#writeSigned} has written.
+   *
+   * @return the number
+   */
+  public long readSigned() {
+    long value = readVarint();
+    return (value >>> 1) ^ -(value & 1);
+  }
+
+  /**
+   * Reads a length plus one, as it precedes text, arrays and collections, whose elements have at
+   * least one byte each.
+   *
+   * @return the length, at most the number of bytes that are left; -1 for null
+   */
+  public int readLength() {
+    long length = readVarint() - 1;
+    if (length < -1 || length > remaining()) {
+      throw new CodecException("length=" + length + ", but " + remaining() + " bytes are left");
+    }
+    return (int) length;
+  }
+
+  /**
+   * Reads text.
+   *
+   * @return the text, or null; malformed bytes become U+FFFD
+   */
+  public @Nullable String readText() {
+    int length = readLength();
+    if (length < 0) {
+      return null;
+    }
+    String text = new String(bytes, position, length, StandardCharsets.UTF_8);
+    position += length;
+    return text;
+  }
+
+  /**
+   * Reads an array.
+   *
+   * @return a copy of the bytes, or null
+   */
+  public byte @Nullable [] readArray() {
+    int length = readLength();
+    if (length < 0) {
+      return null;
+    }
+    position += length;
+    return Arrays.copyOfRange(bytes, position - length, position);
+  }
+
+  /**
+   * Begins a block that {@link ByteOutput#beginBlock} has begun, unless it is null. Within it, the
+   * end of the block is the end of the input.
+   *
+   * @return the end of the enclosing input, for {@link #endBlock}, or -1 for null
+   */
+  public int beginBlock() {
+    int length = readLength();
+    if (length < 0) {
+      return -1;
+    }
+    if (++depth > ByteOutput.MAX_DEPTH) {
+      throw new CodecException("values are nested more than " + ByteOutput.MAX_DEPTH + " times");
+    }
+    int outer = limit;
+    limit = position + length;
+    return outer;
+  }
+
+  /**
+   * Ends a block, skipping what is left of it.
+   *
+   * @param outer returned by {@link #beginBlock}
+   */
+  public void endBlock(int outer) {
+    depth--;
+    position = limit;
+    limit = outer;
+  }
+
+  private void require(int length) {
+    if (length < 0 || limit - position < length) {
+      throw new CodecException("the value ends after " + remaining() + " bytes, needed " + length);
+    }
+  }
+}

@@ -1,0 +1,231 @@
+package io.ashlar.network.bytes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bytes that are being written. The array grows as needed. Numbers of fixed size are big-endian.
+ * Not thread-safe.
+ */
+public final class ByteOutput {
+  /** The maximum nesting depth of blocks, which protects the stack of a reader. */
+  public static final int MAX_DEPTH = 64;
+
+  private static final int SINGLE_BYTE = 0x80;
+
+  private byte[] bytes;
+  private int position;
+  private int depth;
+
+  /**
+   * Creates an empty output.
+   *
+   * @param capacity the expected number of bytes
+   */
+  public ByteOutput(int capacity) {
+    bytes = new byte[Math.max(capacity, 1)];
+  }
+
+  /**
+   * Returns the number of bytes written.
+   *
+   * @return the length of the content
+   */
+  public int size() {
+    return position;
+  }
+
+  /**
+   * Returns the array that holds the content, without copying it.
+   *
+   * @return an array whose first {@link #size} bytes are the content, until more is written
+   */
+  public byte[] array() {
+    return bytes;
+  }
+
+  /**
+   * Returns the content.
+   *
+   * @return a copy
+   */
+  public byte[] toByteArray() {
+    return Arrays.copyOf(bytes, position);
+  }
+
+  /** Forgets the content and keeps the array. */
+  public void clear() {
+    position = 0;
+    depth = 0;
+  }
+
+  /**
+   * Writes one byte.
+   *
+   * @param value the lowest eight bits are written
+   */
+  public void writeByte(int value) {
+    ensure(1);
+    bytes[position++] = (byte) value;
+  }
+
+  /**
+   * Writes four bytes.
+   *
+   * @param value any number
+   */
+  public void writeInt(int value) {
+    ensure(4);
+    putInt(position, value);
+    position += 4;
+  }
+
+  /**
+   * Writes eight bytes.
+   *
+   * @param value any number
+   */
+  public void writeLong(long value) {
+    writeInt((int) (value >>> 32));
+    writeInt((int) value);
+  }
+
+  /**
+   * Writes a number with seven bits in each byte, the lowest first (LEB128). Small numbers need few
+   * bytes, negative ones ten.
+   *
+   * @param value any number, taken as unsigned
+   */
+  public void writeVarint(long value) {
+    ensure(sizeOfVarint(value));
+    long rest = value;
+    while ((rest & ~0x7FL) != 0) {
+      bytes[position++] = (byte) (rest | SINGLE_BYTE);
+      rest >>>= 7;
+    }
+    bytes[position++] = (byte) rest;
+  }
+
+  /**
+   * Writes a signed number so that those near zero need few bytes: 0, -1, 1, -2 become 0, 1, 2, 3.
+   *
+   * @param value any number
+   */
+  public void writeSigned(long value) {
+    writeVarint((value << 1) ^ (value >> 63));
+  }
+
+  /**
+   * Writes bytes without their length.
+   *
+   * @param source the array
+   * @param offset the first byte
+   * @param length the number of bytes
+   */
+  public void writeBytes(byte[] source, int offset, int length) {
+    ensure(length);
+    System.arraycopy(source, offset, bytes, position, length);
+    position += length;
+  }
+
+  /**
+   * Writes text: the number of its bytes in UTF-8 plus one, then the bytes. Null is a zero.
+   *
+   * @param text any text; a surrogate without its partner becomes a question mark
+   */
+  public void writeText(@Nullable String text) {
+    if (text == null) {
+      writeByte(0);
+      return;
+    }
+    int length = text.length();
+    int start = position;
+    ensure(length + 5);
+    writeVarint(length + 1L);
+    int end = position;
+    byte[] target = bytes;
+    for (int i = 0; i < length; i++) {
+      char next = text.charAt(i);
+      if (next >= SINGLE_BYTE) {
+        position = start;
+        writeArray(text.getBytes(StandardCharsets.UTF_8));
+        return;
+      }
+      target[end + i] = (byte) next;
+    }
+    position = end + length;
+  }
+
+  /**
+   * Writes an array: its length plus one, then the bytes. Null is a zero.
+   *
+   * @param source the array
+   */
+  public void writeArray(byte @Nullable [] source) {
+    if (source == null) {
+      writeByte(0);
+    } else {
+      writeVarint(source.length + 1L);
+      writeBytes(source, 0, source.length);
+    }
+  }
+
+  /**
+   * Begins a block that is preceded by its length plus one.
+   *
+   * @return the block, for {@link #endBlock}
+   * @throws CodecException if blocks are nested too deeply, as in a list that contains itself
+   */
+  public int beginBlock() {
+    if (++depth > MAX_DEPTH) {
+      throw new CodecException("values are nested more than " + MAX_DEPTH + " times");
+    }
+    writeByte(0);
+    return position;
+  }
+
+  /**
+   * Ends a block and writes its length. A long block is moved to make room for that.
+   *
+   * @param start returned by {@link #beginBlock}
+   */
+  public void endBlock(int start) {
+    depth--;
+    int length = position - start;
+    int prefix = length + 1;
+    int more = sizeOfVarint(prefix) - 1;
+    if (more > 0) {
+      ensure(more);
+      System.arraycopy(bytes, start, bytes, start + more, length);
+    }
+    position = start - 1;
+    writeVarint(prefix);
+    position += length;
+  }
+
+  /** Returns how many bytes {@link #writeVarint} writes: one for each seven bits. */
+  private static int sizeOfVarint(long value) {
+    int bits = Long.SIZE - Long.numberOfLeadingZeros(value | 1);
+    return (bits + 6) / 7;
+  }
+
+  private void putInt(int index, int value) {
+    bytes[index] = (byte) (value >>> 24);
+    bytes[index + 1] = (byte) (value >>> 16);
+    bytes[index + 2] = (byte) (value >>> 8);
+    bytes[index + 3] = (byte) value;
+  }
+
+  private void ensure(int more) {
+    if (bytes.length - position < more) {
+      long needed = (long) position + more;
+      if (needed > Integer.MAX_VALUE - 8) {
+        throw new CodecException("the value needs more than " + needed + " bytes");
+      }
+      bytes =
+          Arrays.copyOf(
+              bytes, (int) Math.min(Integer.MAX_VALUE - 8, Math.max(needed, 2L * bytes.length)));
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.network.codec;
+
+import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A family of formats: one for each Java type that can be sent.
+ *
+ * <p>Which classes are created while reading follows from the types alone, never from the bytes. So
+ * a sender cannot choose a class. Implementations are thread-safe.
+ */
+public interface Codec {
+  /**
+   * Returns the number that identifies this codec on the wire.
+   *
+   * @return from 1 to 255; 1 to 15 belong to Ashlar
+   */
+  int id();
+
+  /**
+   * Returns the format of a type.
+   *
+   * @param type a class or a generic type such as {@code List<String>}
+   * @return the same format each time, or an equal one
+   * @throws IllegalArgumentException if values of this type cannot be encoded; names the part that
+   *     is the reason
+   */
+  Format<Object> format(Type type);
+
+  /**
+   * Returns the format of a class.
+   *
+   * @param type a class without type parameters
+   * @param <T> the class
+   * @return its format
+   * @throws IllegalArgumentException if values of this class cannot be encoded
+   */
+  @SuppressWarnings("unchecked") // the format of a class reads and writes that class
+  default <T> Format<T> format(Class<T> type) {
+    return (Format<T>) (Format<?>) format((Type) type);
+  }
+
+  /**
+   * Returns the format of the parameters of a method. Parameters may be added at the end later: a
+   * receiver ignores those that it does not know, and gets null, zero or an empty collection for
+   * those that the sender does not know.
+   *
+   * @param types the types of the parameters
+   * @return a format of arrays with one element for each parameter
+   * @throws IllegalArgumentException if a type cannot be encoded
+   */
+  Format<@Nullable Object[]> parameters(Type... types);
+}

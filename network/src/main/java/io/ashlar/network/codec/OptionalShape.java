@@ -1,0 +1,30 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** An {@link Optional}: its value, or null if it is empty. */
+final class OptionalShape extends Shape {
+  private final Shape value;
+
+  OptionalShape(Shape value) {
+    this.value = value;
+  }
+
+  @Override
+  public void write(@Nullable Object optional, ByteOutput out) {
+    value.write(optional == null ? null : ((Optional<?>) optional).orElse(null), out);
+  }
+
+  @Override
+  public Object read(ByteInput in) {
+    return Optional.ofNullable(value.read(in));
+  }
+
+  @Override
+  Object absent() {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,205 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record: the length of its components plus one, then the components in the order of their
+ * declaration.
+ *
+ * <p>Because the length is known, components can be added at the end. An older receiver skips them.
+ * A newer receiver finds the end of an older sender's record and uses defaults for the rest.
+ *
+ * <p><b>Speed.</b> Accessors and readers are combined into method handles whose types are the exact
+ * types of the components, so that numbers are not boxed on their way: one handle writes a
+ * component, and one reads all components and calls the constructor.
+ */
+final class RecordShape extends Shape {
+  private static final MethodType WRITER =
+      MethodType.methodType(void.class, Object.class, ByteOutput.class);
+  private static final MethodType READER = MethodType.methodType(Object.class, ByteInput.class);
+
+  private static final MethodHandle WRITE;
+  private static final MethodHandle WRITE_INT;
+  private static final MethodHandle WRITE_LONG;
+  private static final MethodHandle READ;
+  private static final MethodHandle READ_INT;
+  private static final MethodHandle READ_LONG;
+
+  static {
+    MethodHandles.Lookup lookup = MethodHandles.lookup();
+    try {
+      WRITE =
+          lookup.findVirtual(
+              Shape.class,
+              "write",
+              MethodType.methodType(void.class, Object.class, ByteOutput.class));
+      WRITE_INT = writer(lookup, "writeInt", int.class);
+      WRITE_LONG = writer(lookup, "writeLong", long.class);
+      READ = lookup.findVirtual(Shape.class, "readOrAbsent", READER);
+      READ_INT =
+          lookup.findStatic(
+              RecordShape.class, "readInt", MethodType.methodType(int.class, ByteInput.class));
+      READ_LONG =
+          lookup.findStatic(
+              RecordShape.class, "readLong", MethodType.methodType(long.class, ByteInput.class));
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  private final Class<?> type;
+  private final MethodHandle[] writers;
+
+  /** Set by {@link #link}, because a record can contain records of its own type. */
+  private @Nullable MethodHandle reader;
+
+  RecordShape(Class<?> type) {
+    this.type = type;
+    this.writers = new MethodHandle[type.getRecordComponents().length];
+  }
+
+  private static MethodHandle writer(MethodHandles.Lookup lookup, String name, Class<?> number)
+      throws ReflectiveOperationException {
+    return lookup.findStatic(
+        RecordShape.class, name, MethodType.methodType(void.class, number, ByteOutput.class));
+  }
+
+  // The following are called by method handles.
+
+  @SuppressWarnings("UnusedMethod")
+  private static void writeInt(int value, ByteOutput out) {
+    out.writeSigned(value);
+  }
+
+  @SuppressWarnings("UnusedMethod")
+  private static void writeLong(long value, ByteOutput out) {
+    out.writeSigned(value);
+  }
+
+  @SuppressWarnings("UnusedMethod")
+  private static int readInt(ByteInput in) {
+    return in.remaining() > 0 ? ScalarShape.readInt(in) : 0;
+  }
+
+  @SuppressWarnings("UnusedMethod")
+  private static long readLong(ByteInput in) {
+    return in.remaining() > 0 ? in.readSigned() : 0;
+  }
+
+  /** Prepares the shape, once those of its components are known. */
+  void link(Shape[] components) {
+    try {
+      RecordComponent[] declared = type.getRecordComponents();
+      MethodHandle[] readers = new MethodHandle[declared.length];
+      Class<?>[] types = new Class<?>[declared.length];
+      MethodHandles.Lookup lookup = MethodHandles.lookup();
+      for (int i = 0; i < declared.length; i++) {
+        types[i] = declared[i].getType();
+        Method accessor = declared[i].getAccessor();
+        accessor.setAccessible(true);
+        writers[i] = writer(lookup.unreflect(accessor), types[i], components[i]);
+        readers[i] = reader(types[i], components[i]);
+      }
+      Constructor<?> constructor = type.getDeclaredConstructor(types);
+      constructor.setAccessible(true);
+      reader = combine(lookup.unreflectConstructor(constructor), readers);
+    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+      String hint =
+          type.getModule().isNamed()
+              ? "; its module must open " + type.getPackageName() + " to io.ashlar.rpc"
+              : "";
+      throw new IllegalArgumentException(type.getName() + " cannot be accessed" + hint, e);
+    }
+  }
+
+  private static MethodHandle writer(MethodHandle accessor, Class<?> type, Shape shape) {
+    MethodHandle write =
+        type == int.class ? WRITE_INT : type == long.class ? WRITE_LONG : WRITE.bindTo(shape);
+    MethodHandle get =
+        accessor.asType(MethodType.methodType(write.type().parameterType(0), Object.class));
+    return MethodHandles.filterArguments(write, 0, get).asType(WRITER);
+  }
+
+  private static MethodHandle reader(Class<?> type, Shape shape) {
+    return type == int.class
+        ? READ_INT
+        : type == long.class
+            ? READ_LONG
+            : READ.bindTo(shape).asType(MethodType.methodType(type, ByteInput.class));
+  }
+
+  private static MethodHandle combine(MethodHandle constructor, MethodHandle[] readers) {
+    if (readers.length == 0) {
+      return MethodHandles.dropArguments(constructor, 0, ByteInput.class).asType(READER);
+    }
+    MethodHandle construct = MethodHandles.filterArguments(constructor, 0, readers);
+    MethodType single = MethodType.methodType(constructor.type().returnType(), ByteInput.class);
+    return MethodHandles.permuteArguments(construct, single, new int[readers.length])
+        .asType(READER);
+  }
+
+  @Override
+  public void write(@Nullable Object value, ByteOutput out) {
+    if (value == null) {
+      out.writeByte(0);
+      return;
+    }
+    int start = out.beginBlock();
+    for (MethodHandle writer : writers) {
+      try {
+        writer.invokeExact(value, out);
+      } catch (Throwable failure) {
+        throw asCodecException("encode", failure);
+      }
+    }
+    out.endBlock(start);
+  }
+
+  @Override
+  public @Nullable Object read(ByteInput in) {
+    MethodHandle present = reader;
+    if (present == null) {
+      throw new IllegalStateException(type.getName() + " is not linked");
+    }
+    int outer = in.beginBlock();
+    if (outer < 0) {
+      return null;
+    }
+    Object value;
+    try {
+      value = present.invokeExact(in);
+    } catch (Throwable failure) {
+      throw asCodecException("create", failure);
+    }
+    in.endBlock(outer);
+    return value;
+  }
+
+  /** A constructor may refuse the values: to the receiver, such a message is malformed. */
+  private CodecException asCodecException(String action, Throwable failure) {
+    if (failure instanceof CodecException exception) {
+      return exception;
+    }
+    if (failure instanceof Error error) {
+      throw error;
+    }
+    return new CodecException(
+        "cannot " + action + " a " + type.getSimpleName() + ": " + failure.getMessage(), failure);
+  }
+
+  @Override
+  public String toString() {
+    return type.getSimpleName() + Arrays.toString(type.getRecordComponents());
+  }
+}

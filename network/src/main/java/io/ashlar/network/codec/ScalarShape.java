@@ -1,0 +1,258 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of a type without parts that have types of their own.
+ *
+ * <p>Primitive values stand alone. All others are preceded by a byte that is 1, or 0 for null,
+ * except for text and byte arrays, which begin with their length plus one.
+ */
+final class ScalarShape extends Shape {
+  private static final Map<Class<?>, Shape> SHAPES = new HashMap<>();
+
+  private static final int FLAGGED = 1;
+  private static final int PLAIN = 0;
+
+  static {
+    primitive(
+        boolean.class, Boolean.class, false, ScalarShape::writeBoolean, in -> in.readByte() != 0);
+    primitive(byte.class, Byte.class, (byte) 0, (v, out) -> out.writeByte(v), ByteInput::readByte);
+    primitive(
+        short.class,
+        Short.class,
+        (short) 0,
+        (v, out) -> out.writeSigned(v),
+        ScalarShape::readShort);
+    primitive(
+        char.class, Character.class, '\0', (v, out) -> out.writeVarint(v), ScalarShape::readChar);
+    primitive(int.class, Integer.class, 0, (v, out) -> out.writeSigned(v), ScalarShape::readInt);
+    primitive(long.class, Long.class, 0L, (v, out) -> out.writeSigned(v), ByteInput::readSigned);
+    primitive(
+        float.class,
+        Float.class,
+        0f,
+        (v, out) -> out.writeInt(Float.floatToIntBits(v)),
+        in -> Float.intBitsToFloat(in.readInt()));
+    primitive(
+        double.class,
+        Double.class,
+        0d,
+        (v, out) -> out.writeLong(Double.doubleToLongBits(v)),
+        in -> Double.longBitsToDouble(in.readLong()));
+    SHAPES.put(
+        String.class, plain(String.class, (v, out) -> out.writeText(v), ByteInput::readText));
+    SHAPES.put(
+        byte[].class, plain(byte[].class, (v, out) -> out.writeArray(v), ByteInput::readArray));
+    flagged(UUID.class, ScalarShape::writeUuid, in -> new UUID(in.readLong(), in.readLong()));
+    flagged(
+        BigInteger.class, (v, out) -> out.writeArray(v.toByteArray()), ScalarShape::readInteger);
+    flagged(BigDecimal.class, ScalarShape::writeDecimal, ScalarShape::readDecimal);
+    flagged(
+        Instant.class,
+        ScalarShape::writeInstant,
+        in -> Instant.ofEpochSecond(in.readSigned(), in.readVarint()));
+    flagged(
+        Duration.class,
+        ScalarShape::writeDuration,
+        in -> Duration.ofSeconds(in.readSigned(), in.readVarint()));
+    flagged(
+        LocalDate.class,
+        (v, out) -> out.writeSigned(v.toEpochDay()),
+        in -> LocalDate.ofEpochDay(in.readSigned()));
+    flagged(
+        LocalTime.class,
+        (v, out) -> out.writeVarint(v.toNanoOfDay()),
+        in -> LocalTime.ofNanoOfDay(in.readVarint()));
+    flagged(LocalDateTime.class, ScalarShape::writeDateTime, ScalarShape::readDateTime);
+    flagged(
+        OffsetDateTime.class, ScalarShape::writeOffsetDateTime, ScalarShape::readOffsetDateTime);
+    flagged(ZonedDateTime.class, ScalarShape::writeZonedDateTime, ScalarShape::readZonedDateTime);
+  }
+
+  private final Class<?> type;
+  private final int kind;
+  private final BiConsumer<Object, ByteOutput> writer;
+  private final Function<ByteInput, ? extends @Nullable Object> reader;
+  private final @Nullable Object absent;
+
+  @SuppressWarnings("unchecked") // write checks the class of the value
+  private <T> ScalarShape(
+      Class<T> type,
+      int kind,
+      BiConsumer<T, ByteOutput> writer,
+      Function<ByteInput, ? extends @Nullable T> reader,
+      @Nullable Object absent) {
+    this.type = type;
+    this.kind = kind;
+    this.writer = (BiConsumer<Object, ByteOutput>) (BiConsumer<?, ByteOutput>) writer;
+    this.reader = reader;
+    this.absent = absent;
+  }
+
+  static @Nullable Shape of(Class<?> type) {
+    return SHAPES.get(type);
+  }
+
+  private static <T> void primitive(
+      Class<?> type,
+      Class<T> box,
+      T absent,
+      BiConsumer<T, ByteOutput> writer,
+      Function<ByteInput, T> reader) {
+    SHAPES.put(type, new ScalarShape(box, PLAIN, writer, reader, absent));
+    flagged(box, writer, reader);
+  }
+
+  private static <T> Shape plain(
+      Class<T> type,
+      BiConsumer<@Nullable T, ByteOutput> writer,
+      Function<ByteInput, @Nullable T> reader) {
+    return new ScalarShape(type, PLAIN, writer, reader, null);
+  }
+
+  private static <T> void flagged(
+      Class<T> type, BiConsumer<T, ByteOutput> writer, Function<ByteInput, T> reader) {
+    SHAPES.put(type, new ScalarShape(type, FLAGGED, writer, reader, null));
+  }
+
+  @Override
+  public void write(@Nullable Object value, ByteOutput out) {
+    if (kind == FLAGGED) {
+      out.writeByte(value == null ? 0 : 1);
+      if (value == null) {
+        return;
+      }
+    }
+    if (value != null && !type.isInstance(value)) {
+      throw new CodecException(value.getClass().getName() + " is not a " + type.getName());
+    }
+    writer.accept(value, out);
+  }
+
+  @Override
+  public @Nullable Object read(ByteInput in) {
+    if (kind == FLAGGED && in.readByte() == 0) {
+      return null;
+    }
+    try {
+      return reader.apply(in);
+    } catch (DateTimeException | ArithmeticException | NumberFormatException e) {
+      throw new CodecException("no " + type.getSimpleName() + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  @Nullable Object absent() {
+    return absent;
+  }
+
+  private static void writeBoolean(boolean value, ByteOutput out) {
+    out.writeByte(value ? 1 : 0);
+  }
+
+  private static short readShort(ByteInput in) {
+    return (short) inRange(in.readSigned(), Short.MIN_VALUE, Short.MAX_VALUE);
+  }
+
+  private static char readChar(ByteInput in) {
+    return (char) inRange(in.readVarint(), Character.MIN_VALUE, Character.MAX_VALUE);
+  }
+
+  static int readInt(ByteInput in) {
+    return (int) inRange(in.readSigned(), Integer.MIN_VALUE, Integer.MAX_VALUE);
+  }
+
+  private static long inRange(long value, long least, long most) {
+    if (value < least || value > most) {
+      throw new CodecException("number=" + value + ", must be from " + least + " to " + most);
+    }
+    return value;
+  }
+
+  private static void writeUuid(UUID value, ByteOutput out) {
+    out.writeLong(value.getMostSignificantBits());
+    out.writeLong(value.getLeastSignificantBits());
+  }
+
+  private static BigInteger readInteger(ByteInput in) {
+    byte[] bytes = in.readArray();
+    if (bytes == null) {
+      throw new CodecException("a BigInteger without digits");
+    }
+    return new BigInteger(bytes);
+  }
+
+  private static void writeDecimal(BigDecimal value, ByteOutput out) {
+    out.writeSigned(value.scale());
+    out.writeArray(value.unscaledValue().toByteArray());
+  }
+
+  private static BigDecimal readDecimal(ByteInput in) {
+    int scale = readInt(in);
+    return new BigDecimal(readInteger(in), scale);
+  }
+
+  private static void writeInstant(Instant value, ByteOutput out) {
+    out.writeSigned(value.getEpochSecond());
+    out.writeVarint(value.getNano());
+  }
+
+  private static void writeDuration(Duration value, ByteOutput out) {
+    out.writeSigned(value.getSeconds());
+    out.writeVarint(value.getNano());
+  }
+
+  private static void writeDateTime(LocalDateTime value, ByteOutput out) {
+    out.writeSigned(value.toLocalDate().toEpochDay());
+    out.writeVarint(value.toLocalTime().toNanoOfDay());
+  }
+
+  private static LocalDateTime readDateTime(ByteInput in) {
+    return LocalDateTime.of(
+        LocalDate.ofEpochDay(in.readSigned()), LocalTime.ofNanoOfDay(in.readVarint()));
+  }
+
+  private static void writeOffsetDateTime(OffsetDateTime value, ByteOutput out) {
+    writeDateTime(value.toLocalDateTime(), out);
+    out.writeSigned(value.getOffset().getTotalSeconds());
+  }
+
+  private static OffsetDateTime readOffsetDateTime(ByteInput in) {
+    return OffsetDateTime.of(readDateTime(in), ZoneOffset.ofTotalSeconds(readInt(in)));
+  }
+
+  private static void writeZonedDateTime(ZonedDateTime value, ByteOutput out) {
+    writeOffsetDateTime(value.toOffsetDateTime(), out);
+    out.writeText(value.getZone().getId());
+  }
+
+  private static ZonedDateTime readZonedDateTime(ByteInput in) {
+    OffsetDateTime time = readOffsetDateTime(in);
+    String zone = in.readText();
+    if (zone == null) {
+      throw new CodecException("a ZonedDateTime without its zone");
+    }
+    return ZonedDateTime.ofInstant(time.toInstant(), ZoneId.of(zone));
+  }
+}

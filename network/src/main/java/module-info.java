@@ -1,0 +1,22 @@
+/**
+ * Ordered connections between processes, and the encodings of their messages.
+ *
+ * <p>Begin with {@link io.ashlar.network.Transport}. Runs on Netty 4.1 and 4.2. Jackson and {@code
+ * io.ashlar.testkit} are optional: only {@link io.ashlar.network.codec.JsonCodec} and {@link
+ * io.ashlar.network.simulation} need them.
+ */
+module io.ashlar.network {
+  requires io.netty.buffer;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+  requires org.slf4j;
+  requires static com.fasterxml.jackson.databind;
+  requires static io.ashlar.testkit;
+  requires static org.jspecify;
+
+  exports io.ashlar.network;
+  exports io.ashlar.network.bytes;
+  exports io.ashlar.network.codec;
+  exports io.ashlar.network.simulation;
+}

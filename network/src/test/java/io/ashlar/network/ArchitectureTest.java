@@ -1,0 +1,60 @@
+package io.ashlar.network;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import io.ashlar.conventions.ModuleArchitecture;
+import org.junit.jupiter.api.Test;
+
+class ArchitectureTest extends ModuleArchitecture {
+  ArchitectureTest() {
+    super(
+        "io.ashlar.network",
+        "javax.net.ssl..",
+        "org.slf4j..",
+        "io.netty..",
+        "com.fasterxml.jackson..",
+        "io.ashlar.testkit.simulation..");
+  }
+
+  @Test
+  void onlyTheTransportKnowsNetty() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.ashlar.network")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.netty..")
+        .check(mainClasses());
+  }
+
+  /** A protocol can use the transport without the codecs. */
+  @Test
+  void transportKnowsNoLayerAboveIt() {
+    classes()
+        .that()
+        .resideInAPackage("io.ashlar.network")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "java..",
+            "javax.net.ssl..",
+            "org.jspecify..",
+            "org.slf4j..",
+            "io.netty..",
+            "io.ashlar.network.buffer..",
+            "io.ashlar.network")
+        .check(mainClasses());
+  }
+
+  @Test
+  void onlyThePackageSimulationKnowsTheTestkit() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.ashlar.network.simulation..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.ashlar.testkit..")
+        .check(mainClasses());
+  }
+}

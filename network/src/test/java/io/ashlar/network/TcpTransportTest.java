@@ -1,0 +1,172 @@
+package io.ashlar.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.conventions.NettyLeaks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** TCP over loopback. */
+@ExtendWith(NettyLeaks.class)
+class TcpTransportTest extends TransportContractTest {
+  private final TcpTransport client = TcpTransport.ofDefaults();
+  private final TcpTransport server = TcpTransport.builder().name("server").threads(2).build();
+
+  @AfterEach
+  void closeTransports() {
+    client.close();
+    server.close();
+    client.close();
+  }
+
+  @Override
+  protected Transport client() {
+    return client;
+  }
+
+  @Override
+  protected Transport server() {
+    return server;
+  }
+
+  @Override
+  protected InetSocketAddress address() {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  protected void await(BooleanSupplier condition) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(2))
+        .until(condition::getAsBoolean);
+  }
+
+  @Test
+  void unknownHostIsNamedInTheFailureToListen() {
+    InetSocketAddress nowhere = InetSocketAddress.createUnresolved("nowhere", 1);
+
+    assertThatThrownBy(() -> server.listen(nowhere, connection -> null))
+        .hasMessageContaining("nowhere")
+        .hasMessageContaining("the host is unknown");
+  }
+
+  /** Both the old and the new server of a name may be listed, and only one of them runs. */
+  @Test
+  void triesAllAddressesOfAName() throws IOException {
+    Recorder accepted = new Recorder();
+    Listener listener = server.listen(address(), connection -> accepted);
+    InetAddress refusing = InetAddress.getByName("127.0.0.2");
+    InetAddress serving = listener.address().getAddress();
+    TcpTransportBuilder options = TcpTransport.builder();
+    options.hosts = name -> new InetAddress[] {refusing, serving};
+    try (TcpTransport transport = options.build()) {
+      Recorder handler = new Recorder();
+      int port = listener.address().getPort();
+
+      transport.connect(
+          InetSocketAddress.createUnresolved("shop.example", port), connection -> handler);
+
+      await(() -> handler.opened && accepted.opened);
+      assertThat(handler.closes).hasValue(0);
+    }
+  }
+
+  @Test
+  void resolvesNamesOutsideOfItsThreads() {
+    Listener listener = server.listen(address(), connection -> new Recorder());
+    Recorder handler = new Recorder();
+
+    client.connect(
+        InetSocketAddress.createUnresolved("localhost", listener.address().getPort()),
+        connection -> handler);
+
+    await(() -> handler.opened);
+  }
+
+  @Test
+  void handlerThatFailsLosesItsConnectionAndNoOther() {
+    Recorder first = connect();
+    accepted().reader =
+        bytes -> {
+          throw new IllegalArgumentException("planned");
+        };
+    first.write("x");
+
+    await(() -> accepted().closes.get() == 1 && first.closes.get() == 1);
+    assertThat(accepted().cause).hasRootCauseMessage("planned");
+    assertThat(first.cause).isNotNull();
+  }
+
+  @Test
+  void refusesCallsOfOtherThreads() {
+    Recorder handler = connect();
+
+    assertThatThrownBy(() -> handler.connection().flush())
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining(Thread.currentThread().getName());
+    assertThat(client.isTransportThread()).isFalse();
+  }
+
+  @Test
+  void addressInUseIsNamed() {
+    Listener listener = server.listen(address(), connection -> new Recorder());
+
+    assertThatThrownBy(() -> client.listen(listener.address(), connection -> new Recorder()))
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining(String.valueOf(listener.address().getPort()));
+  }
+
+  @Test
+  void closedTransportRefusesConnectionsAndEndsItsOwn() {
+    Recorder handler = connect();
+
+    client.close();
+
+    assertThat(handler.closes).hasValue(1);
+    assertThatThrownBy(() -> client.connect(address(), connection -> handler))
+        .isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> client.listen(address(), connection -> handler))
+        .isInstanceOf(IllegalStateException.class);
+    await(() -> accepted().closes.get() == 1);
+  }
+
+  @Test
+  void canBeClosedByItsOwnThread() {
+    AtomicReference<Boolean> closed = new AtomicReference<>(false);
+    client
+        .executor()
+        .execute(() -> {
+          client.close();
+          closed.set(true);
+        });
+
+    await(closed::get);
+    await(() -> client.executor().isTerminated());
+  }
+
+  @Test
+  void optionsAreChecked() {
+    TcpTransportBuilder builder = TcpTransport.builder();
+
+    assertThatThrownBy(() -> builder.threads(0)).hasMessageContaining("threads=0");
+    assertThatThrownBy(() -> builder.maxUnsentBytes(1)).hasMessageContaining("maxUnsentBytes=1");
+    assertThatThrownBy(() -> builder.connectTimeout(Duration.ZERO))
+        .hasMessageContaining("connectTimeout=PT0S");
+  }
+}

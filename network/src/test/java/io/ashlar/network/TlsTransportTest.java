@@ -1,0 +1,241 @@
+package io.ashlar.network;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.NettyLeaks;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.Principal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The same promises over encrypted connections, and those of certificates. */
+@ExtendWith(NettyLeaks.class)
+class TlsTransportTest extends TransportContractTest {
+  private final List<Transport> transports = new ArrayList<>();
+  @TempDir private Path folder;
+  private X509Bundle authority;
+  private Transport client;
+  private Transport server;
+
+  @BeforeEach
+  void startTransports() throws Exception {
+    authority = authority("ours");
+    client = transport(identity("client", authority, "client").withTrust(trust(authority, "ca")));
+    server =
+        transport(
+            identity("server", authority, "localhost")
+                .withTrust(trust(authority, "ca"))
+                .withMutual());
+  }
+
+  @AfterEach
+  void closeTransports() {
+    transports.forEach(Transport::close);
+  }
+
+  private static X509Bundle authority(String name) throws Exception {
+    return new CertificateBuilder()
+        .ecp256()
+        .subject("CN=" + name + " authority")
+        .setIsCertificateAuthority(true)
+        .buildSelfSigned();
+  }
+
+  private Tls identity(String file, X509Bundle issuer, String host) throws Exception {
+    CertificateBuilder builder =
+        new CertificateBuilder().ecp256().subject("CN=" + file).addSanDnsName(host);
+    if (host.equals("localhost")) {
+      builder.addSanIpAddress("127.0.0.1");
+    }
+    X509Bundle bundle = builder.buildIssuedBy(issuer);
+    Path certificates = folder.resolve(file + ".crt");
+    Path key = folder.resolve(file + ".key");
+    Files.writeString(certificates, bundle.getCertificatePathPEM());
+    Files.writeString(key, bundle.getPrivateKeyPEM());
+    return Tls.ofIdentity(certificates, key);
+  }
+
+  private Path trust(X509Bundle issuer, String file) throws IOException {
+    return Files.writeString(folder.resolve(file + ".pem"), issuer.getRootCertificatePEM());
+  }
+
+  private Transport transport(Tls tls) {
+    Transport transport = TcpTransport.builder().tls(tls).build();
+    transports.add(transport);
+    return transport;
+  }
+
+  @Override
+  protected Transport client() {
+    return client;
+  }
+
+  @Override
+  protected Transport server() {
+    return server;
+  }
+
+  @Override
+  protected InetSocketAddress address() {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  protected void await(BooleanSupplier condition) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(2))
+        .until(condition::getAsBoolean);
+  }
+
+  @Test
+  void bothSidesKnowEachOther() {
+    Recorder handler = connect();
+    AtomicReference<Principal> seenByClient = new AtomicReference<>();
+    AtomicReference<Principal> seenByServer = new AtomicReference<>();
+    handler.run(connection -> seenByClient.set(connection.peer()));
+    accepted().run(connection -> seenByServer.set(connection.peer()));
+
+    await(() -> seenByClient.get() != null && seenByServer.get() != null);
+    assertThat(seenByClient.get().getName()).isEqualTo("CN=server");
+    assertThat(seenByServer.get().getName()).isEqualTo("CN=client");
+  }
+
+  /** Returns what a client learns that tries to connect to a server. */
+  private IOException refusal(Transport from, Transport to) {
+    Listener listener = to.listen(address(), connection -> new Recorder());
+    Recorder handler = new Recorder();
+    from.connect(listener.address(), connection -> handler);
+    await(() -> handler.closes.get() == 1);
+    return handler.cause;
+  }
+
+  @Test
+  void certificateForAnotherNameIsRefused() throws Exception {
+    Transport impostor = transport(identity("other", authority, "other.example"));
+
+    assertThat(refusal(client, impostor)).hasStackTraceContaining("No subject alternative");
+  }
+
+  @Test
+  void certificateOfAnUnknownAuthorityIsRefused() throws Exception {
+    Transport stranger = transport(identity("stranger", authority("their"), "localhost"));
+
+    assertThat(refusal(client, stranger)).hasStackTraceContaining("PKIX path");
+  }
+
+  @Test
+  void clientWithoutATrustedCertificateIsNotServed() throws Exception {
+    Transport anonymous = transport(Tls.ofDefaults().withTrust(trust(authority, "ca")));
+    Recorder served = new Recorder();
+    Listener listener = server.listen(address(), connection -> served);
+    Recorder handler = new Recorder();
+
+    anonymous.connect(listener.address(), connection -> handler);
+
+    await(() -> handler.closes.get() == 1 && served.closes.get() == 1);
+    assertThat(served.opened).isFalse();
+  }
+
+  @Test
+  void transportWithoutACertificateRefusesToListen() {
+    Transport anonymous = transport(Tls.ofDefaults());
+
+    assertThatThrownBy(() -> anonymous.listen(address(), connection -> new Recorder()))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("Tls.ofIdentity");
+  }
+
+  @Test
+  void serverWithoutTlsIsReportedSo() throws Exception {
+    try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Recorder handler = new Recorder();
+      client.connect(
+          new InetSocketAddress("localhost", plain.getLocalPort()), connection -> handler);
+      try (Socket accepted = plain.accept()) {
+        accepted.getOutputStream().write("HTTP/1.1 400 Bad Request".getBytes(US_ASCII));
+        await(() -> handler.closes.get() == 1);
+      }
+
+      assertThat(handler.cause).hasMessageContaining("does not speak TLS");
+    }
+  }
+
+  /** A load balancer does so every second, which must not fill the log. */
+  @Test
+  void healthCheckThatOnlyConnectsCausesNoWarning() throws Exception {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(TcpConnection.class);
+    logger.addAppender(log);
+    Recorder served = new Recorder();
+    Listener listener = server.listen(address(), connection -> served);
+
+    new Socket(listener.address().getAddress(), listener.address().getPort()).close();
+
+    await(() -> served.closes.get() == 1);
+    logger.detachAppender(log);
+    assertThat(log.list).isEmpty();
+  }
+
+  @Test
+  void renewedCertificateIsUsedForNewConnections() throws Exception {
+    Tls first = identity("renewed", authority("former"), "localhost");
+    Transport renewing = transport(first);
+    assertThat(refusal(client, renewing)).isNotNull();
+    Tls second = identity("renewed", authority, "localhost");
+    for (Path file : List.of(second.certificates(), second.privateKey())) {
+      Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(60)));
+    }
+
+    Listener listener = renewing.listen(address(), connection -> new Recorder());
+    await(() -> {
+      Recorder handler = new Recorder();
+      client.connect(listener.address(), connection -> handler);
+      await(() -> handler.opened || handler.closes.get() == 1);
+      return handler.opened;
+    });
+  }
+
+  @Test
+  void invalidFilesAreNamed() throws IOException {
+    Path broken = Files.writeString(folder.resolve("broken.pem"), "no certificate");
+
+    assertThatThrownBy(() -> transport(Tls.ofIdentity(broken, broken)))
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining("broken.pem");
+    assertThatThrownBy(() -> new Tls(broken, null, null, false))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("together");
+  }
+}

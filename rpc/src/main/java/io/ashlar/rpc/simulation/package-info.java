@@ -1,8 +1,0 @@
-/**
- * Connections over the simulated network of {@code ashlar-testkit}, which is an optional
- * dependency: the same protocols in virtual time, with a seed.
- */
-@NullMarked
-package io.ashlar.rpc.simulation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,173 @@
+package io.ashlar.conventions;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import com.tngtech.archunit.library.dependencies.SliceRule;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.platform.commons.annotation.Testable;
+
+/**
+ * The architecture rules of a module, as tests that its own test class inherits.
+ *
+ * <pre>{@code
+ * class ArchitectureTest extends ModuleArchitecture {
+ *   ArchitectureTest() {
+ *     super("io.ashlar.cache", "org.slf4j..", "io.micrometer.core..");
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>The rules: the module depends only on the named packages, its packages have no dependency
+ * cycles, and each test is in a class whose name ends in {@code Test}, because the build runs no
+ * others. The root package counts as a package of its own, so a cycle between it and another
+ * package is found, too.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // All rules share the imported classes.
+public abstract class ModuleArchitecture {
+  private static final Pattern TEST_CLASS = Pattern.compile(".*/\\w*Test(\\$[^/]*)?\\.class");
+
+  private final String root;
+  private final String[] dependencies;
+  private @Nullable JavaClasses mainClasses;
+
+  /**
+   * Creates the rules of a module.
+   *
+   * @param root the root package of the module
+   * @param dependencies other packages on which it may depend, in ArchUnit's notation: {@code
+   *     "org.slf4j.."} includes subpackages. The JDK's packages {@code java..} and JSpecify are
+   *     always allowed.
+   */
+  protected ModuleArchitecture(String root, String... dependencies) {
+    this.root = Objects.requireNonNull(root, "root");
+    this.dependencies =
+        Stream.concat(Stream.of("java..", "org.jspecify..", root + ".."), Stream.of(dependencies))
+            .toArray(String[]::new);
+  }
+
+  /**
+   * Returns packages that may depend on the root package although it depends on them. Each one
+   * should have a documented reason.
+   *
+   * @return names relative to the root package, for example {@code "policy"}; none unless
+   *     overridden
+   */
+  protected Set<String> cyclesWithRoot() {
+    return Set.of();
+  }
+
+  /**
+   * Returns the classes of the module without its tests, for further rules.
+   *
+   * @return the imported classes
+   */
+  protected final JavaClasses mainClasses() {
+    JavaClasses classes = mainClasses;
+    if (classes == null) {
+      classes = classesOf(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS);
+      mainClasses = classes;
+    }
+    return classes;
+  }
+
+  private JavaClasses classesOf(ImportOption option) {
+    return new ClassFileImporter().withImportOption(option).importPackages(root);
+  }
+
+  /** Checks the dependencies of the module. */
+  @Test
+  public final void dependsOnlyOnTheNamedPackages() {
+    classes()
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(dependencies)
+        .check(mainClasses());
+  }
+
+  /** Checks the dependencies between the packages of the module. */
+  @Test
+  public final void hasNoDependencyCycles() {
+    withoutCycles(root, cyclesWithRoot()).check(mainClasses());
+  }
+
+  /** Checks the names of the test classes. */
+  @Test
+  public final void hasEachTestInAClassThatTheBuildRuns() {
+    methods()
+        .that()
+        .areMetaAnnotatedWith(Testable.class)
+        .should()
+        .beDeclaredInClassesThat(
+            DescribedPredicate.describe(
+                "are abstract or belong to a class named ...Test", ModuleArchitecture::isRun))
+        .allowEmptyShould(true)
+        .check(classesOf(ModuleArchitecture::isTestCodeWithAnotherName));
+  }
+
+  /** Skips the classes whose names are right, because importing them takes seconds. */
+  private static boolean isTestCodeWithAnotherName(Location location) {
+    return ImportOption.Predefined.ONLY_INCLUDE_TESTS.includes(location)
+        && !location.matches(TEST_CLASS);
+  }
+
+  /**
+   * Returns a rule that the packages below {@code root}, and {@code root} itself, have no cycle.
+   */
+  static SliceRule withoutCycles(String root, Set<String> exceptions) {
+    SliceRule rule = slices().assignedFrom(new Packages(root)).should().beFreeOfCycles();
+    for (String exception : exceptions) {
+      rule =
+          rule.ignoreDependency(
+              resideInAPackage(root + "." + exception + ".."), resideInAPackage(root));
+    }
+    return rule;
+  }
+
+  /** Returns whether the build runs the tests of a class, or leaves them to subclasses. */
+  static boolean isRun(JavaClass owner) {
+    JavaClass outermost = owner;
+    while (outermost.getEnclosingClass().isPresent()) {
+      outermost = outermost.getEnclosingClass().get();
+    }
+    return outermost.getSimpleName().endsWith("Test")
+        || owner.getModifiers().contains(JavaModifier.ABSTRACT);
+  }
+
+  /** One slice for the root package, and one for each package directly below it. */
+  private record Packages(String root) implements SliceAssignment {
+    @Override
+    public String getDescription() {
+      return "packages of " + root;
+    }
+
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      String name = type.getPackageName();
+      if (name.equals(root)) {
+        return SliceIdentifier.of("root");
+      }
+      if (!name.startsWith(root + ".")) {
+        return SliceIdentifier.ignore();
+      }
+      return SliceIdentifier.of(name.substring(root.length() + 1).split("\\.", 2)[0]);
+    }
+  }
+}

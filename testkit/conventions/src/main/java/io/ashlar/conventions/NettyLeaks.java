@@ -1,0 +1,66 @@
+package io.ashlar.conventions;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.ResourceLeakDetector;
+import java.lang.ref.PhantomReference;
+import java.lang.ref.ReferenceQueue;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fails a test class in which a buffer of Netty was not released.
+ *
+ * <p>The build sets leak detection to paranoid: every buffer is followed. Netty reports a leak in
+ * the log when it allocates the next buffer after a garbage collection.
+ */
+public final class NettyLeaks implements BeforeAllCallback, AfterAllCallback {
+  private static final ListAppender<ILoggingEvent> REPORTS = new ListAppender<>();
+
+  static {
+    REPORTS.start();
+    ((Logger) LoggerFactory.getLogger(ResourceLeakDetector.class)).addAppender(REPORTS);
+  }
+
+  /** Called by JUnit. */
+  public NettyLeaks() {}
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    REPORTS.list.clear();
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    for (int i = 0; i < 3; i++) {
+      collectGarbage();
+      ByteBufAllocator.DEFAULT.directBuffer(16).release();
+      ByteBufAllocator.DEFAULT.heapBuffer(16).release();
+    }
+    if (!REPORTS.list.isEmpty()) {
+      throw new AssertionError(REPORTS.list.get(0).getFormattedMessage());
+    }
+  }
+
+  /**
+   * Returns when the JVM has enqueued a reference to a lost object, as it does for lost buffers.
+   */
+  private static void collectGarbage() {
+    ReferenceQueue<Object> lost = new ReferenceQueue<>();
+    PhantomReference<Object> canary = new PhantomReference<>(new Object(), lost);
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> {
+          System.gc();
+          return lost.poll() == canary;
+        });
+  }
+}

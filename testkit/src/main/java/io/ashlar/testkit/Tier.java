@@ -1,0 +1,49 @@
+package io.ashlar.testkit;
+
+import java.util.Locale;
+
+/**
+ * How thorough a test run is. The system property {@code ashlar.tier} selects the tier, so that one
+ * test serves a quick build, continuous integration and a long run.
+ *
+ * <pre>{@code
+ * private static final int KILLS = Tier.select(1, 10, 1_000);
+ * }</pre>
+ */
+public enum Tier {
+  /** Every kind of test in its shortest useful form. The default. */
+  QUICK,
+  /** The counts of continuous integration. */
+  CI,
+  /** Long runs: every seed and every crash point. */
+  SOAK;
+
+  /**
+   * {@return the tier of this run}
+   *
+   * @throws IllegalArgumentException if {@code ashlar.tier} names no tier
+   */
+  public static Tier current() {
+    String name = System.getProperty("ashlar.tier", "quick");
+    try {
+      return valueOf(name.toUpperCase(Locale.ROOT));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("ashlar.tier=" + name + ", must be quick, ci or soak", e);
+    }
+  }
+
+  /**
+   * {@return the count for the current tier}
+   *
+   * @param quick the count for {@link #QUICK}
+   * @param ci the count for {@link #CI}
+   * @param soak the count for {@link #SOAK}
+   */
+  public static int select(int quick, int ci, int soak) {
+    return switch (current()) {
+      case QUICK -> quick;
+      case CI -> ci;
+      case SOAK -> soak;
+    };
+  }
+}
