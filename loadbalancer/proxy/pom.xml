@@ -31,6 +31,7 @@
       <!-- Connections. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-base</artifactId>
+      <version>${netty.version}</version>
     </dependency>
     <dependency>
       <!-- The interface to epoll. -->

@@ -60,7 +60,7 @@ public final class NettyLeaks implements BeforeAllCallback, AfterAllCallback {
         .pollInterval(Duration.ofMillis(1))
         .until(() -> {
           System.gc();
-          return lost.poll() == canary;
+          return canary.equals(lost.poll());
         });
   }
 }

@@ -1,0 +1,15 @@
+package io.ashlar.conventions;
+
+/** The tests of every module depend on this one, so it depends on none of them. */
+class ArchitectureTest extends ModuleArchitecture {
+  ArchitectureTest() {
+    super(
+        "io.ashlar.conventions",
+        "ch.qos.logback..",
+        "com.tngtech.archunit..",
+        "io.netty..",
+        "org.awaitility..",
+        "org.junit..",
+        "org.slf4j..");
+  }
+}
