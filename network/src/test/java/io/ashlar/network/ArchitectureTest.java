@@ -57,4 +57,9 @@ class ArchitectureTest extends ModuleArchitecture {
         .resideInAPackage("io.ashlar.testkit..")
         .check(mainClasses());
   }
+
+  @Test
+  void hasNoCycleOfMoreThanFiveFiles() {
+    assertCyclesHaveAtMost(5);
+  }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.rpc;
 
+import io.ashlar.rpc.call.CallScope;
 import java.net.InetSocketAddress;
 import java.security.Principal;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ public interface IncomingCall {
    * @return the call, or null outside of a handler
    */
   static @Nullable IncomingCall current() {
-    return ServedCall.current();
+    return CallScope.current();
   }
 
   /**

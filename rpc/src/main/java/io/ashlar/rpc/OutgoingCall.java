@@ -3,7 +3,7 @@ package io.ashlar.rpc;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A call as its client sees it before it is sent. Belongs to the calling thread. */
+/** A call as its client sees it before it is sent. Confined to the calling thread. */
 public interface OutgoingCall {
   /**
    * Returns the method.

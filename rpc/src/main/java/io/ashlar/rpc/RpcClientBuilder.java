@@ -10,44 +10,40 @@ import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.hedge.HedgeBuilder;
-import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBuilder;
+import io.ashlar.rpc.client.ClientSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The options of an {@link RpcClient}. All but the servers have defaults. Not thread-safe. */
 public final class RpcClientBuilder {
-  private static final Duration LONGEST = Duration.ofDays(366);
-  private static final int MAX_STREAMS = 1_000;
+  private static final Duration MAX_DURATION = Duration.ofDays(366);
 
-  String name = "default";
-  @Nullable EndpointSource source;
-  @Nullable Transport transport;
-  Codec codec = CompactCodec.ofDefaults();
-  Duration timeout = Duration.ofSeconds(10);
-  Duration keepAlive = Duration.ofSeconds(15);
-  Duration maxAge = Duration.ofMinutes(30);
-  int maxMessage = 4 << 20;
-  boolean checksums;
-  final List<ClientInterceptor> interceptors = new ArrayList<>();
-  @Nullable Executor executor;
-  boolean nonBlocking;
-  LongSupplier ticker = System::nanoTime;
-  Supplier<? extends RandomGenerator> random = ThreadLocalRandom::current;
-  UnaryOperator<LoadBalancerBuilder> balancing = UnaryOperator.identity();
-  UnaryOperator<RetryBuilder> retrying = UnaryOperator.identity();
-  @Nullable UnaryOperator<HedgeBuilder> hedging;
+  private String name = "default";
+  private @Nullable EndpointSource source;
+  private @Nullable Transport transport;
+  private Codec codec = CompactCodec.ofDefaults();
+  private Duration timeout = Duration.ofSeconds(10);
+  private Duration keepAlive = Duration.ofSeconds(15);
+  private Duration maxAge = Duration.ofMinutes(30);
+  private int maxMessageBytes = 4 << 20;
+  private boolean checksums;
+  private final List<ClientInterceptor> interceptors = new ArrayList<>();
+  private @Nullable Executor executor;
+  private boolean nonBlocking;
+  private LongSupplier ticker = System::nanoTime;
+  private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
+  private UnaryOperator<LoadBalancerBuilder> balancing = UnaryOperator.identity();
+  private UnaryOperator<RetryBuilder> retrying = UnaryOperator.identity();
+  private @Nullable UnaryOperator<HedgeBuilder> hedging;
 
   RpcClientBuilder() {}
 
@@ -114,7 +110,7 @@ public final class RpcClientBuilder {
 
   /**
    * Repeats slow calls of {@link Idempotent} methods at another server, without waiting for the
-   * first answer. Default: off.
+   * first response. Default: off.
    *
    * @param options changes a builder with the defaults of {@link Hedge}
    * @return this builder
@@ -147,7 +143,7 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the longest time for a call, with all its attempts. Default: 10 seconds. A nearer {@link
+   * Sets the longest time for a call, with all its attempts. Default: 10 seconds. A shorter {@link
    * io.ashlar.resilience.Deadline} of the caller shortens it.
    *
    * @param timeout from 1 millisecond to 366 days
@@ -159,8 +155,8 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets after which silence a connection is checked by a ping, if calls wait for answers or before
-   * the next call. Default: 15 seconds.
+   * Sets after which silence a connection is checked by a ping, if calls wait for responses or
+   * before the next call. Default: 15 seconds.
    *
    * @param keepAlive from 1 millisecond to 366 days
    * @return this builder
@@ -183,24 +179,24 @@ public final class RpcClientBuilder {
   }
 
   private static Duration checked(String name, Duration time) {
-    if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(LONGEST) > 0) {
+    if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(
-          name + "=" + time + ", must be from PT0.001S to " + LONGEST);
+          name + "=" + time + ", must be from PT0.001S to " + MAX_DURATION);
     }
     return time;
   }
 
   /**
-   * Sets the longest answer that is accepted. Default: 4 MiB.
+   * Sets the longest response that is accepted. Default: 4 MiB.
    *
    * @param bytes at least 1,024
    * @return this builder
    */
-  public RpcClientBuilder maxMessage(int bytes) {
+  public RpcClientBuilder maxMessageBytes(int bytes) {
     if (bytes < 1_024) {
-      throw new IllegalArgumentException("maxMessage=" + bytes + ", must be >= 1024");
+      throw new IllegalArgumentException("maxMessageBytes=" + bytes + ", must be >= 1024");
     }
-    this.maxMessage = bytes;
+    this.maxMessageBytes = bytes;
     return this;
   }
 
@@ -262,55 +258,14 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the source of randomness. Default: {@link ThreadLocalRandom#current}.
+   * Sets the source of randomness. Default: {@link ThreadLocalRandom}.
    *
-   * @param random asked by each thread at each use
+   * @param random thread-safe, unless one thread makes all calls and runs the transport
    * @return this builder
    */
-  public RpcClientBuilder random(Supplier<? extends RandomGenerator> random) {
+  public RpcClientBuilder random(RandomGenerator random) {
     this.random = Objects.requireNonNull(random, "random");
     return this;
-  }
-
-  ClientSettings settings() {
-    return new ClientSettings(
-        ticker, maxMessage, MAX_STREAMS, checksums, keepAlive.toNanos(), maxAge.toNanos());
-  }
-
-  Transport newTransport() {
-    return transport != null ? transport : TcpTransport.builder().name("rpc-" + name).build();
-  }
-
-  Executor newExecutor() {
-    return nonBlocking
-        ? Runnable::run
-        : executor != null ? executor : CallThreads.create("rpc-" + name);
-  }
-
-  Retry newRetry(ScheduledExecutorService scheduler) {
-    RetryBuilder defaults =
-        Retry.builder()
-            .name("rpc-" + name)
-            .backoff(Backoff.fullJitter(Duration.ofMillis(10), Duration.ofSeconds(1)))
-            .ticker(ticker)
-            .random(new SharedRandom(random))
-            .scheduler(scheduler);
-    return retrying
-        .apply(defaults)
-        .retryIf(failure -> failure instanceof RpcException e && e.isRepeatable())
-        .build();
-  }
-
-  @Nullable Hedge newHedge(ScheduledExecutorService scheduler) {
-    return hedging == null
-        ? null
-        : hedging.apply(Hedge.builder(scheduler).name("rpc-" + name).ticker(ticker)).build();
-  }
-
-  LoadBalancer newBalancer(EndpointSource observed) {
-    return balancing
-        .apply(LoadBalancer.builder().name(name).ticker(ticker).random(random).source(observed))
-        .build();
   }
 
   /**
@@ -323,6 +278,24 @@ public final class RpcClientBuilder {
     if (source == null) {
       throw new IllegalStateException("a client needs an address or a source of endpoints");
     }
-    return new RpcClient(this, source);
+    return new RpcClient(
+        new ClientSettings(
+            name,
+            source,
+            transport,
+            codec,
+            timeout.toNanos(),
+            keepAlive.toNanos(),
+            maxAge.toNanos(),
+            maxMessageBytes,
+            checksums,
+            List.copyOf(interceptors),
+            executor,
+            nonBlocking,
+            ticker,
+            random,
+            balancing,
+            retrying,
+            hedging));
   }
 }

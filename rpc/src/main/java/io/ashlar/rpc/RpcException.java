@@ -3,6 +3,10 @@ package io.ashlar.rpc;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.ResilienceException;
+import io.ashlar.rpc.call.Attempt;
+import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.call.HostAndPort;
+import io.ashlar.rpc.wire.StatusCodes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -74,33 +78,36 @@ public final class RpcException extends ResilienceException {
     this.idempotent = false;
   }
 
-  /** Creates the exception of a caller. */
-  RpcException(Failure failure, ClientCall call, boolean stackTrace) {
-    this(failure, call, call.elapsedNanos(), stackTrace);
-  }
-
-  private RpcException(Failure failure, ClientCall call, long elapsedNanos, boolean stackTrace) {
-    super(describe(failure, call, elapsedNanos), failure.cause(), stackTrace);
+  /**
+   * Creates the exception of a caller. Only this module can name the parameter types.
+   *
+   * @param failure what the server or the connection has reported
+   * @param attempt the last attempt
+   * @param stackTrace whether to fill in the stack trace
+   */
+  @SuppressWarnings("exports")
+  public RpcException(Failure failure, Attempt attempt, boolean stackTrace) {
+    super(describe(failure, attempt), failure.cause(), stackTrace);
     this.code = failure.code();
     this.reason = failure.message();
     this.ownDetail = null;
     this.received = failure;
-    this.server = call.server();
-    this.attempts = call.attempt();
-    this.elapsedNanos = elapsedNanos;
-    this.idempotent = call.method().isIdempotent();
+    this.server = attempt.server();
+    this.attempts = attempt.number();
+    this.elapsedNanos = attempt.elapsedNanos();
+    this.idempotent = attempt.idempotent();
   }
 
-  private static String describe(Failure failure, ClientCall call, long elapsedNanos) {
+  private static String describe(Failure failure, Attempt attempt) {
     StringBuilder text = new StringBuilder();
     text.append(failure.code()).append(": ").append(failure.message());
-    text.append(" (").append(call.method().name());
-    InetSocketAddress address = call.server();
+    text.append(" (").append(attempt.method());
+    InetSocketAddress address = attempt.server();
     if (address != null) {
       text.append(" at ").append(HostAndPort.of(address));
     }
-    text.append(", attempt ").append(call.attempt());
-    text.append(", after ").append(elapsedNanos / 1_000_000).append(" ms");
+    text.append(", attempt ").append(attempt.number());
+    text.append(", after ").append(attempt.elapsedNanos() / 1_000_000).append(" ms");
     if (failure.maybeExecuted() && failure.code() == StatusCode.UNAVAILABLE) {
       text.append(", maybe executed");
     }
@@ -192,19 +199,11 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
-   * Returns what the failure says about the server: nothing, if it has only refused the request.
+   * Returns what the failure says about the server: nothing, if it has only rejected the request.
    */
   @Override
   public Outcome outcome() {
-    return code.outcome() == Outcome.SUCCESS ? Outcome.NONE : code.outcome();
-  }
-
-  /** Whether this side has got the exception from another one. */
-  boolean isReceived() {
-    return received != null;
-  }
-
-  @Nullable Object ownDetail() {
-    return ownDetail;
+    Outcome outcome = StatusCodes.outcomeOf(code);
+    return outcome == Outcome.SUCCESS ? Outcome.NONE : outcome;
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.rpc;
 
+import io.ashlar.rpc.call.CallStats;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -8,6 +9,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   than {@code le} seconds, for quantiles</td></tr>
  * </table>
  *
- * <p>Meters of a client also have the tag {@code name}. They count attempts, so a repeated call
- * counts twice. All meters read at the time of the scrape what is counted anyway. Needs {@code
+ * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a repeated
+ * call counts twice. All meters read at the time of the scrape what is counted anyway. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
  */
 public final class RpcMetrics implements MeterBinder {
@@ -62,15 +64,17 @@ public final class RpcMetrics implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     if (client != null) {
-      Tags tags = Tags.of("name", client.name());
-      client.follow(method ->
-          bind(registry, "ashlar.rpc.client.", tags.and("method", method.name()), method.stats()));
+      client.engine().follow(binder(registry, "ashlar.rpc.client.", client.name()));
     }
     if (server != null) {
-      for (ServedMethod method : server.methods()) {
-        bind(registry, "ashlar.rpc.server.", Tags.of("method", method.name()), method.stats());
-      }
+      server.engine().follow(binder(registry, "ashlar.rpc.server.", server.name()));
     }
+  }
+
+  private static BiConsumer<String, CallStats> binder(
+      MeterRegistry registry, String prefix, String name) {
+    return (method, stats) ->
+        bind(registry, prefix, Tags.of("name", name, "method", method), stats);
   }
 
   private static void bind(MeterRegistry registry, String prefix, Tags tags, CallStats stats) {

@@ -5,6 +5,7 @@ import io.ashlar.loadbalancer.health.HealthProbe;
 import io.ashlar.loadbalancer.policy.LoadProbe;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.Transport;
+import io.ashlar.rpc.client.ProbeConnection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
   private final Transport transport;
   private final LongSupplier ticker;
 
-  /** Belongs to the transport's executor. */
+  /** Confined to the transport's executor. */
   private final Map<Endpoint, ProbeConnection> connections = new HashMap<>();
 
   private RpcProbe(Transport transport, LongSupplier ticker) {
@@ -51,35 +52,35 @@ public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
 
   @Override
   public CompletableFuture<Boolean> probe(Endpoint endpoint, Duration timeout) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    CompletableFuture<Boolean> response = new CompletableFuture<>();
     ask(
         endpoint,
         new ProbeConnection.Question(ticker.getAsLong()) {
           @Override
-          void onResult(boolean healthy, LoadReport load) {
-            answer.complete(healthy);
+          public void onResult(boolean healthy, LoadReport load) {
+            response.complete(healthy);
           }
 
           @Override
-          void onFailure() {
-            answer.complete(false);
+          public void onFailure() {
+            response.complete(false);
           }
         });
-    return answer.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return response.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override
-  public void send(Endpoint endpoint, Consumer<LoadReport> answer) {
+  public void send(Endpoint endpoint, Consumer<LoadReport> response) {
     ask(
         endpoint,
         new ProbeConnection.Question(ticker.getAsLong()) {
           @Override
-          void onResult(boolean healthy, LoadReport load) {
-            answer.accept(load);
+          public void onResult(boolean healthy, LoadReport load) {
+            response.accept(load);
           }
 
           @Override
-          void onFailure() {}
+          public void onFailure() {}
         });
   }
 

@@ -5,9 +5,13 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.rpc.server.ServedMethod;
+import io.ashlar.rpc.server.ServerSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,26 +23,38 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of an {@link RpcServer}. All but the services have defaults. Not thread-safe. */
 public final class RpcServerBuilder {
-  private static final int LONGEST_DRAIN_MINUTES = 60;
+  private static final int MAX_DRAIN_MINUTES = 60;
 
   /** An interface and its implementation. */
   private record Service(Class<?> type, Object handler) {}
 
   private final List<Service> services = new ArrayList<>();
   private final List<Codec> codecs = new ArrayList<>(List.of(CompactCodec.ofDefaults()));
-  final List<ServerInterceptor> interceptors = new ArrayList<>();
-  InetSocketAddress address = new InetSocketAddress(0);
-  @Nullable Transport transport;
-  @Nullable Executor executor;
-  boolean nonBlocking;
-  @Nullable LoadShedder shedder;
-  BooleanSupplier health = () -> true;
-  LongSupplier ticker = System::nanoTime;
-  int maxMessage = 4 << 20;
-  int maxStreams = 1_000;
-  Duration drainTime = Duration.ofSeconds(10);
+  private final List<ServerInterceptor> interceptors = new ArrayList<>();
+  private String name = "default";
+  private InetSocketAddress address = new InetSocketAddress(0);
+  private @Nullable Transport transport;
+  private @Nullable Executor executor;
+  private boolean nonBlocking;
+  private @Nullable LoadShedder shedder;
+  private BooleanSupplier health = () -> true;
+  private LongSupplier ticker = System::nanoTime;
+  private int maxMessageBytes = 4 << 20;
+  private int maxCalls = 1_000;
+  private Duration drainTime = Duration.ofSeconds(10);
 
   RpcServerBuilder() {}
+
+  /**
+   * Sets the name of the server, for its meters. Default: {@code default}.
+   *
+   * @param name differs between the servers that share a meter registry
+   * @return this builder
+   */
+  public RpcServerBuilder name(String name) {
+    this.name = Objects.requireNonNull(name, "name");
+    return this;
+  }
 
   /**
    * Adds a service.
@@ -62,7 +78,7 @@ public final class RpcServerBuilder {
    * @return this builder
    */
   public RpcServerBuilder port(int port) {
-    return address(new InetSocketAddress(port));
+    return listenAddress(new InetSocketAddress(port));
   }
 
   /**
@@ -71,7 +87,7 @@ public final class RpcServerBuilder {
    * @param address a local address
    * @return this builder
    */
-  public RpcServerBuilder address(InetSocketAddress address) {
+  public RpcServerBuilder listenAddress(InetSocketAddress address) {
     this.address = Objects.requireNonNull(address, "address");
     return this;
   }
@@ -126,7 +142,7 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Runs handlers in the connection's thread, which saves a change of threads for each call. Use it
+   * Runs handlers in the connection's thread, which saves a thread hand-off for each call. Use it
    * only if no handler blocks or computes for long: it would stop all other calls.
    *
    * @return this builder
@@ -139,9 +155,9 @@ public final class RpcServerBuilder {
   /**
    * Limits the running calls while the server is overloaded. Further ones wait for a short time,
    * the {@linkplain Metadata#with(io.ashlar.resilience.shedding.Criticality) critical} ones first.
-   * A refused call fails with {@link StatusCode#RESOURCE_EXHAUSTED} before it reaches its handler,
+   * A rejected call fails with {@link StatusCode#RESOURCE_EXHAUSTED} before it reaches its handler,
    * so that its client can repeat it at another server. Default: no limit apart from {@link
-   * #maxStreams}.
+   * #maxCalls}.
    *
    * @param shedder may be shared with other work of the process
    * @return this builder
@@ -152,7 +168,7 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the answer to health checks. Default: healthy until {@link RpcServer#close}.
+   * Sets the response to health checks. Default: healthy until {@link RpcServer#close}.
    *
    * @param health returns quickly whether the services can do their work; an exception means no
    * @return this builder
@@ -168,11 +184,11 @@ public final class RpcServerBuilder {
    * @param bytes at least 1,024
    * @return this builder
    */
-  public RpcServerBuilder maxMessage(int bytes) {
+  public RpcServerBuilder maxMessageBytes(int bytes) {
     if (bytes < 1_024) {
-      throw new IllegalArgumentException("maxMessage=" + bytes + ", must be >= 1024");
+      throw new IllegalArgumentException("maxMessageBytes=" + bytes + ", must be >= 1024");
     }
-    this.maxMessage = bytes;
+    this.maxMessageBytes = bytes;
     return this;
   }
 
@@ -183,11 +199,11 @@ public final class RpcServerBuilder {
    * @param calls at least 1
    * @return this builder
    */
-  public RpcServerBuilder maxStreams(int calls) {
+  public RpcServerBuilder maxCalls(int calls) {
     if (calls < 1) {
-      throw new IllegalArgumentException("maxStreams=" + calls + ", must be >= 1");
+      throw new IllegalArgumentException("maxCalls=" + calls + ", must be >= 1");
     }
-    this.maxStreams = calls;
+    this.maxCalls = calls;
     return this;
   }
 
@@ -199,7 +215,7 @@ public final class RpcServerBuilder {
    * @return this builder
    */
   public RpcServerBuilder drainTime(Duration time) {
-    if (time.isNegative() || time.compareTo(Duration.ofMinutes(LONGEST_DRAIN_MINUTES)) > 0) {
+    if (time.isNegative() || time.compareTo(Duration.ofMinutes(MAX_DRAIN_MINUTES)) > 0) {
       throw new IllegalArgumentException("drainTime=" + time + ", must be from PT0S to PT1H");
     }
     this.drainTime = time;
@@ -217,7 +233,7 @@ public final class RpcServerBuilder {
     return this;
   }
 
-  Map<String, ServedMethod> methods() {
+  private Map<String, ServedMethod> methods() {
     Map<String, ServedMethod> methods = new LinkedHashMap<>();
     for (Service service : services) {
       for (MethodSignature signature : MethodSignature.of(service.type)) {
@@ -227,17 +243,7 @@ public final class RpcServerBuilder {
         }
       }
     }
-    return methods;
-  }
-
-  Transport newTransport() {
-    return transport != null ? transport : TcpTransport.builder().name("rpc-server").build();
-  }
-
-  Executor newExecutor() {
-    return nonBlocking
-        ? Runnable::run
-        : executor != null ? executor : CallThreads.create("rpc-handler");
+    return Collections.unmodifiableMap(methods);
   }
 
   /**
@@ -251,6 +257,20 @@ public final class RpcServerBuilder {
     if (services.isEmpty()) {
       throw new IllegalStateException("a server needs a service");
     }
-    return new RpcServer(this);
+    return new RpcServer(
+        new ServerSettings(
+            name,
+            methods(),
+            address,
+            transport,
+            executor,
+            nonBlocking,
+            shedder,
+            List.copyOf(interceptors),
+            health,
+            ticker,
+            maxMessageBytes,
+            maxCalls,
+            drainTime));
   }
 }

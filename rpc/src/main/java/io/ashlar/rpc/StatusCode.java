@@ -1,7 +1,5 @@
 package io.ashlar.rpc;
 
-import io.ashlar.resilience.Outcome;
-
 /** The reasons for which a call can fail: the sixteen canonical codes, numbered as in gRPC. */
 public enum StatusCode {
   /** The caller no longer waits. */
@@ -32,32 +30,8 @@ public enum StatusCode {
   INTERNAL,
   /** No server could be reached, or the connection was lost. */
   UNAVAILABLE,
-  /** Data were lost or damaged. */
+  /** Data were lost or corrupt. */
   DATA_LOSS,
   /** The caller has not proven who it is. */
-  UNAUTHENTICATED;
-
-  private static final StatusCode[] CODES = values();
-
-  /** Returns the number on the wire, from 1 to 16. */
-  @SuppressWarnings("EnumOrdinal") // the order is that of gRPC, and the format's
-  int number() {
-    return ordinal() + 1;
-  }
-
-  /** Returns the code of a number; unknown ones are those of a newer server. */
-  static StatusCode of(int number) {
-    return number >= 1 && number <= CODES.length ? CODES[number - 1] : UNKNOWN;
-  }
-
-  /** Returns what the code says about the server: one that refuses a request has done its work. */
-  Outcome outcome() {
-    return switch (this) {
-      case CANCELLED -> Outcome.NONE;
-      case DEADLINE_EXCEEDED -> Outcome.TIMEOUT;
-      case UNKNOWN, RESOURCE_EXHAUSTED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS ->
-          Outcome.FAILURE;
-      default -> Outcome.SUCCESS;
-    };
-  }
+  UNAUTHENTICATED
 }

@@ -7,13 +7,13 @@
  *
  * <ol>
  *   <li>The proxy encodes the parameters in the caller's thread ({@code RemoteMethod}) and asks the
- *       load balancer for a server ({@code RpcClient}).
+ *       load balancer for a server ({@code Dispatcher}).
  *   <li>The call enters the queue of that server's connection. The connection's thread takes all
  *       queued calls in one turn, writes them and flushes once ({@code FramedConnection}).
  *   <li>The server parses the frames in place. Handlers run in threads of their own ({@code
- *       ServedCall}), and their answers return through the same kind of queue.
- *   <li>The answer ends the call, unless its deadline, its caller or the end of the connection has
- *       done so before ({@code ClientCall}).
+ *       ServedCall}), and their responses return through the same kind of queue.
+ *   <li>The response ends the call, unless its deadline, its caller or the end of the connection
+ *       has done so before ({@code ClientCall}).
  * </ol>
  *
  * The queue is the reason for the speed: waking a thread and a system call cost more than all other

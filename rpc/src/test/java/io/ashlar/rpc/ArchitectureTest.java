@@ -1,6 +1,8 @@
 package io.ashlar.rpc;
 
 import io.ashlar.conventions.ModuleArchitecture;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
@@ -15,5 +17,16 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.network.bytes",
         "io.ashlar.network.codec",
         "io.ashlar.resilience..");
+  }
+
+  /** The engines use the API's values, such as status codes and metadata. */
+  @Override
+  protected Set<String> cyclesWithRoot() {
+    return Set.of("call", "client", "server", "wire");
+  }
+
+  @Test
+  void hasNoCycleOfMoreThanFiveFiles() {
+    assertCyclesHaveAtMost(5);
   }
 }

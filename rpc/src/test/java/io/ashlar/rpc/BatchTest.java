@@ -124,7 +124,7 @@ class BatchTest {
   private final RpcServer server =
       RpcServer.builder()
           .transport(serverSide)
-          .address(InetSocketAddress.createUnresolved("echo", 1))
+          .listenAddress(InetSocketAddress.createUnresolved("echo", 1))
           .nonBlocking()
           .service(Echo.class, CompletableFuture::completedFuture)
           .build();
@@ -161,7 +161,7 @@ class BatchTest {
   }
 
   @Test
-  void answersOfOneBatchAreFlushedOnce() {
+  void responsesOfOneBatchAreFlushedOnce() {
     callInOneTurn();
 
     assertThat(clientSide.flushes).hasValue(1);

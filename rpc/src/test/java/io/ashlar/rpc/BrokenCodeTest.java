@@ -270,7 +270,7 @@ class BrokenCodeTest {
     work.note(new Robust("wait"));
     work.note(new Robust("last"));
     client.close();
-    Awaitility.await().until(() -> busy.connections().isEmpty());
+    Awaitility.await().until(() -> busy.engine().connections().isEmpty());
     release.countDown();
 
     Awaitility.await().until(() -> notes.size() == 2);
@@ -283,6 +283,6 @@ class BrokenCodeTest {
 
     work.stop(); // would wait for itself
 
-    Awaitility.await().until(() -> server.connections().isEmpty());
+    Awaitility.await().until(() -> server.engine().connections().isEmpty());
   }
 }

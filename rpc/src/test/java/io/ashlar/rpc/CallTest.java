@@ -212,7 +212,7 @@ class CallTest {
   }
 
   @Test
-  void interfacesThatCannotBeRemoteAreRefusedWithTheReason() {
+  void interfacesThatCannotBeRemoteAreRejectedWithTheReason() {
     RpcClient client = client(server(RpcServer.builder()), RpcClient.builder());
 
     assertThatThrownBy(() -> client.service(Overloaded.class))
@@ -353,24 +353,24 @@ class CallTest {
   }
 
   @Test
-  void messagesAboveTheLimitsAreRefusedWithBothNumbers() {
-    RpcServer server = server(RpcServer.builder().maxMessage(100_000));
-    Echo echo = client(server, RpcClient.builder().maxMessage(50_000)).service(Echo.class);
+  void messagesAboveTheLimitsAreRejectedWithBothNumbers() {
+    RpcServer server = server(RpcServer.builder().maxMessageBytes(100_000));
+    Echo echo = client(server, RpcClient.builder().maxMessageBytes(50_000)).service(Echo.class);
 
     RpcException request = failureOf(() -> echo.bytes(new byte[200_000]));
-    RpcException answer = failureOf(() -> echo.bytes(new byte[60_000]));
+    RpcException response = failureOf(() -> echo.bytes(new byte[60_000]));
 
     assertThat(request).hasMessageContaining("200003 bytes").hasMessageContaining("100000");
     assertThat(request.maybeExecuted()).isFalse();
-    assertThat(answer).hasMessageContaining("60003 bytes").hasMessageContaining("50000");
+    assertThat(response).hasMessageContaining("60003 bytes").hasMessageContaining("50000");
     assertThat(echo.text("still open")).isEqualTo("still open");
   }
 
-  /** Also in the thread of the connection, which writes answers without the way of the others. */
+  /** Also in the thread of the connection, which writes responses without the way of the others. */
   @Test
-  void answerAboveTheLimitOfTheCallerIsRefusedByANonBlockingServer() {
+  void responseAboveTheLimitOfTheCallerIsRejectedByANonBlockingServer() {
     RpcServer server = server(RpcServer.builder().nonBlocking());
-    Echo echo = client(server, RpcClient.builder().maxMessage(2_000)).service(Echo.class);
+    Echo echo = client(server, RpcClient.builder().maxMessageBytes(2_000)).service(Echo.class);
 
     assertThat(failureOf(() -> echo.bytes(new byte[3_000])))
         .hasMessageContaining("3002 bytes")
@@ -391,7 +391,7 @@ class CallTest {
           return visit;
         };
     RpcServer server =
-        resources.closing(RpcServer.builder().service(Gate.class, gate).maxStreams(2).build());
+        resources.closing(RpcServer.builder().service(Gate.class, gate).maxCalls(2).build());
     Gate remote = client(server, RpcClient.builder()).service(Gate.class);
     List<CompletableFuture<Void>> calls = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
@@ -489,10 +489,10 @@ class CallTest {
   }
 
   @Test
-  void blockingCallInATransportsThreadIsRefused() {
+  void blockingCallInATransportsThreadIsRejected() {
     InProcessTransport transport = resources.closing(InProcessTransport.ofDefaults());
     InetSocketAddress address = InetSocketAddress.createUnresolved("echo", 1);
-    RpcServer server = server(RpcServer.builder().transport(transport).address(address));
+    RpcServer server = server(RpcServer.builder().transport(transport).listenAddress(address));
     assertThat(server.address()).isEqualTo(address);
     Echo echo =
         resources
@@ -538,7 +538,7 @@ class CallTest {
     assertThat(tcp.executor().isTerminated()).isTrue();
   }
 
-  /** Without such a thread, a program that only starts a server would exit at once. */
+  /** Without such a thread, a program that only starts a server would exit immediately. */
   @Test
   void openServerKeepsItsProcessAlive() {
     RpcServer server = RpcServer.builder().service(Echo.class, handler).build();
@@ -585,14 +585,13 @@ class CallTest {
   void buildersCheckTheirOptions() {
     assertThatThrownBy(() -> RpcServer.builder().build()).hasMessageContaining("service");
     assertThatThrownBy(() -> RpcClient.builder().build()).hasMessageContaining("address");
-    assertThatThrownBy(() -> RpcServer.builder().maxMessage(1))
-        .hasMessageContaining("maxMessage=1");
-    assertThatThrownBy(() -> RpcServer.builder().maxStreams(0))
-        .hasMessageContaining("maxStreams=0");
+    assertThatThrownBy(() -> RpcServer.builder().maxMessageBytes(1))
+        .hasMessageContaining("maxMessageBytes=1");
+    assertThatThrownBy(() -> RpcServer.builder().maxCalls(0)).hasMessageContaining("maxCalls=0");
     assertThatThrownBy(() -> RpcServer.builder().drainTime(Duration.ofDays(1)))
         .hasMessageContaining("PT24H");
-    assertThatThrownBy(() -> RpcClient.builder().maxMessage(1))
-        .hasMessageContaining("maxMessage=1");
+    assertThatThrownBy(() -> RpcClient.builder().maxMessageBytes(1))
+        .hasMessageContaining("maxMessageBytes=1");
     assertThatThrownBy(() -> RpcClient.builder().timeout(Duration.ZERO))
         .hasMessageContaining("timeout=PT0S");
     RpcServerBuilder twice =

@@ -2,6 +2,7 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.rpc.call.CallThreads;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,21 +21,21 @@ class CallThreadsTest {
   @Test
   void moreTasksThanThreadsCanWaitForFutures() {
     Executor threads = CallThreads.create("handler");
-    CompletableFuture<String> answer = new CompletableFuture<>();
+    CompletableFuture<String> response = new CompletableFuture<>();
     AtomicInteger begun = new AtomicInteger();
     List<CompletableFuture<String>> tasks =
         Stream.generate(() ->
                 CompletableFuture.supplyAsync(
                     () -> {
                       begun.incrementAndGet();
-                      return answer.join();
+                      return response.join();
                     },
                     threads))
             .limit(400)
             .toList();
     Awaitility.await().until(() -> begun.get() == 400);
 
-    answer.complete("answer");
+    response.complete("answer");
 
     assertThat(tasks).allSatisfy(task -> assertThat(task.join()).isEqualTo("answer"));
   }

@@ -95,7 +95,7 @@ class ClientProtocolTest {
     }
 
     /** Answers a call with the text "ok". */
-    void answer(Frame request) throws IOException {
+    void respond(Frame request) throws IOException {
       send("000003 02 00 01", HexFormat.of().toHexDigits(request.stream), "03 6F 6B");
     }
 
@@ -110,7 +110,7 @@ class ClientProtocolTest {
     CompletableFuture<String> call = mail.send("a".repeat(32));
     try (Accepted connection = new Accepted()) {
       Frame first = connection.readRequest();
-      connection.answer(first);
+      connection.respond(first);
 
       assertThat(first.size).isLessThanOrEqualTo(52);
       assertThat(call.join()).isEqualTo("ok");
@@ -126,7 +126,7 @@ class ClientProtocolTest {
       connection.send("000007 09 00 00 00000000", "00000000 0E 02 61"); // UNAVAILABLE: a
     }
     try (Accepted connection = new Accepted()) {
-      connection.answer(connection.readRequest());
+      connection.respond(connection.readRequest());
 
       assertThat(call.join()).isEqualTo("ok");
     }
@@ -156,11 +156,11 @@ class ClientProtocolTest {
                   return mail.send("a");
                 },
                 transport.executor())
-            .thenCompose(answer -> answer);
+            .thenCompose(response -> response);
     try (Accepted connection = new Accepted()) {
       Frame beginning = connection.readRequest();
       Frame whole = connection.readRequest();
-      connection.answer(whole);
+      connection.respond(whole);
 
       assertThat(beginning.flags).isEqualTo(MORE);
       assertThat(shortCall.join()).isEqualTo("ok");
@@ -169,7 +169,7 @@ class ClientProtocolTest {
         rest = connection.read();
         assertThat(rest.type).isEqualTo(DATA);
       } while (rest.flags == MORE);
-      connection.answer(beginning);
+      connection.respond(beginning);
       assertThat(longCall.join().join()).isEqualTo("ok");
     }
   }
@@ -181,7 +181,7 @@ class ClientProtocolTest {
     CompletableFuture<String> call = mail.send("b");
     try (Accepted connection = new Accepted()) {
       assertThat(connection.readRequest().flags).isEqualTo(ONE_WAY);
-      connection.answer(connection.readRequest());
+      connection.respond(connection.readRequest());
 
       assertThat(call.join()).isEqualTo("ok");
     }
@@ -219,7 +219,7 @@ class ClientProtocolTest {
     CompletableFuture<String> call = mail.send("a");
     server.accept().close();
     try (Accepted connection = new Accepted()) {
-      connection.answer(connection.readRequest());
+      connection.respond(connection.readRequest());
       assertThat(call.join()).isEqualTo("ok");
     }
     try (Socket accepted = server.accept()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.rpc.server.ServedCall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -177,9 +178,9 @@ class DeadlineTest {
     Awaitility.await().until(() -> last.results.peek().isCancelled());
   }
 
-  /** The second call is made by the thread that has received the answer to the first one. */
+  /** The second call is made by the thread that has received the response to the first one. */
   @Test
-  void deadlineAndCancellationReachCallsThatFollowAnAnswer() {
+  void deadlineAndCancellationReachCallsThatFollowAResponse() {
     Worker last = new Worker();
     Work behind = client(server(last));
     Work middle =
@@ -249,7 +250,7 @@ class DeadlineTest {
             for (int i = 0; i < 1_000; i++) {
               behind.begin("x").join();
             }
-            remembered.set(ServedCall.current().childCount());
+            remembered.set(((ServedCall) IncomingCall.current()).childCount());
           }
         };
 
@@ -298,7 +299,7 @@ class DeadlineTest {
         resources.closing(
             RpcServer.builder()
                 .service(Work.class, worker)
-                .maxStreams(1)
+                .maxCalls(1)
                 .drainTime(Duration.ZERO)
                 .build());
     Work work = patientClient(server);
@@ -338,7 +339,7 @@ class DeadlineTest {
   }
 
   @Test
-  void lateAnswerIsDropped() {
+  void lateResponseIsDropped() {
     Worker worker = new Worker();
     Work work = client(server(worker));
     CompletableFuture<String> late = work.begin("late");

@@ -50,7 +50,7 @@ final class FuzzMain {
   }
 
   private final SeededRandom random;
-  private int refused;
+  private int rejected;
   private int answered;
 
   private FuzzMain(long seed) {
@@ -63,8 +63,8 @@ final class FuzzMain {
     fuzz.damageMessages(count);
     fuzz.damageSessions(count);
     System.out.printf(
-        "%d messages and %d sessions: %d refused, %d answered%n",
-        count, count, fuzz.refused, fuzz.answered);
+        "%d messages and %d sessions: %d rejected, %d answered%n",
+        count, count, fuzz.rejected, fuzz.answered);
   }
 
   private Node node(int depth) {
@@ -91,7 +91,7 @@ final class FuzzMain {
           }
           answered++;
         } catch (CodecException e) {
-          refused++;
+          rejected++;
         }
       }
     }
@@ -126,7 +126,7 @@ final class FuzzMain {
             .transport(transport)
             .nonBlocking()
             .ticker(simulation.ticker())
-            .maxMessage(1 << 20)
+            .maxMessageBytes(1 << 20)
             .service(Service.class, (node, text, numbers) -> node)
             .build();
     for (int i = 0; i < count; i++) {
@@ -140,7 +140,7 @@ final class FuzzMain {
       connection.reset();
       simulation.runFor(Duration.ofMillis(1));
       answered += connection.answered ? 1 : 0;
-      refused += connection.open ? 0 : 1;
+      rejected += connection.open ? 0 : 1;
     }
     if (!server.describe().contains("calls")) {
       throw new AssertionError(server.describe());

@@ -13,7 +13,7 @@ class FuzzTest {
       Integer.getInteger("ashlar.rpc.fuzz", Tier.select(2_000, 20_000, 20_000));
 
   @Seeds(1)
-  void damagedMessagesAreRefusedInASmallHeap(long seed) {
+  void damagedMessagesAreRejectedInASmallHeap(long seed) {
     try (ChildJvm child =
         ChildJvm.builder(FuzzMain.class)
             .jvmArguments("-Xmx64m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
@@ -24,7 +24,7 @@ class FuzzTest {
 
       System.out.println(child.acknowledged());
       assertThat(code).isZero();
-      assertThat(child.acknowledged().get(child.acknowledged().size() - 1)).contains("refused");
+      assertThat(child.acknowledged().get(child.acknowledged().size() - 1)).contains("rejected");
     }
   }
 }

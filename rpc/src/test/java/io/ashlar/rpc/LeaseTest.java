@@ -45,7 +45,7 @@ class LeaseTest {
   }
 
   private int inFlight() {
-    return client.balancer().snapshot().member(0).inFlight();
+    return client.engine().balancer().snapshot().member(0).inFlight();
   }
 
   @Test

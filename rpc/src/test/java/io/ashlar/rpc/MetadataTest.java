@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.rpc.wire.MetadataFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class MetadataTest {
   private static ByteInput written(Metadata metadata) {
     ByteOutput out = new ByteOutput(10);
-    metadata.write(out);
+    new MetadataFormat().write(metadata, out);
     return new ByteInput(out.array(), 0, out.size());
   }
 
@@ -22,18 +23,19 @@ class MetadataTest {
     Metadata metadata =
         Metadata.empty().with("tenant", "acmé").with("trace-id", "1").with("tenant", "b");
 
-    Metadata read = Metadata.read(written(metadata), Metadata.empty());
+    MetadataFormat format = new MetadataFormat();
+    Metadata read = format.read(written(metadata));
 
     assertThat(read).isEqualTo(metadata).hasSameHashCodeAs(metadata).isNotEqualTo(Metadata.empty());
     assertThat(read.get("tenant")).isEqualTo("b");
     assertThat(read.get("none")).isNull();
     assertThat(read.asMap()).containsOnlyKeys("tenant", "trace-id");
-    assertThat(Metadata.read(written(metadata), read)).isSameAs(read);
+    assertThat(format.read(written(metadata))).isSameAs(read);
     assertThat(read).hasToString("Metadata[tenant, trace-id]");
   }
 
   @Test
-  void refusesKeysAndValuesThatOtherProtocolsCouldNotCarry() {
+  void rejectsKeysAndValuesThatOtherProtocolsCouldNotCarry() {
     for (String key : List.of("", "A", "a b", "é")) {
       assertThatThrownBy(() -> Metadata.empty().with(key, "x"))
           .isInstanceOf(IllegalArgumentException.class);
@@ -48,8 +50,7 @@ class MetadataTest {
     ByteOutput out = new ByteOutput(10);
     out.writeVarint(1_000_000);
     out.writeByte(1);
-    assertThatThrownBy(
-            () -> Metadata.read(new ByteInput(out.array(), 0, out.size()), Metadata.empty()))
+    assertThatThrownBy(() -> new MetadataFormat().read(new ByteInput(out.array(), 0, out.size())))
         .isInstanceOf(CodecException.class)
         .hasMessageContaining("1000000");
 
@@ -57,8 +58,7 @@ class MetadataTest {
     out.writeVarint(2);
     out.writeByte(0);
     out.writeByte(0);
-    assertThatThrownBy(
-            () -> Metadata.read(new ByteInput(out.array(), 0, out.size()), Metadata.empty()))
+    assertThatThrownBy(() -> new MetadataFormat().read(new ByteInput(out.array(), 0, out.size())))
         .isInstanceOf(CodecException.class);
   }
 }

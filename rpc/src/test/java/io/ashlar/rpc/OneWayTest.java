@@ -91,13 +91,13 @@ class OneWayTest {
     Awaitility.await().until(() -> written.get() == 20_000);
   }
 
-  /** Such a call must neither be refused nor wait for the end of the one-way calls. */
+  /** Such a call must neither be rejected nor wait for the end of the one-way calls. */
   @Test
   void handlersCanWaitForCallsOfTheSameConnection() {
     AtomicReference<Journal> self = new AtomicReference<>();
     Queue<String> titles = new ConcurrentLinkedQueue<>();
     Journal journal =
-        open(RpcServer.builder().maxStreams(2), entry -> titles.add(self.get().title()));
+        open(RpcServer.builder().maxCalls(2), entry -> titles.add(self.get().title()));
     self.set(journal);
 
     for (int i = 0; i < 20; i++) {
@@ -131,7 +131,7 @@ class OneWayTest {
   /** Four of them are sent at a time, and the others in turn. */
   @Test
   void longCallsAboveTheLimitOfTheServerWaitToo() {
-    Journal journal = open(RpcServer.builder().maxStreams(5), this::writeAfterTheRelease);
+    Journal journal = open(RpcServer.builder().maxCalls(5), this::writeAfterTheRelease);
     for (int i = 0; i < 20; i++) {
       journal.write(new byte[200_000]);
     }
@@ -151,10 +151,10 @@ class OneWayTest {
         node ->
             RpcServer.builder()
                 .transport(SimulatedTransport.of(node))
-                .address(InetSocketAddress.createUnresolved("server", 7000))
+                .listenAddress(InetSocketAddress.createUnresolved("server", 7000))
                 .ticker(node.clock().ticker())
                 .executor(handler -> node.executor().schedule(handler, 1, TimeUnit.SECONDS))
-                .maxStreams(1)
+                .maxCalls(1)
                 .service(Journal.class, journal(entry -> written.incrementAndGet()))
                 .build());
     AtomicReference<Journal> journal = new AtomicReference<>();
@@ -167,7 +167,7 @@ class OneWayTest {
                         .transport(SimulatedTransport.of(node))
                         .address("server", 7000)
                         .ticker(node.clock().ticker())
-                        .random(node::random)
+                        .random(node.random())
                         .executor(node.executor())
                         .build()
                         .service(Journal.class)));

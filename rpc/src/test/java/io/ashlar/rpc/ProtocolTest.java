@@ -101,7 +101,7 @@ class ProtocolTest {
   }
 
   @Test
-  void documentedCallGetsTheDocumentedAnswer() throws IOException {
+  void documentedCallGetsTheDocumentedResponse() throws IOException {
     try (RawClient client = new RawClient()) {
       client.send(PREFACE, METHOD, REQUEST).skipPreface();
 
@@ -148,15 +148,14 @@ class ProtocolTest {
     assertEnds("must be below 4096", PREFACE, "000004 06 00 00 00000000 FF FF 03 01");
     assertEnds("stream=7 continues", PREFACE, "000001 04 00 01 00000007 00");
     assertEnds("ends after", PREFACE, METHOD, "000001 01 00 01 00000001 00");
-    assertEnds(
-        "metadata have 9000 bytes", PREFACE, METHOD, "000006 01 04 01 00000001 00 C0843D A846");
+    assertEnds("metadata size 9000", PREFACE, METHOD, "000006 01 04 01 00000001 00 C0843D A846");
     assertEnds("no common version", "41534852 09 02 0000");
   }
 
   private void assertEnds(String reason, String... parts) throws IOException {
     try (RawClient client = new RawClient()) {
-      String answer = client.send(parts).readToEnd();
-      assertThat(new String(hex(answer), StandardCharsets.ISO_8859_1)).contains(reason);
+      String response = client.send(parts).readToEnd();
+      assertThat(new String(hex(response), StandardCharsets.ISO_8859_1)).contains(reason);
     }
   }
 
@@ -167,7 +166,7 @@ class ProtocolTest {
 
   /** They prove that the connection lives, also when there are many. */
   @Test
-  void answersToPingsAreNotCounted() throws IOException {
+  void responsesToPingsAreNotCounted() throws IOException {
     try (RawClient client = new RawClient()) {
       client
           .send(
@@ -179,7 +178,7 @@ class ProtocolTest {
   }
 
   @Test
-  void otherProtocolsAreClosedWithoutAnAnswerTheyCouldMisread() throws IOException {
+  void otherProtocolsAreClosedWithoutAResponseTheyCouldMisread() throws IOException {
     try (RawClient client = new RawClient()) {
       assertThat(client.send("1603010200010001FC0303").readToEnd()).doesNotContain("48656C6C6F");
     }
@@ -187,8 +186,8 @@ class ProtocolTest {
 
   /** The request is counted in {@code ClientProtocolTest}. */
   @Test
-  void answerOfThirtyTwoBytesTakesAtMostFiftyTwo() throws IOException {
-    String text = "1B" + "61".repeat(26); // the answer begins with "Hello "
+  void responseOfThirtyTwoBytesTakesAtMostFiftyTwo() throws IOException {
+    String text = "1B" + "61".repeat(26); // the response begins with "Hello "
     try (RawClient client = new RawClient()) {
       client.send(PREFACE, METHOD, "00001F 01 00 01 00000001 00 C0843D", text).skipPreface();
 
@@ -211,7 +210,7 @@ class ProtocolTest {
           }
           return name;
         };
-    try (RpcServer busy = RpcServer.builder().service(Greeter.class, slow).maxStreams(1).build();
+    try (RpcServer busy = RpcServer.builder().service(Greeter.class, slow).maxCalls(1).build();
         RawClient client = new RawClient(busy)) {
       client
           .send(PREFACE, METHOD, REQUEST, "000000 05 00 00 00000001")
@@ -223,9 +222,9 @@ class ProtocolTest {
     }
   }
 
-  /** They have a limit for themselves. Above it, a call is refused as others are. */
+  /** They have a limit for themselves. Above it, a call is rejected as others are. */
   @Test
-  void oneWayCallsAreAnsweredUnlessTheClientWantsNoAnswer() throws IOException {
+  void oneWayCallsAreAnsweredUnlessTheClientWantsNoResponse() throws IOException {
     CountDownLatch release = new CountDownLatch(1);
     Notes slow =
         text -> {
@@ -241,7 +240,7 @@ class ProtocolTest {
             RpcServer.builder()
                 .service(Greeter.class, name -> "Hello " + name)
                 .service(Notes.class, slow)
-                .maxStreams(1)
+                .maxCalls(1)
                 .build();
         RawClient client = new RawClient(busy)) {
       client.send(PREFACE, METHOD, notes, REQUEST);

@@ -57,12 +57,12 @@ class RetryTest {
   }
 
   /** A server that has no thread for the first calls. */
-  private RpcServer busyServer(int refusals) {
-    return busyServer(refusals, handler);
+  private RpcServer busyServer(int rejections) {
+    return busyServer(rejections, handler);
   }
 
-  private RpcServer busyServer(int refusals, Store store) {
-    AtomicInteger left = new AtomicInteger(refusals);
+  private RpcServer busyServer(int rejections, Store store) {
+    AtomicInteger left = new AtomicInteger(rejections);
     return resources.closing(
         RpcServer.builder()
             .service(Store.class, store)
@@ -146,7 +146,7 @@ class RetryTest {
     Awaitility.await().until(call::isCompletedExceptionally);
   }
 
-  /** The first attempt is refused, and the second one hangs. */
+  /** The first attempt is rejected, and the second one hangs. */
   @Test
   void callerThatCompletesTheFutureCancelsALaterAttempt() {
     CompletableFuture<String> result = new CompletableFuture<>();

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class RollingRestartTest {
   private static final int SERVERS = 3;
   private static final int THREADS = 8;
-  private static final int MOST_CALLS = 10_000_000;
+  private static final int MAX_CALLS = 10_000_000;
   private static final int ROUNDS = Integer.getInteger("ashlar.rpc.restarts", Tier.select(1, 3, 3));
 
   interface Orders {
     int place(int id);
   }
 
-  private final AtomicIntegerArray executions = new AtomicIntegerArray(MOST_CALLS);
+  private final AtomicIntegerArray executions = new AtomicIntegerArray(MAX_CALLS);
 
   private RpcServer start(int port) {
     return RpcServer.builder()
@@ -88,8 +88,7 @@ class RollingRestartTest {
           Awaitility.await()
               .until(() ->
                   !failures.isEmpty()
-                      || answered.get() > before + 1_000
-                          && restarted.methods().iterator().next().stats().total() > 100);
+                      || answered.get() > before + 1_000 && callsOf(restarted) > 100);
         }
       }
       running.set(false);
@@ -109,5 +108,11 @@ class RollingRestartTest {
     assertThat(failures).isEmpty();
     assertThat(repeated).isZero();
     assertThat(answered.get()).isEqualTo(next.get());
+  }
+
+  private static long callsOf(RpcServer server) {
+    long[] total = {0};
+    server.engine().follow((method, stats) -> total[0] += stats.total());
+    return total[0];
   }
 }

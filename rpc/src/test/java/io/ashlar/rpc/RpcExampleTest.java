@@ -56,7 +56,7 @@ class RpcExampleTest {
   }
 
   interface Slow {
-    String answer(String question);
+    String respond(String question);
   }
 
   @Test
@@ -81,14 +81,14 @@ class RpcExampleTest {
       assertThatThrownBy(
               () -> {
                 // snippet: deadline
-                String answer =
-                    Deadline.after(Duration.ofMillis(50)).call(() -> slow.answer("now?"));
+                String response =
+                    Deadline.after(Duration.ofMillis(50)).call(() -> slow.respond("now?"));
                 // end
-                assertThat(answer).isNull();
+                assertThat(response).isNull();
               })
           .isInstanceOf(RpcException.class)
           .hasMessageContaining("DEADLINE_EXCEEDED")
-          .hasMessageContaining("Slow/answer at localhost")
+          .hasMessageContaining("Slow/respond at localhost")
           .hasMessageContaining("attempt 1");
     }
   }
@@ -116,8 +116,8 @@ class RpcExampleTest {
                   .interceptor(call -> call.setMetadata(call.metadata().with("user", "ada")))
                   .build();
           RpcClient stranger = RpcClient.builder().address("localhost", server.port()).build()) {
-        assertThat(client.service(Slow.class).answer("")).isEqualTo("ada?");
-        assertThatThrownBy(() -> stranger.service(Slow.class).answer(""))
+        assertThat(client.service(Slow.class).respond("")).isEqualTo("ada?");
+        assertThatThrownBy(() -> stranger.service(Slow.class).respond(""))
             .isInstanceOfSatisfying(
                 RpcException.class,
                 e -> {
@@ -146,7 +146,7 @@ class RpcExampleTest {
                 .interceptor(call -> call.setMetadata(call.metadata().with(Criticality.CRITICAL)))
                 // end
                 .build()) {
-      assertThat(client.service(Slow.class).answer("")).isEqualTo("CRITICAL");
+      assertThat(client.service(Slow.class).respond("")).isEqualTo("CRITICAL");
     }
   }
 
@@ -179,7 +179,7 @@ class RpcExampleTest {
                 .build();
         RpcClient client =
             RpcClient.builder().transport(transport).address("localhost", server.port()).build()) {
-      assertThat(client.service(Slow.class).answer("")).isEqualTo("CN=node");
+      assertThat(client.service(Slow.class).respond("")).isEqualTo("CN=node");
     }
   }
 

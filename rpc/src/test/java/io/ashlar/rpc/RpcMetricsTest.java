@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.rpc.call.CallStats;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +80,7 @@ class RpcMetricsTest {
   /** The server waits for its clients to leave, and so must the probe. */
   @Test
   @Timeout(60)
-  @SuppressWarnings("try") // closed early to see the answer of a closed server
+  @SuppressWarnings("try") // closed early to see the response of a closed server
   void probeReportsHealthAndLoad() {
     try (RpcServer server = server();
         TcpTransport transport = TcpTransport.ofDefaults();

@@ -32,7 +32,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0xcff07dfcbdb7eeefL);
+    assertThat(result.traceHash()).isEqualTo(0xc26a2f59403266ceL);
   }
 
   @Test

@@ -59,7 +59,7 @@ class SheddingTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void criticalCallsGoFirstAndSheddableOnesAreRefused(boolean nonBlocking) throws Exception {
+  void criticalCallsGoFirstAndSheddableOnesAreRejected(boolean nonBlocking) throws Exception {
     RpcServer server = kitchen(nonBlocking);
     Kitchen guest = client(server, Criticality.NORMAL);
     CompletableFuture<String> first = guest.cook("soup");

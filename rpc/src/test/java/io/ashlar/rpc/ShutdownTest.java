@@ -70,7 +70,7 @@ class ShutdownTest {
     client.service(Work.class).note();
     begun.await();
     client.close();
-    Awaitility.await().until(() -> server.connections().isEmpty());
+    Awaitility.await().until(() -> server.engine().connections().isEmpty());
   }
 
   @Test
@@ -82,7 +82,7 @@ class ShutdownTest {
 
     Awaitility.await()
         .during(Duration.ofMillis(100))
-        .until(() -> server.isClosed() && closing.isAlive());
+        .until(() -> server.engine().isClosed() && closing.isAlive());
     release.countDown();
     closing.join();
     assertThat(ended.getCount()).isZero();
@@ -111,7 +111,7 @@ class ShutdownTest {
     begun.await();
 
     Thread first = close(server);
-    Awaitility.await().until(server::isClosed);
+    Awaitility.await().until(server.engine()::isClosed);
     Thread second = close(server);
 
     Awaitility.await()

@@ -6,7 +6,7 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.rpc.timer.DeadlineWheel;
+import io.ashlar.rpc.client.DeadlineWheel;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.FaultKind;
@@ -122,14 +122,14 @@ final class SimulatedCalls {
         node.name(),
         RpcServer.builder()
             .transport(SimulatedTransport.of(node))
-            .address(InetSocketAddress.createUnresolved(node.name(), PORT))
+            .listenAddress(InetSocketAddress.createUnresolved(node.name(), PORT))
             .ticker(node.clock().ticker())
             .executor(node.executor())
             .service(Ledger.class, new Handler(node))
             .build());
   }
 
-  /** Executes calls, some at once and some after a while. */
+  /** Executes calls, some immediately and some after a while. */
   private final class Handler implements Ledger {
     private final SimulatedNode node;
 
@@ -164,7 +164,7 @@ final class SimulatedCalls {
                 EndpointSource.fixed(
                     SERVERS.stream().map(name -> Endpoint.of(name, name, PORT)).toList()))
             .ticker(node.clock().ticker())
-            .random(node::random)
+            .random(node.random())
             .executor(node.executor())
             .build();
     ledger = client.service(Ledger.class);

@@ -61,13 +61,13 @@ class SurvivalTest {
                 @Override
                 public CompletableFuture<String> read(int key) {
                   executions.merge(name, 1, Integer::sum);
-                  CompletableFuture<String> answer = new CompletableFuture<>();
+                  CompletableFuture<String> response = new CompletableFuture<>();
                   node.executor()
                       .schedule(
-                          () -> answer.complete(name),
+                          () -> response.complete(name),
                           delayMillis.getOrDefault(name, 1),
                           TimeUnit.MILLISECONDS);
-                  return answer;
+                  return response;
                 }
 
                 @Override
@@ -77,7 +77,7 @@ class SurvivalTest {
               };
           RpcServer.builder()
               .transport(SimulatedTransport.of(node))
-              .address(InetSocketAddress.createUnresolved(name, PORT))
+              .listenAddress(InetSocketAddress.createUnresolved(name, PORT))
               .ticker(node.clock().ticker())
               .executor(node.executor())
               .service(Store.class, store)
@@ -98,7 +98,7 @@ class SurvivalTest {
                                 .source(feed)
                                 .balancing(balancer -> balancer.policy(Policies.roundRobin()))
                                 .ticker(node.clock().ticker())
-                                .random(node::random)
+                                .random(node.random())
                                 .executor(node.executor()))
                         .build());
   }
@@ -150,7 +150,7 @@ class SurvivalTest {
 
   private long attempts() {
     long[] total = new long[1];
-    client.follow(method -> total[0] += method.stats().total());
+    client.engine().follow((method, stats) -> total[0] += stats.total());
     return total[0];
   }
 
@@ -364,7 +364,7 @@ class SurvivalTest {
 
   /** A suspended process keeps its connections, and with them the memory of its servers. */
   @Test
-  void clientThatTakesNoAnswersLosesItsConnection() {
+  void clientThatTakesNoResponsesLosesItsConnection() {
     AtomicReference<RpcServer> archive = new AtomicReference<>();
     simulation.addNode(
         "archive",
@@ -372,7 +372,7 @@ class SurvivalTest {
             archive.set(
                 RpcServer.builder()
                     .transport(SimulatedTransport.of(node))
-                    .address(InetSocketAddress.createUnresolved("archive", PORT))
+                    .listenAddress(InetSocketAddress.createUnresolved("archive", PORT))
                     .ticker(node.clock().ticker())
                     .nonBlocking()
                     .service(Archive.class, () -> "a".repeat(1_000_000))
@@ -398,13 +398,13 @@ class SurvivalTest {
             });
 
     simulation.runFor(Duration.ofSeconds(60));
-    assertThat(archive.get().connections()).hasSize(1);
+    assertThat(archive.get().engine().connections()).hasSize(1);
     simulation.runFor(Duration.ofSeconds(10));
 
-    assertThat(archive.get().connections()).isEmpty();
+    assertThat(archive.get().engine().connections()).isEmpty();
   }
 
-  /** It accepts connections, greets, and ends them: only answers to calls are a success. */
+  /** It accepts connections, greets, and ends them: only responses to calls are a success. */
   @Test
   void brokenServerDoesNotGetANewConnectionEveryFewMilliseconds() {
     simulation.addNode(

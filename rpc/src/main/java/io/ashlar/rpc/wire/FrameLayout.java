@@ -17,7 +17,7 @@ public final class FrameLayout {
   public static final int HEADER_SIZE = 10;
 
   /** The longest body that a receiver accepts. */
-  public static final int MOST_BODY = 1 << 20;
+  public static final int MAX_BODY = 1 << 20;
 
   /** A sender divides longer messages. */
   public static final int FRAGMENT = 1 << 16;
@@ -43,7 +43,7 @@ public final class FrameLayout {
   /** Gives a number to a method. */
   public static final int METHOD = 6;
 
-  /** Asks for a sign of life. */
+  /** Asks for a heartbeat. */
   public static final int PING = 7;
 
   /** Answers a ping. */

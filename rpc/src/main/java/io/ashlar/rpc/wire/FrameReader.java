@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
  * Finds the frames in the bytes of a connection, without copying them. Not thread-safe.
  *
  * <p>A frame is handed over when all its bytes have arrived. Its length is checked as soon as the
- * header has, so that no peer can make the transport keep more than {@link FrameLayout#MOST_BODY}
+ * header has, so that no peer can make the transport keep more than {@link FrameLayout#MAX_BODY}
  * bytes.
  */
 public final class FrameReader {
@@ -59,9 +59,9 @@ public final class FrameReader {
           ((array[position] & 0xFF) << 16)
               | ((array[position + 1] & 0xFF) << 8)
               | (array[position + 2] & 0xFF);
-      if (length > FrameLayout.MOST_BODY) {
+      if (length > FrameLayout.MAX_BODY) {
         throw new ProtocolException(
-            "a frame has " + length + " bytes, allowed are " + FrameLayout.MOST_BODY);
+            "a frame has " + length + " bytes, allowed are " + FrameLayout.MAX_BODY);
       }
       int start = position + FrameLayout.HEADER_SIZE;
       if (end - start < length) {

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param newest the newest version that the sender speaks
  * @param oldest the oldest version
- * @param maxMessage the longest message that the sender accepts, in bytes
- * @param maxStreams how many calls at a time the sender accepts
+ * @param maxMessageBytes the longest message that the sender accepts, in bytes
+ * @param maxCalls how many calls at a time the sender accepts
  * @param maxOneWay how many one-way calls the sender accepts beside them, and answers; 0 if it does
  *     not answer such calls
  */
-public record Preface(int newest, int oldest, int maxMessage, int maxStreams, int maxOneWay) {
+public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls, int maxOneWay) {
   /** The version that this code speaks. */
   public static final int VERSION = 1;
 
@@ -34,7 +34,7 @@ public record Preface(int newest, int oldest, int maxMessage, int maxStreams, in
   public static final int MAGIC = 0x41534852;
 
   private static final int HEADER_SIZE = 8;
-  private static final int MOST_SETTINGS = (1 << 14) - HEADER_SIZE;
+  private static final int MAX_SETTINGS = (1 << 14) - HEADER_SIZE;
   private static final int MAX_MESSAGE = 1;
   private static final int MAX_STREAMS = 2;
   private static final int MAX_ONE_WAY = 3;
@@ -42,12 +42,12 @@ public record Preface(int newest, int oldest, int maxMessage, int maxStreams, in
   /**
    * Returns the preface of this version, for a sender that answers no one-way calls.
    *
-   * @param maxMessage see the record
-   * @param maxStreams see the record
+   * @param maxMessageBytes see the record
+   * @param maxCalls see the record
    * @return the preface
    */
-  public static Preface of(int maxMessage, int maxStreams) {
-    return new Preface(VERSION, VERSION, maxMessage, maxStreams, 0);
+  public static Preface of(int maxMessageBytes, int maxCalls) {
+    return new Preface(VERSION, VERSION, maxMessageBytes, maxCalls, 0);
   }
 
   /**
@@ -57,7 +57,7 @@ public record Preface(int newest, int oldest, int maxMessage, int maxStreams, in
    * @return a copy with this limit
    */
   public Preface withOneWay(int calls) {
-    return new Preface(newest, oldest, maxMessage, maxStreams, calls);
+    return new Preface(newest, oldest, maxMessageBytes, maxCalls, calls);
   }
 
   /**
@@ -67,8 +67,8 @@ public record Preface(int newest, int oldest, int maxMessage, int maxStreams, in
    */
   public byte[] encode() {
     ByteOutput settings = new ByteOutput(16);
-    write(settings, MAX_MESSAGE, maxMessage);
-    write(settings, MAX_STREAMS, maxStreams);
+    write(settings, MAX_MESSAGE, maxMessageBytes);
+    write(settings, MAX_STREAMS, maxCalls);
     if (maxOneWay > 0) {
       write(settings, MAX_ONE_WAY, maxOneWay);
     }
@@ -112,9 +112,9 @@ public record Preface(int newest, int oldest, int maxMessage, int maxStreams, in
       return null;
     }
     int length = bytes.getShort(start + 6) & 0xFFFF;
-    if (length > MOST_SETTINGS) {
+    if (length > MAX_SETTINGS) {
       throw new ProtocolException(
-          "the settings have " + length + " bytes, allowed are " + MOST_SETTINGS);
+          "the settings have " + length + " bytes, allowed are " + MAX_SETTINGS);
     }
     if (present < HEADER_SIZE + length) {
       return null;
@@ -125,15 +125,15 @@ public record Preface(int newest, int oldest, int maxMessage, int maxStreams, in
     try {
       return withSettings(
           new ByteInput(bytes.array(), bytes.arrayOffset() + start + HEADER_SIZE, length),
-          new Preface(newest, oldest, defaults.maxMessage, defaults.maxStreams, 0));
+          new Preface(newest, oldest, defaults.maxMessageBytes, defaults.maxCalls, 0));
     } catch (CodecException e) {
       throw new ProtocolException("the settings are malformed: " + e.getMessage());
     }
   }
 
   private static Preface withSettings(ByteInput in, Preface preface) throws ProtocolException {
-    int maxMessage = preface.maxMessage;
-    int maxStreams = preface.maxStreams;
+    int maxMessageBytes = preface.maxMessageBytes;
+    int maxCalls = preface.maxCalls;
     int maxOneWay = preface.maxOneWay;
     while (in.remaining() > 0) {
       long number = in.readVarint();
@@ -143,15 +143,15 @@ public record Preface(int newest, int oldest, int maxMessage, int maxStreams, in
       }
       int end = in.remaining() - (int) length;
       if (number == MAX_MESSAGE) {
-        maxMessage = limit("maxMessage", in.readVarint());
+        maxMessageBytes = limit("maxMessageBytes", in.readVarint());
       } else if (number == MAX_STREAMS) {
-        maxStreams = limit("maxStreams", in.readVarint());
+        maxCalls = limit("maxCalls", in.readVarint());
       } else if (number == MAX_ONE_WAY) {
         maxOneWay = limit("maxOneWay", in.readVarint());
       }
       in.skip(in.remaining() - end);
     }
-    return new Preface(preface.newest, preface.oldest, maxMessage, maxStreams, maxOneWay);
+    return new Preface(preface.newest, preface.oldest, maxMessageBytes, maxCalls, maxOneWay);
   }
 
   private static int limit(String name, long value) throws ProtocolException {

@@ -75,7 +75,7 @@ class FrameReaderTest {
   }
 
   @Test
-  void refusesLongFramesAsSoonAsTheirHeaderIsThere() {
+  void rejectsLongFramesAsSoonAsTheirHeaderIsThere() {
     assertThatThrownBy(() -> reader.read(ByteBuffer.wrap(hex("FFFFFF 01 00 01 00000005")), sink))
         .isInstanceOf(ProtocolException.class)
         .hasMessageContaining("16777215")
@@ -83,7 +83,7 @@ class FrameReaderTest {
   }
 
   @Test
-  void refusesUnknownFlags() {
+  void rejectsUnknownFlags() {
     assertThatThrownBy(() -> reader.read(ByteBuffer.wrap(hex("000000 01 40 01 00000005")), sink))
         .isInstanceOf(ProtocolException.class)
         .hasMessageContaining("flags=64");
@@ -140,7 +140,7 @@ class FrameReaderTest {
   }
 
   @Test
-  void otherProtocolsAndMalformedPrefacesAreRefused() {
+  void otherProtocolsAndMalformedPrefacesAreRejected() {
     for (String bytes :
         List.of(
             "16", // TLS

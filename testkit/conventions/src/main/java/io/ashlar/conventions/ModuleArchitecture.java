@@ -108,6 +108,18 @@ public abstract class ModuleArchitecture {
     withoutCycles(root, cyclesWithRoot()).check(mainClasses());
   }
 
+  /**
+   * Checks that no cycle of references between source files has more than a number of files.
+   *
+   * @param maxFiles the size of the largest strongly connected component that is allowed
+   */
+  protected final void assertCyclesHaveAtMost(int maxFiles) {
+    Set<String> largest = FileCycles.largest(mainClasses());
+    if (largest.size() > maxFiles) {
+      throw new AssertionError(largest.size() + " files form a cycle: " + largest);
+    }
+  }
+
   /** Checks the names of the test classes. */
   @Test
   public final void hasEachTestInAClassThatTheBuildRuns() {

@@ -37,4 +37,14 @@ class ModuleArchitectureTest {
     assertThat(ModuleArchitecture.isRun(classes.get(ModuleArchitecture.class))).isTrue();
     assertThat(ModuleArchitecture.isRun(classes.get(String.class))).isFalse();
   }
+
+  @Test
+  void findsTheFilesOfACycle() {
+    ModuleArchitecture rules = new ModuleArchitecture("io.ashlar.conventions") {};
+
+    assertThat(FileCycles.largest(CLASSES))
+        .containsExactly(CYCLIC + ".Root", CYCLIC + ".part.Part");
+    rules.assertCyclesHaveAtMost(1);
+    assertThatThrownBy(() -> rules.assertCyclesHaveAtMost(0)).hasMessageContaining("form a cycle");
+  }
 }

@@ -1,0 +1,166 @@
+package io.ashlar.rpc.call;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.wire.StatusCodes;
+import java.lang.reflect.Type;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The end of a call without a result, as one side tells the other.
+ *
+ * @param code the reason
+ * @param message explains it
+ * @param maybeExecuted whether the handler may have run
+ * @param detailType the simple name of the detail's class, or null
+ * @param detail the detail in the compact format, or null
+ * @param cause what this side has seen, or null; never sent
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Failure(
+    StatusCode code,
+    String message,
+    boolean maybeExecuted,
+    @Nullable String detailType,
+    byte @Nullable [] detail,
+    @Nullable Throwable cause) {
+  private static final Logger LOG = LoggerFactory.getLogger(Failure.class);
+  private static final int MAX_CAUSES = 16;
+  private static final int MAX_MESSAGE = 4_096;
+
+  /** The deadline has passed after the request was sent, or perhaps sent. */
+  public static final Failure NO_RESPONSE =
+      new Failure(StatusCode.DEADLINE_EXCEEDED, "no response in time", true, null, null, null);
+
+  /** The deadline has passed before the connection had room for the request. */
+  public static final Failure NEVER_SENT =
+      rejected(
+          StatusCode.DEADLINE_EXCEEDED,
+          "never sent, because the connection had no room for the call in time");
+
+  /** The client was closed after the request was sent. */
+  public static final Failure CLOSED =
+      new Failure(StatusCode.CANCELLED, "the client was closed", true, null, null, null);
+
+  /** The caller has cancelled the future of the call, or completed it in another way. */
+  public static final Failure ABANDONED =
+      new Failure(StatusCode.CANCELLED, "cancelled by the caller", true, null, null, null);
+
+  /** The handler has not run. */
+  public static Failure rejected(StatusCode code, String message) {
+    return new Failure(code, message, false, null, null, null);
+  }
+
+  public static Failure lost(boolean maybeExecuted, String message, @Nullable Throwable cause) {
+    return new Failure(StatusCode.UNAVAILABLE, message, maybeExecuted, null, null, cause);
+  }
+
+  /**
+   * Returns what the caller learns about an exception of a handler. Only the exceptions that are
+   * made for the caller are shown to it: names of classes and stack traces help attackers.
+   *
+   * @param thrown the exception
+   * @param method the method, for the message
+   */
+  public static Failure of(Throwable thrown, String method) {
+    Throwable cause = thrown;
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
+      if (cause instanceof RpcException exception) {
+        return exception.attempts() > 0 ? nested(exception, method) : ofHandler(exception, cause);
+      }
+      if (cause instanceof CallAbandonedException) {
+        return failed(StatusCode.CANCELLED, method + " was interrupted", thrown);
+      }
+      if (cause instanceof CallRejectedException) {
+        return failed(StatusCode.RESOURCE_EXHAUSTED, method + " rejected the call", thrown);
+      }
+      if (!(cause instanceof CompletionException)) {
+        break;
+      }
+      cause = cause.getCause();
+    }
+    return Outcome.of(thrown) == Outcome.TIMEOUT
+        ? failed(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown)
+        : failed(StatusCode.UNKNOWN, method + " failed; the server's log has the cause", thrown);
+  }
+
+  private static Failure failed(StatusCode code, String message, Throwable cause) {
+    return new Failure(code, message, true, null, null, cause);
+  }
+
+  private static Failure ofHandler(RpcException exception, Throwable cause) {
+    Object detail = exception.detail(Object.class).orElse(null);
+    byte[] encoded = detail == null ? null : encoded(detail);
+    String type = detail == null || encoded == null ? null : detail.getClass().getSimpleName();
+    return new Failure(exception.code(), exception.reason(), true, type, encoded, cause);
+  }
+
+  /** The caller needs the code and the reason more than a detail that cannot be sent. */
+  private static byte @Nullable [] encoded(Object detail) {
+    try {
+      return CompactCodec.ofDefaults().format((Type) detail.getClass()).encode(detail);
+    } catch (RuntimeException e) {
+      LOG.error("the detail of an RpcException cannot be sent: {}", detail.getClass(), e);
+      return null;
+    }
+  }
+
+  /**
+   * The handler has called another service, which failed. Its own caller must not take the failure
+   * for one of this service, and must not repeat what was repeated here already.
+   */
+  private static Failure nested(RpcException exception, String method) {
+    StatusCode code =
+        switch (exception.code()) {
+          case CANCELLED, DEADLINE_EXCEEDED -> exception.code();
+          default -> StatusCode.INTERNAL;
+        };
+    return failed(code, method + " failed, because a call that it made failed", exception);
+  }
+
+  /** Returns what the caller learns instead if the request was never sent. */
+  public Failure neverSent() {
+    return code == StatusCode.DEADLINE_EXCEEDED
+        ? NEVER_SENT
+        : new Failure(code, message, false, detailType, detail, cause);
+  }
+
+  public boolean isUnexpected() {
+    return cause != null && (code == StatusCode.UNKNOWN || code == StatusCode.INTERNAL);
+  }
+
+  public void write(ByteOutput out) {
+    out.writeByte(StatusCodes.numberOf(code));
+    out.writeText(message.length() <= MAX_MESSAGE ? message : message.substring(0, MAX_MESSAGE));
+    if (detailType != null && detail != null) {
+      out.writeText(detailType);
+      out.writeBytes(detail, 0, detail.length);
+    }
+  }
+
+  public static Failure read(ByteInput in, boolean maybeExecuted) {
+    StatusCode code = StatusCodes.of(in.readByte());
+    String message = in.readText();
+    String type = in.remaining() > 0 ? in.readText() : null;
+    if (message == null) {
+      throw new CodecException("a failure without a message");
+    }
+    byte[] detail = null;
+    if (type != null) {
+      detail = new byte[in.remaining()];
+      System.arraycopy(in.array(), in.position(), detail, 0, detail.length);
+      in.skip(detail.length);
+    }
+    return new Failure(code, message, maybeExecuted, type, detail, null);
+  }
+}

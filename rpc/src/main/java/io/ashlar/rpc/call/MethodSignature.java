@@ -1,0 +1,113 @@
+package io.ashlar.rpc.call;
+
+import io.ashlar.rpc.Idempotent;
+import io.ashlar.rpc.OneWay;
+import io.ashlar.rpc.RpcName;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A method of a service interface, as both sides understand it.
+ *
+ * @param name the names of the service and the method with a slash between them
+ * @param method the Java method
+ * @param style how the caller gets the result
+ * @param parameters the types of the parameters
+ * @param result the type of the result, without the stage around it
+ */
+public record MethodSignature(
+    String name, Method method, CallStyle style, List<Type> parameters, Type result) {
+  /**
+   * Returns the remote methods of an interface. Default and static methods are not among them: they
+   * run where they are called.
+   *
+   * @throws IllegalArgumentException if the interface cannot be a service; names the method
+   */
+  public static List<MethodSignature> of(Class<?> service) {
+    if (!service.isInterface()) {
+      throw new IllegalArgumentException(service.getName() + " is not an interface");
+    }
+    String serviceName = nameOf(service.getAnnotation(RpcName.class), service.getName());
+    TypeArguments types = new TypeArguments(service);
+    Map<String, MethodSignature> found = new HashMap<>();
+    for (Method method : service.getMethods()) {
+      if (!Modifier.isAbstract(method.getModifiers()) || isOfObject(method)) {
+        continue;
+      }
+      MethodSignature signature = of(serviceName, method, types);
+      MethodSignature other = found.put(signature.name, signature);
+      if (other != null && isOverload(method, other.method)) {
+        throw new IllegalArgumentException(
+            signature.name + " exists twice: " + method + "; give one of them an @RpcName");
+      }
+    }
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException(service.getName() + " has no methods");
+    }
+    List<MethodSignature> sorted = new ArrayList<>(found.values());
+    sorted.sort(Comparator.comparing(MethodSignature::name));
+    return sorted;
+  }
+
+  /** An interface may repeat a method of its parent. */
+  private static boolean isOverload(Method one, Method other) {
+    return !Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
+  }
+
+  private static boolean isOfObject(Method method) {
+    return Arrays.stream(Object.class.getMethods())
+        .anyMatch(known ->
+            known.getName().equals(method.getName())
+                && Arrays.equals(known.getParameterTypes(), method.getParameterTypes()));
+  }
+
+  private static String nameOf(@Nullable RpcName annotation, String name) {
+    String chosen = annotation == null ? name : annotation.value();
+    if (chosen.isEmpty() || chosen.indexOf('/') >= 0) {
+      throw new IllegalArgumentException(
+          "@RpcName(\"" + chosen + "\") of " + name + ", must not be empty or have a slash");
+    }
+    return chosen;
+  }
+
+  private static MethodSignature of(String service, Method method, TypeArguments types) {
+    String name = service + "/" + nameOf(method.getAnnotation(RpcName.class), method.getName());
+    List<Type> parameters =
+        Arrays.stream(method.getGenericParameterTypes()).map(types::resolve).toList();
+    Class<?> returned = method.getReturnType();
+    Type result = types.resolve(method.getGenericReturnType());
+    if (method.isAnnotationPresent(OneWay.class)) {
+      if (returned != void.class) {
+        throw new IllegalArgumentException(name + " is @OneWay and must return void");
+      }
+      return new MethodSignature(name, method, CallStyle.ONE_WAY, parameters, result);
+    }
+    if (returned == CompletionStage.class || returned == CompletableFuture.class) {
+      Type value =
+          result instanceof ParameterizedType stage
+              ? stage.getActualTypeArguments()[0]
+              : void.class;
+      return new MethodSignature(name, method, CallStyle.ASYNC, parameters, value);
+    }
+    return new MethodSignature(name, method, CallStyle.BLOCKING, parameters, result);
+  }
+
+  public boolean isIdempotent() {
+    return method.isAnnotationPresent(Idempotent.class);
+  }
+
+  boolean hasResult() {
+    return result != void.class && result != Void.class;
+  }
+}

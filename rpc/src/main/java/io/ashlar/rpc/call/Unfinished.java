@@ -1,0 +1,51 @@
+package io.ashlar.rpc.call;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Work that must be ended together, such as the calls of a handler that was cancelled.
+ *
+ * <p>A handler may run for hours and make millions of calls. So what has ended is removed whenever
+ * the list has doubled. Thread-safe.
+ *
+ * @param <T> the type of the work
+ */
+public final class Unfinished<T> {
+  private static final int FEW = 16;
+
+  private final Predicate<? super T> hasEnded;
+
+  /** Guarded by this object, as the limit. */
+  private List<T> work = new ArrayList<>();
+
+  private int limit = FEW;
+
+  public Unfinished(Predicate<? super T> hasEnded) {
+    this.hasEnded = hasEnded;
+  }
+
+  public synchronized void add(T one) {
+    if (work.size() >= limit) {
+      work.removeIf(hasEnded);
+      limit = Math.max(FEW, 2 * work.size());
+    }
+    work.add(one);
+  }
+
+  public synchronized int size() {
+    return work.size();
+  }
+
+  /** Removes everything and ends it. */
+  public void endAll(Consumer<? super T> end) {
+    List<T> all;
+    synchronized (this) {
+      all = work;
+      work = new ArrayList<>();
+    }
+    all.forEach(end);
+  }
+}

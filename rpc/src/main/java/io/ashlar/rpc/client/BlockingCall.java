@@ -1,0 +1,105 @@
+package io.ashlar.rpc.client;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.CallThreads;
+import io.ashlar.rpc.call.Failure;
+import java.util.Arrays;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call whose thread waits. The thread decodes the result itself, so that the connection's thread
+ * has to do no more than wake it.
+ */
+final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlocker {
+  private final Thread caller = Thread.currentThread();
+  private byte @Nullable [] result;
+  private @Nullable Failure failure;
+
+  /** Set after the result or the failure. */
+  private volatile boolean done;
+
+  BlockingCall(
+      Router router,
+      RemoteMethod method,
+      ByteOutput message,
+      Metadata metadata,
+      long startNanos,
+      long deadlineNanos) {
+    super(router, method, message, metadata, startNanos, deadlineNanos);
+  }
+
+  BlockingCall(ClientCall first, TriedEndpoints tried, long startNanos) {
+    super(first, tried, startNanos);
+  }
+
+  @Override
+  void succeed(ByteInput bytes) {
+    int start = bytes.position();
+    result = Arrays.copyOfRange(bytes.array(), start, start + bytes.remaining());
+    wake();
+  }
+
+  @Override
+  void fail(Failure reason) {
+    failure = reason;
+    wake();
+  }
+
+  private void wake() {
+    done = true;
+    if (Thread.currentThread() != caller) {
+      LockSupport.unpark(caller);
+    }
+  }
+
+  /**
+   * Waits for the end of the call. The caller's own clock decides when its deadline passes,
+   * whatever the connection does.
+   *
+   * @return the bytes of the result
+   * @throws RpcException if the call fails
+   */
+  byte[] await() {
+    while (!done) {
+      try {
+        CallThreads.await(this);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        abandon(new Failure(StatusCode.CANCELLED, "interrupted", true, null, null, null));
+      }
+    }
+    byte[] bytes = result;
+    Failure reason = failure;
+    if (bytes != null) {
+      return bytes;
+    }
+    if (reason == null) {
+      throw new IllegalStateException("the call has ended without a result and without a failure");
+    }
+    throw exception(reason, true);
+  }
+
+  @Override
+  public boolean isReleasable() {
+    return done;
+  }
+
+  @Override
+  public boolean block() throws InterruptedException {
+    long left = nanosLeft();
+    if (left <= 0) {
+      abandon(timeOut());
+    } else if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedException();
+    } else {
+      LockSupport.parkNanos(this, left);
+    }
+    return done;
+  }
+}

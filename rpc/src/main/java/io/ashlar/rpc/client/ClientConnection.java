@@ -1,0 +1,527 @@
+package io.ashlar.rpc.client;
+
+import io.ashlar.network.Connection;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.wire.FrameLayout;
+import io.ashlar.rpc.wire.FramedConnection;
+import io.ashlar.rpc.wire.MetadataFormat;
+import io.ashlar.rpc.wire.Preface;
+import io.ashlar.rpc.wire.ProtocolException;
+import io.ashlar.rpc.wire.StatusCodes;
+import io.ashlar.rpc.wire.StreamTable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The client's side of one connection.
+ *
+ * <p><b>What is certain when a connection ends.</b> A call that was not written has not been
+ * executed, and goes to another connection. Neither has a call whose stream is above the one that
+ * the server's GOAWAY names. All others may have been executed, and their callers are told so.
+ *
+ * <p><b>A connection after a quiet night.</b> Firewalls and suspended machines forget connections
+ * silently. A connection from which nothing has come for a while is not trusted with a call: it
+ * gets a ping first, and the call waits for the response. Without a response within a second, the
+ * connection is given up and the call goes elsewhere.
+ *
+ * <p><b>One-way calls</b> are answered, too, so that this side knows how many the server executes,
+ * and keeps the others back. They have a limit and a line of their own. In a common line, a call
+ * would wait for one-way calls, whose handlers may wait for just this call. A one-way call waits as
+ * long as the connection lives: no caller misses its response.
+ *
+ * <p>All fields are confined to the connection's thread.
+ */
+final class ClientConnection extends FramedConnection<ClientCall> implements ClientCall.Carrier {
+  static final String ENDED_WITHOUT_PREFACE =
+      "the server has accepted the connection and ended it without a preface";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
+  /** The preface must name a limit, although servers make no calls. */
+  private static final int MAX_SERVER_CALLS = 1_000;
+
+  private static final long HANDSHAKE_SECONDS = 5;
+  private static final long TRUST_CHECK_SECONDS = 1;
+
+  private final EndpointLink link;
+  private final Dispatcher dispatcher;
+  private final MetadataFormat metadataFormat = new MetadataFormat();
+  private final ClientSettings settings;
+  private final StreamTable<ClientCall> streams = new StreamTable<>();
+
+  /** The beginnings of long responses. */
+  private final StreamTable<ByteOutput> partials = new StreamTable<>();
+
+  private final DeadlineWheel wheel;
+  private final ArrayDeque<ClientCall> waiting = new ArrayDeque<>();
+  private final ArrayDeque<ClientCall> waitingOneWay = new ArrayDeque<>();
+  private final BitSet announced = new BitSet();
+  private final long bornNanos;
+  private int lastStream;
+
+  /** The number of one-way calls among the streams and the postponed calls. */
+  private int oneWays;
+
+  /** The last stream that the server has executed, as far as it has said so. */
+  private int lastExecuted = Integer.MAX_VALUE;
+
+  private boolean draining;
+  private boolean closed;
+  private boolean useful;
+  private long lastReadNanos;
+
+  /** When a ping was sent that is not answered, or 0. */
+  private long pingNanos;
+
+  /** Whether calls wait for the response to the ping. */
+  private boolean checking;
+
+  private @Nullable String goAwayReason;
+
+  /** Why this side has ended the connection, or null. */
+  private @Nullable String failure;
+
+  private @Nullable ScheduledFuture<?> heartbeat;
+
+  ClientConnection(EndpointLink link, Connection connection, ClientSettings settings) {
+    super(
+        connection,
+        settings.ticker(),
+        Preface.of(settings.maxMessageBytes(), MAX_SERVER_CALLS),
+        settings.checksums());
+    this.link = link;
+    this.dispatcher = link.dispatcher();
+    this.settings = settings;
+    this.wheel = new DeadlineWheel(connection.executor(), settings.ticker());
+    this.bornNanos = now;
+  }
+
+  @Override
+  public void onOpen() {
+    now = ticker.getAsLong();
+    lastReadNanos = now;
+    link.onAccepted();
+    sendPreface();
+    heartbeat =
+        connection.executor().schedule(this::onSilence, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void onSilence() {
+    if (peer == null) {
+      reset("no preface within " + HANDSHAKE_SECONDS + " s");
+    }
+  }
+
+  /** The server has broken a rule: no call may wait for the end of this connection. */
+  @Override
+  protected void goAway(StatusCode code, String reason) {
+    draining = true;
+    failure = reason;
+    link.retire(this, false);
+    super.goAway(code, reason);
+  }
+
+  private void reset(String reason) {
+    failure = reason;
+    connection.reset();
+  }
+
+  @Override
+  protected void greet() {}
+
+  @Override
+  protected int lastReceivedStream() {
+    return 0;
+  }
+
+  @Override
+  protected void onPreface() {
+    lastReadNanos = now;
+    scheduleHeartbeat();
+    link.onReady(this);
+  }
+
+  private void scheduleHeartbeat() {
+    if (heartbeat != null) {
+      heartbeat.cancel(false);
+    }
+    heartbeat =
+        connection
+            .executor()
+            .schedule(this::beat, settings.keepAliveNanos() / 2, TimeUnit.NANOSECONDS);
+  }
+
+  /** Resets a connection that no longer answers, and asks for the replacement of an old one. */
+  private void beat() {
+    if (hasEnded() || !connection.isOpen()) {
+      return;
+    }
+    now = ticker.getAsLong();
+    boolean busy = streams.size() > 0;
+    if (pingNanos != 0 && now - pingNanos >= settings.keepAliveNanos()) {
+      reset("no response to a ping");
+      return;
+    }
+    if (busy && pingNanos == 0 && now - lastReadNanos >= settings.keepAliveNanos()) {
+      ping();
+      connection.flush();
+    }
+    if (!draining && now - bornNanos >= link.maxAgeNanos()) {
+      link.replace(this);
+    }
+    scheduleHeartbeat();
+  }
+
+  private void ping() {
+    pingNanos = now == 0 ? 1 : now;
+    beginFrame().writeLong(now);
+    endFrame(FrameLayout.PING, 0, 0);
+  }
+
+  /** Sends no further calls, and closes the connection when those that were sent have ended. */
+  void drain() {
+    runInThread(() -> {
+      draining = true;
+      turn();
+    });
+  }
+
+  @Override
+  protected void transmitQueued() {
+    transmitWaiting(waiting);
+    transmitWaiting(waitingOneWay);
+    for (ClientCall call = poll(); call != null; call = poll()) {
+      if (call.hasEnded()) {
+        call.closeLease(Outcome.NONE);
+        continue;
+      }
+      ArrayDeque<ClientCall> line = waitingOneWay;
+      if (!call.isOneWay()) {
+        line = waiting;
+        wheel.add(call, call.deadlineNanos());
+      }
+      if (draining || (line.isEmpty() && canTransmit(call))) {
+        dispatch(call);
+      } else {
+        call.hold();
+        line.add(call);
+      }
+    }
+  }
+
+  private void transmitWaiting(ArrayDeque<ClientCall> line) {
+    while (!line.isEmpty() && (draining || canTransmit(line.element()))) {
+      dispatch(line.remove());
+    }
+  }
+
+  @Override
+  protected boolean isFinished() {
+    return draining && streams.size() == 0;
+  }
+
+  private void dispatch(ClientCall call) {
+    if (draining) {
+      move(call);
+    } else {
+      transmit(call);
+    }
+  }
+
+  /** Returns whether a call can be written now. May begin to check the connection instead. */
+  private boolean canTransmit(ClientCall call) {
+    Preface server = peer;
+    if (checking || server == null || isFull(call, server)) {
+      return false;
+    }
+    if (streams.size() == 0 && now - lastReadNanos >= settings.keepAliveNanos()) {
+      checking = true;
+      ping();
+      long sent = pingNanos;
+      ScheduledFuture<?> unused =
+          connection
+              .executor()
+              .schedule(() -> endCheck(sent), TRUST_CHECK_SECONDS, TimeUnit.SECONDS);
+      return false;
+    }
+    return connection.isWritable();
+  }
+
+  /** Returns whether the server accepts no further call of this kind until others have ended. */
+  private boolean isFull(ClientCall call, Preface server) {
+    return (call.isOneWay() && server.maxOneWay() > 0)
+        ? oneWays >= server.maxOneWay()
+        : streams.size() + countPostponed() - oneWays >= server.maxCalls();
+  }
+
+  private void endCheck(long sent) {
+    if (checking && pingNanos == sent && !hasEnded()) {
+      LOG.info("gives up the connection with {}, which was idle", connection.remoteAddress());
+      reset("no response to a ping after a quiet time");
+    }
+  }
+
+  /** Gives a call that was not sent to another connection. */
+  private void move(ClientCall call) {
+    wheel.remove(call);
+    call.unassign(Outcome.NONE);
+    if (!call.hasEnded()) {
+      dispatcher.dispatch(call);
+    }
+  }
+
+  @Override
+  protected void transmit(ClientCall call) {
+    call.release();
+    boolean oneWay = call.isOneWay();
+    // The time of a one-way call begins with its handler.
+    long left = call.deadlineNanos() - (oneWay ? call.startNanos() : now);
+    if (call.hasEnded() || left <= 0) {
+      wheel.remove(call);
+      call.closeLease(Outcome.NONE);
+      call.onFailure(Failure.NEVER_SENT, now);
+      return;
+    }
+    Preface server = peer;
+    if (server != null && call.length() > server.maxMessageBytes()) {
+      wheel.remove(call);
+      String reason =
+          "the request has "
+              + call.length()
+              + " bytes, the server accepts "
+              + server.maxMessageBytes();
+      call.onFailure(Failure.rejected(StatusCode.OUT_OF_RANGE, reason), now);
+      return;
+    }
+    if (isPostponed(call, call.length())) {
+      call.hold();
+      oneWays += oneWay ? 1 : 0;
+      return;
+    }
+    RemoteMethod method = call.method();
+    announce(method);
+    int stream = ++lastStream;
+    int flags = 0;
+    ByteOutput out = beginFrame();
+    out.writeVarint(method.number());
+    out.writeVarint(Math.max(left / 1_000, 1));
+    if (!call.metadata().asMap().isEmpty()) {
+      flags = FrameLayout.METADATA;
+      metadataFormat.write(call.metadata(), out);
+    }
+    if (oneWay && (server == null || server.maxOneWay() == 0)) {
+      flags |= FrameLayout.ONE_WAY;
+      call.onResult(new ByteInput(call.message(), 0, 0), now); // there will be no response
+    } else {
+      call.stream = stream;
+      streams.put(stream, call);
+      oneWays += oneWay ? 1 : 0;
+    }
+    endFrame(FrameLayout.REQUEST, flags, method.codecId(), stream, call.message(), call.length());
+    if (stream == Integer.MAX_VALUE) {
+      draining = true; // the numbers are used up
+      link.retire(this, true);
+    }
+  }
+
+  @Override
+  protected void transmitPostponed(ClientCall call) {
+    oneWays -= call.isOneWay() ? 1 : 0; // counted again when it is sent
+    transmit(call);
+  }
+
+  private void announce(RemoteMethod method) {
+    int number = method.number();
+    if (!announced.get(number)) {
+      announced.set(number);
+      ByteOutput out = beginFrame();
+      out.writeVarint(number);
+      out.writeText(method.name());
+      endFrame(FrameLayout.METHOD, 0, 0);
+    }
+  }
+
+  @Override
+  public void onFrame(int type, int flags, int codec, int stream, ByteInput body)
+      throws ProtocolException {
+    lastReadNanos = now;
+    if (type == FrameLayout.RESPONSE || type == FrameLayout.FAILURE || type == FrameLayout.DATA) {
+      onResult(type, flags, stream, body);
+    } else if (type == FrameLayout.PONG) {
+      onPong();
+    } else if (type == FrameLayout.GOAWAY) {
+      onGoAway(body);
+    } else {
+      onCommonFrame(type, flags, body);
+    }
+  }
+
+  private void onResult(int type, int flags, int stream, ByteInput body) throws ProtocolException {
+    ClientCall call = streams.get(stream);
+    if (call == null) {
+      if (stream <= 0 || stream > lastStream) {
+        throw new ProtocolException("a response to call " + stream + " of " + lastStream);
+      }
+      return; // the caller has given up meanwhile
+    }
+    useful = true;
+    if ((flags & FrameLayout.MORE) != 0 || type == FrameLayout.DATA) {
+      ByteOutput partial = partials.get(stream);
+      if (partial == null) {
+        if (type == FrameLayout.DATA) {
+          throw new ProtocolException("the response to call " + stream + " has no beginning");
+        }
+        partial = new ByteOutput(2 * body.remaining());
+        partials.put(stream, partial);
+      }
+      append(partial, body);
+      if ((flags & FrameLayout.MORE) != 0) {
+        return;
+      }
+      ByteOutput unused = partials.remove(stream);
+      body.reset(partial.array(), 0, partial.size());
+    }
+    streams.remove(stream);
+    oneWays -= call.isOneWay() ? 1 : 0;
+    wheel.remove(call);
+    if (type == FrameLayout.FAILURE) {
+      boolean maybeExecuted = (flags & FrameLayout.NOT_EXECUTED) == 0;
+      call.onFailure(Failure.read(body, maybeExecuted), now);
+    } else {
+      call.onResult(body, now);
+    }
+  }
+
+  private void onPong() {
+    pingNanos = 0;
+    checking = false;
+  }
+
+  private void onGoAway(ByteInput body) {
+    lastExecuted = body.readInt();
+    StatusCode code = StatusCodes.of(body.readByte());
+    goAwayReason = code + ": " + body.readText();
+    draining = true;
+    link.retire(this, code == StatusCode.UNAVAILABLE);
+    if (code != StatusCode.UNAVAILABLE) {
+      LOG.warn("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
+    }
+  }
+
+  @Override
+  protected void onPing(ByteInput body) {
+    long id = body.readLong();
+    beginFrame().writeLong(id);
+    endFrame(FrameLayout.PONG, 0, 0);
+  }
+
+  @Override
+  public void onDeadline(ClientCall call) {
+    now = ticker.getAsLong();
+    boolean sent = cancel(call);
+    if (!sent) {
+      boolean unused = waiting.remove(call);
+    }
+    call.onFailure(sent ? Failure.NO_RESPONSE : Failure.NEVER_SENT, now);
+    connection.flush();
+  }
+
+  @Override
+  public void forget(ClientCall call) {
+    runInThread(() -> {
+      cancel(call);
+      turn();
+    });
+  }
+
+  /** Cancels a call at the server, if it was sent. Otherwise it is dropped when its turn comes. */
+  @SuppressWarnings("ReferenceEquality") // the stream may belong to another call
+  private boolean cancel(ClientCall call) {
+    if (call.stream == 0 || streams.get(call.stream) != call) {
+      return false;
+    }
+    streams.remove(call.stream);
+    ByteOutput unused = partials.remove(call.stream);
+    wheel.remove(call);
+    dropFragments(call.stream);
+    beginFrame();
+    endFrame(FrameLayout.CANCEL, 0, call.stream);
+    return true;
+  }
+
+  /** Ends all calls and the connection. Called by any thread. */
+  void shutDown() {
+    runInThread(() -> {
+      now = ticker.getAsLong();
+      for (ClientCall call = streams.removeAny(); call != null; call = streams.removeAny()) {
+        wheel.remove(call);
+        call.onFailure(Failure.CLOSED, now);
+      }
+      draining = true;
+      turn();
+    });
+  }
+
+  @Override
+  protected void onEnd(@Nullable IOException cause) {
+    if (!closed) {
+      closed = true;
+      if (heartbeat != null) {
+        heartbeat.cancel(false);
+      }
+      link.onClosed(this, failure != null ? failure : failureOf(cause), useful);
+    }
+    String reason = "the connection was lost" + (goAwayReason == null ? "" : ", " + goAwayReason);
+    // A client that is closed by a callback may end its connections before it ends their calls.
+    Failure lost = dispatcher.isClosed() ? Failure.CLOSED : Failure.lost(true, reason, cause);
+    for (ClientCall call = streams.removeAny(); call != null; call = streams.removeAny()) {
+      wheel.remove(call);
+      if (call.stream > lastExecuted) {
+        call.stream = 0;
+        move(call);
+      } else {
+        call.onFailure(lost, now);
+      }
+    }
+    waiting.addAll(waitingOneWay);
+    waitingOneWay.clear();
+    for (ClientCall call = waiting.poll(); call != null; call = waiting.poll()) {
+      move(call);
+    }
+    for (ClientCall call = poll(); call != null; call = poll()) {
+      move(call);
+    }
+  }
+
+  /** Returns what the operator should know about the end of the connection, or null. */
+  private @Nullable String failureOf(@Nullable IOException cause) {
+    String message = cause == null ? null : cause.getMessage();
+    String seen = cause == null || message != null ? message : cause.toString();
+    boolean openedInVain = heartbeat != null && peer == null;
+    return openedInVain
+        ? ENDED_WITHOUT_PREFACE + (seen == null ? "" : " (" + seen + ")") + "; does it expect TLS?"
+        : seen;
+  }
+
+  @Override
+  protected void onRejected(ClientCall call) {
+    call.abandon(Failure.rejected(StatusCode.CANCELLED, "the client was closed"));
+  }
+
+  /**
+   * Returns the number of calls that were sent and have not ended; an estimate in other threads.
+   */
+  int inFlight() {
+    return streams.size();
+  }
+}

@@ -1,0 +1,253 @@
+package io.ashlar.rpc.client;
+
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.hedge.Hedge;
+import io.ashlar.resilience.hedge.HedgeBuilder;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.retry.RetryBuilder;
+import io.ashlar.rpc.ClientInterceptor;
+import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.call.CallScope;
+import io.ashlar.rpc.call.CallStats;
+import io.ashlar.rpc.call.CallStyle;
+import io.ashlar.rpc.call.CallThreads;
+import io.ashlar.rpc.call.MethodSignature;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the invocations of a client's proxies into calls. Thread-safe. */
+public final class ClientEngine {
+  private final ClientSettings settings;
+  private final Transport transport;
+  private final ClientInterceptor[] interceptors;
+
+  /** Completes futures; null if the connection's thread does. */
+  private final @Nullable Executor callbacks;
+
+  private final Dispatcher dispatcher;
+  private final FurtherAttempts attempts;
+  private final OneWayRoom oneWayRoom;
+  private final Map<Class<?>, Object> proxies = new ConcurrentHashMap<>();
+
+  /** Guarded by itself. The index of a method is its number on every connection. */
+  private final List<RemoteMethod> methods = new ArrayList<>();
+
+  /** Guarded by the methods. */
+  private final List<BiConsumer<String, CallStats>> listeners = new ArrayList<>();
+
+  /** Creates a client, which begins to connect. */
+  public ClientEngine(ClientSettings settings) {
+    this.settings = settings;
+    String name = "rpc-" + settings.name();
+    this.transport =
+        Objects.requireNonNullElseGet(
+            settings.transport(), () -> TcpTransport.builder().name(name).build());
+    this.interceptors = settings.interceptors().toArray(ClientInterceptor[]::new);
+    this.callbacks =
+        settings.nonBlocking()
+            ? null
+            : Objects.requireNonNullElseGet(settings.executor(), () -> CallThreads.create(name));
+    this.oneWayRoom = new OneWayRoom(transport);
+    this.dispatcher = new Dispatcher(transport, settings);
+    this.attempts = new FurtherAttempts(dispatcher, newRetry(name), newHedge(name));
+  }
+
+  private Retry newRetry(String name) {
+    RetryBuilder defaults =
+        Retry.builder()
+            .name(name)
+            .backoff(Backoff.fullJitter(Duration.ofMillis(10), Duration.ofSeconds(1)))
+            .ticker(settings.ticker())
+            .random(settings.random())
+            .scheduler(transport.executor());
+    return settings
+        .retrying()
+        .apply(defaults)
+        .retryIf(failure -> failure instanceof RpcException e && e.isRepeatable())
+        .build();
+  }
+
+  private @Nullable Hedge newHedge(String name) {
+    UnaryOperator<HedgeBuilder> options = settings.hedging();
+    return options == null
+        ? null
+        : options
+            .apply(Hedge.builder(transport.executor()).name(name).ticker(settings.ticker()))
+            .build();
+  }
+
+  /** Returns the proxy of a service. */
+  public Object service(Class<?> service) {
+    Object known = proxies.get(service);
+    return known != null ? known : proxies.computeIfAbsent(service, this::newProxy);
+  }
+
+  private Object newProxy(Class<?> service) {
+    Map<String, RemoteMethod> remote = new HashMap<>();
+    synchronized (methods) {
+      for (MethodSignature signature : MethodSignature.of(service)) {
+        RemoteMethod method =
+            new RemoteMethod(signature, methods.size(), settings.codec(), callbacks);
+        methods.add(method);
+        listeners.forEach(listener -> listener.accept(method.name(), method.stats()));
+        remote.put(signature.name(), method);
+      }
+    }
+    return Proxy.newProxyInstance(
+        service.getClassLoader(),
+        new Class<?>[] {service},
+        new ServiceProxy(service, this, remote));
+  }
+
+  /** Shows a listener the statistics of the methods of all proxies, also of later ones. */
+  public void follow(BiConsumer<String, CallStats> listener) {
+    synchronized (methods) {
+      listeners.add(listener);
+      methods.forEach(method -> listener.accept(method.name(), method.stats()));
+    }
+  }
+
+  /** Makes a call. If it is asynchronous, every failure is one of its future. */
+  @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the caller
+  @Nullable Object invoke(RemoteMethod method, @Nullable Object @Nullable [] arguments) {
+    if (method.style() != CallStyle.ASYNC) {
+      return intercept(method, arguments);
+    }
+    try {
+      return intercept(method, arguments);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private @Nullable Object intercept(RemoteMethod method, @Nullable Object @Nullable [] arguments) {
+    if (interceptors.length == 0) {
+      return call(method, arguments, Metadata.empty());
+    }
+    InterceptedCall intercepted = new InterceptedCall(method.name());
+    try {
+      for (ClientInterceptor interceptor : interceptors) {
+        interceptor.beforeCall(intercepted);
+      }
+      Object result = call(method, arguments, intercepted.metadata());
+      if (result instanceof CompletableFuture<?> future) {
+        intercepted.observe(future);
+      } else {
+        intercepted.end(null);
+      }
+      return result;
+    } catch (Throwable e) {
+      intercepted.end(e);
+      throw e;
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // as above
+  private @Nullable Object call(
+      RemoteMethod method, @Nullable Object @Nullable [] arguments, Metadata own) {
+    CallScope parent = CallScope.current();
+    Metadata metadata = parent == null ? own : parent.inherit(own);
+    ByteOutput message = method.encode(arguments);
+    long start = dispatcher.now();
+    long deadline = start + timeLeftNanos();
+    if (method.style() == CallStyle.ASYNC) {
+      return start(
+          new FutureCall(dispatcher, attempts, method, message, metadata, start, deadline));
+    }
+    if (method.style() == CallStyle.BLOCKING) {
+      return await(new BlockingCall(dispatcher, method, message, metadata, start, deadline));
+    }
+    OneWayCall call =
+        new OneWayCall(dispatcher, oneWayRoom, method, message, metadata, start, deadline);
+    oneWayRoom.enter(call);
+    dispatcher.dispatch(call);
+    return null;
+  }
+
+  /** Returns how long a call that begins now may take. */
+  private long timeLeftNanos() {
+    Deadline outer = Deadline.current();
+    return outer == null
+        ? settings.timeoutNanos()
+        : Math.min(settings.timeoutNanos(), outer.leftNanos());
+  }
+
+  /** Makes a call and waits for its result. */
+  private @Nullable Object await(BlockingCall call) {
+    if (transport.isTransportThread()) {
+      throw new IllegalStateException(
+          call.method().name()
+              + " would block a transport's thread; use a method that returns a CompletionStage");
+    }
+    if (attempts.areHedged(call.method())) {
+      return attempts.awaitHedged(call);
+    }
+    dispatcher.begin(call);
+    byte[] result;
+    try {
+      result = call.await();
+      attempts.onSuccess();
+    } catch (RpcException e) {
+      result = attempts.repeat(call, e);
+    }
+    return call.readResult(new ByteInput(result, 0, result.length));
+  }
+
+  /** Starts an asynchronous call. */
+  private CompletableFuture<@Nullable Object> start(FutureCall call) {
+    if (attempts.areHedged(call.method())) {
+      return attempts.hedge(call);
+    }
+    dispatcher.begin(call);
+    return call.future();
+  }
+
+  /** Returns the load balancer. */
+  public LoadBalancer balancer() {
+    return dispatcher.balancer();
+  }
+
+  /** Returns a line for each endpoint. */
+  public String describe() {
+    return dispatcher.describe();
+  }
+
+  /** Ends all calls, and closes what this client owns. */
+  public void close() {
+    if (dispatcher.isClosed()) {
+      return;
+    }
+    dispatcher.close();
+    attempts.close();
+    if (settings.transport() == null) {
+      transport.close();
+    }
+    if (settings.executor() == null && callbacks instanceof ExecutorService service) {
+      service.shutdown();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "RpcClient[" + settings.name() + "]";
+  }
+}

@@ -1,0 +1,262 @@
+package io.ashlar.rpc.client;
+
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.LoadBalancerBuilder;
+import io.ashlar.loadbalancer.NoEndpointException;
+import io.ashlar.network.Transport;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.CallScope;
+import io.ashlar.rpc.call.Failure;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes the calls of a client: asks the load balancer for an endpoint, keeps a link to each one,
+ * and parks the calls that find no connection. Thread-safe.
+ */
+final class Dispatcher implements ClientCall.Router {
+  /**
+   * How often a call may be handed on before it was sent; each time takes at least a round trip.
+   */
+  private static final int MAX_MOVES = 20;
+
+  private final Transport transport;
+  private final ScheduledExecutorService control;
+  private final ClientSettings settings;
+  private final LongSupplier ticker;
+  private final Map<String, EndpointLink> links = new ConcurrentHashMap<>();
+  private final LoadBalancer balancer;
+  private volatile boolean closed;
+
+  // The calls that wait for a connection are confined to the control thread.
+  private final ArrayDeque<ClientCall> waiting = new ArrayDeque<>();
+  private final DeadlineWheel wheel;
+
+  Dispatcher(Transport transport, ClientSettings settings) {
+    this.transport = transport;
+    this.control = transport.executor();
+    this.settings = settings;
+    this.ticker = settings.ticker();
+    this.wheel = new DeadlineWheel(control, ticker);
+    LoadBalancerBuilder defaults =
+        LoadBalancer.builder()
+            .name(settings.name())
+            .ticker(ticker)
+            .random(settings::random)
+            .source(observed(settings.source()));
+    this.balancer = settings.balancing().apply(defaults).build();
+  }
+
+  @Override
+  public long now() {
+    return ticker.getAsLong();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  LoadBalancer balancer() {
+    return balancer;
+  }
+
+  /** Starts an attempt. Within a handler, it ends when the handler's own call is cancelled. */
+  void begin(ClientCall call) {
+    CallScope parent = call.parent();
+    if (parent != null) {
+      parent.addChild(call);
+    }
+    dispatch(call);
+  }
+
+  /** Gives a call to a connection, now or when there is one. Called by any thread. */
+  void dispatch(ClientCall call) {
+    if (closed) {
+      call.abandon(Failure.rejected(StatusCode.CANCELLED, "the client is closed"));
+    } else if (call.moves > MAX_MOVES) {
+      call.abandon(
+          Failure.lost(false, call.moves + " connections were closed before the call", null));
+    } else {
+      ClientConnection connection = choose(call);
+      TriedEndpoints tried = call.tried();
+      if (connection != null) {
+        connection.enqueue(call);
+      } else if (tried != null && tried.allowsOnlyOthers() && tried.isBegun()) {
+        call.abandon(Failure.lost(false, "there is no other server for a further attempt", null));
+      } else {
+        park(call);
+      }
+    }
+  }
+
+  private @Nullable ClientConnection choose(ClientCall call) {
+    try {
+      Lease lease = lease(call.tried());
+      ClientConnection ready = link(lease.endpoint()).ready();
+      if (ready == null) {
+        // No failure: the endpoint must get calls as soon as it has a connection again.
+        lease.close(Outcome.NONE);
+        TriedEndpoints tried = call.tried();
+        boolean onlyOthers = tried != null && tried.allowsOnlyOthers();
+        lease =
+            balancer.lease(
+                other -> isReady(other) && !(onlyOthers && tried != null && tried.contains(other)));
+        ready = link(lease.endpoint()).ready();
+        if (ready == null) {
+          lease.close(Outcome.NONE);
+          return null;
+        }
+      }
+      call.assign(lease, ready);
+      return ready;
+    } catch (NoEndpointException e) {
+      return null;
+    }
+  }
+
+  private Lease lease(@Nullable TriedEndpoints tried) {
+    if (tried == null) {
+      return balancer.lease();
+    }
+    try {
+      return balancer.lease(endpoint -> !tried.contains(endpoint));
+    } catch (NoEndpointException e) {
+      if (tried.allowsOnlyOthers()) {
+        throw e;
+      }
+      return balancer.lease();
+    }
+  }
+
+  private boolean isReady(Endpoint endpoint) {
+    EndpointLink link = links.get(endpoint.id());
+    return link != null && link.ready() != null;
+  }
+
+  private EndpointLink link(Endpoint endpoint) {
+    EndpointLink known = links.get(endpoint.id());
+    return known != null ? known : links.computeIfAbsent(endpoint.id(), id -> newLink(endpoint));
+  }
+
+  private EndpointLink newLink(Endpoint endpoint) {
+    EndpointLink link = new EndpointLink(this, endpoint, transport, settings, settings.random());
+    boolean unused = execute(link::open);
+    return link;
+  }
+
+  private void park(ClientCall call) {
+    boolean accepted =
+        execute(() -> {
+          ClientConnection connection = call.hasEnded() || closed ? null : choose(call);
+          if (connection != null) {
+            connection.enqueue(call);
+          } else if (closed) {
+            dispatch(call);
+          } else if (!call.hasEnded()) {
+            waiting.add(call);
+            wheel.add(call, call.deadlineNanos());
+          }
+        });
+    if (!accepted) {
+      call.abandon(Failure.rejected(StatusCode.CANCELLED, "the transport is closed"));
+    }
+  }
+
+  /** Dispatches the calls that wait for a connection. Called by the control thread. */
+  void admitWaiting() {
+    int count = waiting.size();
+    for (int i = 0; i < count; i++) {
+      ClientCall call = waiting.remove();
+      wheel.remove(call);
+      if (!call.hasEnded()) {
+        dispatch(call);
+      }
+    }
+  }
+
+  @Override
+  public void onDeadline(ClientCall call) {
+    boolean unused = waiting.remove(call);
+    call.onFailure(notConnected(), now());
+  }
+
+  @Override
+  public Failure notConnected() {
+    String reason = links.isEmpty() ? "no endpoint is known" : "no connection: " + describe();
+    return Failure.lost(false, reason.replace('\n', ';'), null);
+  }
+
+  /** Returns a source that also tells this client, which connects to new endpoints in advance. */
+  private EndpointSource observed(EndpointSource source) {
+    return listener ->
+        source.subscribe(endpoints -> {
+          listener.accept(endpoints);
+          boolean unused = execute(() -> onEndpoints(endpoints));
+        });
+  }
+
+  private void onEndpoints(List<Endpoint> endpoints) {
+    if (closed) {
+      return;
+    }
+    Set<String> listed = new HashSet<>();
+    for (Endpoint endpoint : endpoints) {
+      listed.add(endpoint.id());
+      EndpointLink known = links.get(endpoint.id());
+      if (known != null && !known.endpoint().address().equals(endpoint.address())) {
+        links.remove(endpoint.id());
+        known.remove();
+      }
+      EndpointLink unused = link(endpoint);
+    }
+    links.forEach((id, link) -> {
+      if (!listed.contains(id)) {
+        links.remove(id);
+        link.remove();
+      }
+    });
+    admitWaiting();
+  }
+
+  /** Runs a task in the control thread; returns false if the transport is closed. */
+  boolean execute(Runnable task) {
+    try {
+      control.execute(task);
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
+  }
+
+  /** Returns a line for each endpoint. */
+  String describe() {
+    return links.values().stream()
+        .map(EndpointLink::describe)
+        .sorted()
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Ends all calls and connections. */
+  void close() {
+    closed = true;
+    boolean unused =
+        execute(() -> {
+          links.values().forEach(EndpointLink::shutDown);
+          admitWaiting();
+        });
+    balancer.close();
+  }
+}

@@ -1,0 +1,245 @@
+package io.ashlar.rpc.client;
+
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.network.Transport;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.rpc.call.HostAndPort;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The way to one endpoint: opens connections, and opens them again.
+ *
+ * <p>While an endpoint is listed, the link has a connection or tries to get one, with a back-off
+ * that grows with each failure. Only a response to a call ends the row of failures. A server that
+ * accepts connections and fails immediately would otherwise see a new one every few milliseconds.
+ *
+ * <p>Apart from the current connection, the state is confined to the client's control thread.
+ */
+final class EndpointLink {
+  private static final Logger LOG = LoggerFactory.getLogger(EndpointLink.class);
+  private static final Backoff BACKOFF =
+      Backoff.equalJitter(Duration.ofMillis(50), Duration.ofSeconds(5));
+
+  private final Dispatcher dispatcher;
+  private final Endpoint endpoint;
+  private final Transport transport;
+  private final ClientSettings settings;
+  private final ScheduledExecutorService control;
+  private final RandomGenerator random;
+
+  /** Thousandths by which the connections of this link live longer than others. */
+  private final int ageShare;
+
+  /** The connection for new calls. Set by the control thread, cleared by any thread. */
+  private final AtomicReference<@Nullable ClientConnection> ready = new AtomicReference<>();
+
+  private volatile String lastFailure = "the first attempt is running";
+  private @Nullable ClientConnection candidate;
+  private boolean resting;
+  private int failures;
+  private boolean removed;
+  private long lastDelay;
+
+  EndpointLink(
+      Dispatcher dispatcher,
+      Endpoint endpoint,
+      Transport transport,
+      ClientSettings settings,
+      RandomGenerator random) {
+    this.dispatcher = dispatcher;
+    this.endpoint = endpoint;
+    this.transport = transport;
+    this.settings = settings;
+    this.control = transport.executor();
+    this.random = random;
+    this.ageShare = random.nextInt(201) - 100;
+  }
+
+  Endpoint endpoint() {
+    return endpoint;
+  }
+
+  Dispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  /** Returns the connection for new calls, or null. */
+  @Nullable ClientConnection ready() {
+    return ready.get();
+  }
+
+  /** Returns the age at which a connection is replaced: 10 % more or less, so that not all are. */
+  long maxAgeNanos() {
+    return settings.maxAgeNanos() / 1_000 * (1_000 + ageShare);
+  }
+
+  private String address() {
+    return HostAndPort.of(endpoint.address());
+  }
+
+  /**
+   * The server has accepted a connection, which is not enough: any process may have done so. What
+   * is known from an earlier connection tells more.
+   */
+  void onAccepted() {
+    if (!lastFailure.startsWith(ClientConnection.ENDED_WITHOUT_PREFACE)) {
+      lastFailure = "it has accepted a connection and sent no preface; is it an RPC server?";
+    }
+  }
+
+  /** Opens a connection unless there is one. Called by the control thread. */
+  void open() {
+    if (removed || ready.get() != null || candidate != null || resting) {
+      return;
+    }
+    connect();
+  }
+
+  private void connect() {
+    try {
+      transport.connect(
+          endpoint.address(),
+          connection -> {
+            ClientConnection opening = new ClientConnection(this, connection, settings);
+            candidate = opening;
+            return opening;
+          });
+    } catch (IllegalStateException e) {
+      removed = true; // the transport was closed
+    }
+  }
+
+  /** A connection has been greeted by its server. */
+  void onReady(ClientConnection connection) {
+    boolean unused =
+        dispatcher.execute(() -> {
+          if (candidate == connection) {
+            candidate = null;
+          }
+          if (removed || connection.hasEnded()) {
+            connection.drain();
+            return;
+          }
+          if (failures > 0) {
+            LOG.info("connected with {} after {} attempts", address(), failures + 1);
+          }
+          lastFailure = "the last connection has ended"; // earlier failures explain no later one
+          ClientConnection previous = ready.getAndSet(connection);
+          if (previous != null) {
+            previous.drain();
+          }
+          dispatcher.admitWaiting();
+        });
+  }
+
+  /** Opens another connection, which will take the place of this one. */
+  void replace(ClientConnection connection) {
+    boolean unused =
+        dispatcher.execute(() -> {
+          if (ready.get() == connection && candidate == null && !removed && !resting) {
+            connect();
+          }
+        });
+  }
+
+  /**
+   * Gives no more calls to a connection that is about to end.
+   *
+   * @param reopens whether to open another one immediately, without a back-off
+   */
+  void retire(ClientConnection connection, boolean reopens) {
+    if (ready.compareAndSet(connection, null) && reopens) {
+      boolean unused = dispatcher.execute(this::open);
+    }
+  }
+
+  /**
+   * A connection has ended.
+   *
+   * @param reason explains it to people; null if both sides wanted it
+   * @param useful whether it has brought the response to a call
+   */
+  void onClosed(ClientConnection connection, @Nullable String reason, boolean useful) {
+    ready.compareAndSet(connection, null);
+    boolean unused = dispatcher.execute(() -> onLoss(connection, reason, useful));
+  }
+
+  private void onLoss(ClientConnection connection, @Nullable String reason, boolean useful) {
+    if (candidate == connection) {
+      candidate = null;
+    }
+    if (reason != null) {
+      lastFailure = reason;
+    }
+    if (removed) {
+      return;
+    }
+    if (useful) {
+      failures = 0;
+      lastDelay = 0;
+      open();
+      return;
+    }
+    failures++;
+    if ((failures & (failures - 1)) == 0) {
+      LOG.info("no connection with {} after {} attempts: {}", address(), failures, lastFailure);
+    }
+    lastDelay = BACKOFF.nanos(failures, lastDelay, random);
+    resting = true;
+    try {
+      ScheduledFuture<?> unused =
+          control.schedule(
+              () -> {
+                resting = false;
+                open();
+              },
+              lastDelay,
+              TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      removed = true; // the transport was closed
+    }
+  }
+
+  /**
+   * The endpoint is listed no more: calls that were sent still end. Called by the control thread.
+   */
+  void remove() {
+    removed = true;
+    ClientConnection last = ready.getAndSet(null);
+    if (last != null) {
+      last.drain();
+    }
+  }
+
+  /** The client is being closed. Called by the control thread. */
+  void shutDown() {
+    removed = true;
+    ClientConnection last = ready.getAndSet(null);
+    if (last != null) {
+      last.shutDown();
+    }
+    if (candidate != null) {
+      candidate.shutDown();
+    }
+  }
+
+  /** Returns one line for people. */
+  String describe() {
+    ClientConnection present = ready.get();
+    return (endpoint.id().equals(address()) ? "" : endpoint.id() + " at ")
+        + address()
+        + ": "
+        + (present != null
+            ? "connected, " + present.inFlight() + " calls in flight"
+            : "not connected: " + lastFailure);
+  }
+}

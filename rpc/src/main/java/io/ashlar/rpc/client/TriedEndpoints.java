@@ -1,0 +1,66 @@
+package io.ashlar.rpc.client;
+
+import io.ashlar.loadbalancer.Endpoint;
+import java.util.HashSet;
+import java.util.Set;
+
+/** The endpoints that the attempts of one call went to. Thread-safe, because hedges overlap. */
+final class TriedEndpoints {
+  private final long startNanos;
+  private final Set<String> ids = new HashSet<>();
+  private int attempts;
+  private boolean racing;
+
+  private TriedEndpoints(long startNanos, int attempts, boolean racing) {
+    this.startNanos = startNanos;
+    this.attempts = attempts;
+    this.racing = racing;
+  }
+
+  /** Begins with the endpoint of a first attempt, or with none if it had no connection. */
+  static TriedEndpoints after(ClientCall first) {
+    TriedEndpoints tried = new TriedEndpoints(first.startNanos(), first.attempt(), false);
+    Endpoint endpoint = first.endpoint();
+    if (endpoint != null) {
+      tried.add(endpoint);
+    }
+    return tried;
+  }
+
+  /** Returns an empty set for attempts that overlap: a slow server must not get the second one. */
+  static TriedEndpoints ofHedge(ClientCall template) {
+    return new TriedEndpoints(template.startNanos(), 0, true);
+  }
+
+  /** Returns when the first attempt began. */
+  long startNanos() {
+    return startNanos;
+  }
+
+  /** Whether an attempt without another endpoint fails, instead of going to one that was tried. */
+  synchronized boolean allowsOnlyOthers() {
+    return racing;
+  }
+
+  /** All hedges have failed: the next attempt is alone. */
+  synchronized void endRace() {
+    racing = false;
+  }
+
+  synchronized void add(Endpoint endpoint) {
+    ids.add(endpoint.id());
+  }
+
+  synchronized boolean contains(Endpoint endpoint) {
+    return ids.contains(endpoint.id());
+  }
+
+  /** Whether an attempt has gone to an endpoint. */
+  synchronized boolean isBegun() {
+    return !ids.isEmpty();
+  }
+
+  synchronized int nextAttempt() {
+    return ++attempts;
+  }
+}

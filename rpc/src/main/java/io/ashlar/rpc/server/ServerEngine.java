@@ -1,0 +1,320 @@
+package io.ashlar.rpc.server;
+
+import io.ashlar.loadbalancer.policy.LoadMeter;
+import io.ashlar.loadbalancer.policy.LoadReport;
+import io.ashlar.network.Listener;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
+import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.rpc.ServerInterceptor;
+import io.ashlar.rpc.call.CallScope;
+import io.ashlar.rpc.call.CallStats;
+import io.ashlar.rpc.call.CallStyle;
+import io.ashlar.rpc.call.CallThreads;
+import io.ashlar.rpc.call.HostAndPort;
+import io.ashlar.rpc.wire.Preface;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Accepts the connections of a server, and drains them at the end. Thread-safe. */
+public final class ServerEngine {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerEngine.class);
+
+  /** How long the last bytes of a connection that is ended may take. */
+  private static final long LAST_BYTES_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final Transport transport;
+  private final boolean ownsTransport;
+  private final Executor executor;
+  private final boolean ownsExecutor;
+  private final boolean nonBlocking;
+  private final @Nullable LoadShedder shedder;
+  private final ServerInterceptor[] interceptors;
+  private final Map<String, ServedMethod> methods;
+  private final BooleanSupplier health;
+  private final LongSupplier ticker;
+  private final LoadMeter meter;
+  private volatile boolean measuring;
+  private final Preface preface;
+  private final long drainNanos;
+
+  /** In the order in which they came; guarded by itself. */
+  private final Set<ServerConnection> connections = new LinkedHashSet<>();
+
+  /** The one-way calls that are being executed. Their clients may have left. */
+  private final AtomicInteger oneWayCalls = new AtomicInteger();
+
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** Whether the drain time has passed, so that the server waits for one-way calls no longer. */
+  private volatile boolean overdue;
+
+  private final CountDownLatch drained = new CountDownLatch(1);
+  private final Listener listener;
+
+  public ServerEngine(ServerSettings settings) {
+    this.methods = settings.methods();
+    this.ownsTransport = settings.transport() == null;
+    this.transport =
+        Objects.requireNonNullElseGet(
+            settings.transport(), () -> TcpTransport.builder().name("rpc-server").build());
+    this.nonBlocking = settings.nonBlocking();
+    this.shedder = settings.shedder();
+    this.ownsExecutor = settings.executor() == null && !nonBlocking;
+    this.executor =
+        nonBlocking
+            ? Runnable::run
+            : Objects.requireNonNullElseGet(
+                settings.executor(), () -> CallThreads.create("rpc-handler"));
+    this.interceptors = settings.interceptors().toArray(ServerInterceptor[]::new);
+    this.health = settings.health();
+    this.ticker = settings.ticker();
+    this.meter = new LoadMeter(ticker);
+    this.preface = prefaceOf(settings, methods.values());
+    this.drainNanos = settings.drainTime().toNanos();
+    try {
+      this.listener =
+          transport.listen(
+              settings.listenAddress(), connection -> new ServerConnection(this, connection));
+    } catch (RuntimeException e) {
+      closeOwned();
+      throw e;
+    }
+    if (ownsTransport) {
+      Thread guard =
+          new Thread(this::awaitDrained, "rpc-server-" + listener.address().getPort() + "-open");
+      guard.setDaemon(false);
+      guard.start();
+    }
+  }
+
+  /** Only a server with one-way methods has a limit for them. */
+  private static Preface prefaceOf(ServerSettings settings, Collection<ServedMethod> methods) {
+    Preface limits = Preface.of(settings.maxMessageBytes(), settings.maxCalls());
+    return methods.stream().anyMatch(method -> method.style() == CallStyle.ONE_WAY)
+        ? limits.withOneWay(settings.maxCalls())
+        : limits;
+  }
+
+  /** Runs in the only thread of a server that is no daemon, and so keeps the process alive. */
+  private void awaitDrained() {
+    try {
+      drained.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns the local address. */
+  public InetSocketAddress address() {
+    return listener.address();
+  }
+
+  /** Returns a line for each method. */
+  public String describe() {
+    return new TreeMap<>(methods)
+        .values().stream()
+            .map(method ->
+                method.name()
+                    + ": "
+                    + method.stats().total()
+                    + " calls, "
+                    + method.stats().failures()
+                    + " failed")
+            .collect(Collectors.joining("\n"));
+  }
+
+  @Nullable ServedMethod method(String name) {
+    return methods.get(name);
+  }
+
+  /** Shows a listener the statistics of all methods. */
+  public void follow(BiConsumer<String, CallStats> listener) {
+    methods.forEach((name, method) -> listener.accept(name, method.stats()));
+  }
+
+  /** Returns whether the server takes calls. An exception of the check must end no connection. */
+  boolean isHealthy() {
+    try {
+      return !closed.get() && health.getAsBoolean();
+    } catch (Throwable e) {
+      LOG.error("the health check of {} failed", this, e);
+      return false;
+    }
+  }
+
+  public boolean isClosed() {
+    return closed.get();
+  }
+
+  /**
+   * Returns the load for a client that asks. From then on it is measured, which costs each call.
+   */
+  LoadReport measuredLoad() {
+    measuring = true;
+    return meter.report();
+  }
+
+  /**
+   * Counts a call that begins; returns the argument of {@link #end}, or -1 without measurements.
+   */
+  int begin() {
+    return measuring ? meter.begin() : -1;
+  }
+
+  void end(int before, long latencyNanos) {
+    if (before >= 0) {
+      meter.end(before, latencyNanos);
+    }
+  }
+
+  void beginOneWay() {
+    oneWayCalls.incrementAndGet();
+  }
+
+  void endOneWay() {
+    if (oneWayCalls.decrementAndGet() == 0) {
+      endIfDrained();
+    }
+  }
+
+  boolean isNonBlocking() {
+    return nonBlocking;
+  }
+
+  Executor executor() {
+    return executor;
+  }
+
+  @Nullable LoadShedder shedder() {
+    return shedder;
+  }
+
+  ServerInterceptor[] interceptors() {
+    return interceptors;
+  }
+
+  LongSupplier ticker() {
+    return ticker;
+  }
+
+  Preface preface() {
+    return preface;
+  }
+
+  void add(ServerConnection connection) {
+    synchronized (connections) {
+      connections.add(connection);
+    }
+    if (closed.get()) {
+      connection.beginShutdown();
+    }
+  }
+
+  void remove(ServerConnection connection) {
+    synchronized (connections) {
+      connections.remove(connection);
+    }
+    endIfDrained();
+  }
+
+  public List<ServerConnection> connections() {
+    synchronized (connections) {
+      return List.copyOf(connections);
+    }
+  }
+
+  /** Checks the connections first, because without them no further one-way call can begin. */
+  private void endIfDrained() {
+    if (closed.get()
+        && connections().isEmpty()
+        && (overdue || oneWayCalls.get() == 0)
+        && drained.getCount() > 0) {
+      drained.countDown();
+      closeOwned();
+    }
+  }
+
+  /** Drains the connections, and waits for that unless a handler or a transport calls it. */
+  public void close() {
+    if (closed.compareAndSet(false, true)) {
+      listener.close();
+      connections().forEach(ServerConnection::beginShutdown);
+      endIfDrained();
+      if (drained.getCount() > 0) {
+        endAfterDrainTime();
+      }
+    }
+    if (drained.getCount() > 0 && !transport.isTransportThread() && CallScope.current() == null) {
+      awaitEnd();
+    }
+  }
+
+  /**
+   * Ends the connections that remain then. This is never cancelled: without connections it does
+   * nothing, and Netty's threads reject a cancellation once they have ended.
+   */
+  private void endAfterDrainTime() {
+    try {
+      ScheduledFuture<?> unused =
+          transport
+              .executor()
+              .schedule(
+                  () -> {
+                    overdue = true;
+                    connections().forEach(ServerConnection::endShutdown);
+                    endIfDrained();
+                  },
+                  drainNanos,
+                  TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      // The last connection has ended meanwhile, and the transport with it.
+    }
+  }
+
+  private void awaitEnd() {
+    try {
+      if (!drained.await(drainNanos + LAST_BYTES_NANOS, TimeUnit.NANOSECONDS)) {
+        closeOwned();
+      }
+    } catch (InterruptedException e) {
+      closeOwned();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void closeOwned() {
+    if (ownsTransport) {
+      transport.close();
+    }
+    if (ownsExecutor && executor instanceof ExecutorService service) {
+      service.shutdown();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "RpcServer[" + HostAndPort.of(address()) + "]";
+  }
+}

@@ -1,0 +1,452 @@
+package io.ashlar.rpc.wire;
+
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.rpc.StatusCode;
+import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
+import org.jctools.queues.atomic.unpadded.MpscUnboundedAtomicUnpaddedArrayQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of the protocol that is the same on both sides.
+ *
+ * <p><b>Turns.</b> Any thread adds messages to a queue. The connection's thread takes all of them
+ * in one turn, writes them one after the other and flushes once. So the cost of waking the thread
+ * and of the system call is divided by the number of messages, which grows with the load. A turn is
+ * scheduled only if none is due: the flag {@code scheduled} is also set while frames are being
+ * read, because the end of the read batch is a turn anyway. A response that a callback produces
+ * then costs no wake-up at all.
+ *
+ * <p><b>Long messages</b> are divided into frames of 64 KiB. Those of several messages take turns,
+ * and short messages go first, so that a call of 32 bytes does not wait for a hundred megabytes.
+ *
+ * <p><b>Time.</b> The ticker is read once in each turn and each read batch.
+ *
+ * @param <T> the type of the queued messages
+ */
+public abstract class FramedConnection<T> implements ConnectionHandler, FrameReader.Sink {
+  private static final Logger LOG = LoggerFactory.getLogger(FramedConnection.class);
+  private static final int CHUNK = 64;
+
+  /**
+   * How many long messages are sent at a time, so that a receiver keeps no more unfinished ones.
+   */
+  protected static final int MAX_LONG = 4;
+
+  private static final byte[] NO_HEADER = new byte[FrameLayout.HEADER_SIZE];
+  private static final byte[] EMPTY = {};
+  private static final VarHandle SCHEDULED;
+
+  static {
+    try {
+      SCHEDULED =
+          MethodHandles.lookup().findVarHandle(FramedConnection.class, "scheduled", boolean.class);
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  /** The rest of a long message. */
+  private static final class Fragments {
+    final int codec;
+    final int stream;
+    final byte[] message;
+    final int length;
+    int position;
+
+    Fragments(int codec, int stream, byte[] message, int length, int position) {
+      this.codec = codec;
+      this.stream = stream;
+      this.message = message;
+      this.length = length;
+      this.position = position;
+    }
+  }
+
+  protected final Connection connection;
+  protected final LongSupplier ticker;
+  protected final Preface own;
+
+  private final MpscUnboundedAtomicUnpaddedArrayQueue<T> queue =
+      new MpscUnboundedAtomicUnpaddedArrayQueue<>(CHUNK);
+  private final Runnable turn = this::takeTurn;
+
+  /** Whether a turn is due, so that a thread that adds a message need not ask for one. */
+  @SuppressWarnings("unused") // accessed through SCHEDULED
+  private volatile boolean scheduled;
+
+  // The following are confined to the connection's thread.
+  private final FrameReader reader = new FrameReader();
+  private ByteOutput head = new ByteOutput(64);
+  private final ByteOutput trailer = new ByteOutput(FrameLayout.CHECKSUM_SIZE);
+  private final CRC32C checksum = new CRC32C();
+  private final ArrayDeque<Fragments> fragments = new ArrayDeque<>();
+
+  /** Long messages that wait until others are sent. */
+  private final ArrayDeque<T> postponed = new ArrayDeque<>();
+
+  private boolean checksums;
+  private boolean reading;
+  private boolean inTurn;
+  private boolean again;
+  private boolean ended;
+
+  /** The time at the beginning of the turn or of the read batch. */
+  protected long now;
+
+  /** The preface of the other side, once it has arrived. */
+  protected @Nullable Preface peer;
+
+  protected FramedConnection(
+      Connection connection, LongSupplier ticker, Preface own, boolean checksums) {
+    this.connection = connection;
+    this.ticker = ticker;
+    this.own = own;
+    this.checksums = checksums;
+    this.now = ticker.getAsLong();
+  }
+
+  /** Sends what can be sent now of the {@linkplain #poll queued} messages. */
+  protected abstract void transmitQueued();
+
+  /** Writes the frames of a message. */
+  protected abstract void transmit(T message);
+
+  /** Called when everything is sent that can be sent now. */
+  protected void afterTurn() {}
+
+  /** Returns whether the connection can be closed as soon as everything is sent. */
+  protected boolean isFinished() {
+    return false;
+  }
+
+  /** Answers the preface of the other side, whatever its version. */
+  protected abstract void greet();
+
+  /** The other side has sent its preface, and both have a version in common. */
+  protected abstract void onPreface();
+
+  /** The connection has ended. Called in its thread, again for messages that are added later. */
+  protected abstract void onEnd(@Nullable IOException cause);
+
+  /** Adds a message to be sent. Called by any thread. */
+  public final void enqueue(T message) {
+    queue.offer(message);
+    VarHandle.fullFence(); // the message must be visible to a turn that resets the flag now
+    if (!scheduled && SCHEDULED.compareAndSet(this, false, true)) {
+      try {
+        connection.executor().execute(turn);
+      } catch (RejectedExecutionException e) {
+        // The transport was closed, and with it the thread that would send or end the message.
+        scheduled = false;
+        onRejected(message);
+      }
+    }
+  }
+
+  /** The transport has no thread any more. Called by the thread that has added the message. */
+  protected abstract void onRejected(T message);
+
+  protected final @Nullable T poll() {
+    return queue.poll();
+  }
+
+  public final boolean hasEnded() {
+    return ended;
+  }
+
+  /** Runs a task in the connection's thread, unless the transport is closed. */
+  protected final void runInThread(Runnable task) {
+    try {
+      connection.executor().execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the transport of {} is closed", connection);
+    }
+  }
+
+  private void takeTurn() {
+    now = ticker.getAsLong();
+    turn();
+  }
+
+  /** Sends what is queued. A transport may report within a flush that it is writable again. */
+  protected final void turn() {
+    scheduled = false;
+    if (ended) {
+      onEnd(null);
+      return;
+    }
+    if (inTurn) {
+      again = true;
+      return;
+    }
+    inTurn = true;
+    try {
+      do {
+        again = false;
+        transmitQueued();
+        transmitFragments();
+        if (isFinished() && fragments.isEmpty() && postponed.isEmpty()) {
+          connection.close();
+        } else {
+          connection.flush();
+        }
+      } while (again);
+      afterTurn();
+    } finally {
+      inTurn = false;
+    }
+  }
+
+  private void transmitFragments() {
+    while (!fragments.isEmpty() && connection.isWritable()) {
+      Fragments next = fragments.remove();
+      int length = Math.min(FrameLayout.FRAGMENT, next.length - next.position);
+      boolean last = next.position + length == next.length;
+      beginFrame();
+      writeFrame(
+          FrameLayout.DATA,
+          last ? 0 : FrameLayout.MORE,
+          next.codec,
+          next.stream,
+          next.message,
+          next.position,
+          length);
+      next.position += length;
+      if (!last) {
+        fragments.add(next);
+      }
+      admitPostponed();
+    }
+    admitPostponed();
+  }
+
+  private void admitPostponed() {
+    while (fragments.size() < MAX_LONG && !postponed.isEmpty()) {
+      transmitPostponed(postponed.remove());
+    }
+  }
+
+  /** Writes the frames of a long message that has waited for others. */
+  protected void transmitPostponed(T message) {
+    transmit(message);
+  }
+
+  /** Returns whether a message has to wait for other long ones, after which it is transmitted. */
+  protected final boolean isPostponed(T message, int length) {
+    if (length <= FrameLayout.FRAGMENT / 2 || fragments.size() < MAX_LONG) {
+      return false;
+    }
+    postponed.add(message);
+    return true;
+  }
+
+  /** Returns how many messages wait for other long ones. */
+  protected final int countPostponed() {
+    return postponed.size();
+  }
+
+  /** Stops sending a message. */
+  protected final void dropFragments(int stream) {
+    fragments.removeIf(rest -> rest.stream == stream);
+  }
+
+  /** Adds a piece of a long message. */
+  protected final void append(ByteOutput partial, ByteInput piece) throws ProtocolException {
+    int length = piece.remaining();
+    if (partial.size() + length > own.maxMessageBytes()) {
+      throw new ProtocolException("a message has more than " + own.maxMessageBytes() + " bytes");
+    }
+    partial.writeBytes(piece.array(), piece.position(), length);
+  }
+
+  /** Returns whether frames are being read: what is written now is flushed soon. */
+  protected final boolean isInBatch() {
+    return reading;
+  }
+
+  /** Returns where to write what precedes the message in its first frame. */
+  protected final ByteOutput beginFrame() {
+    if (head.array().length > FrameLayout.FRAGMENT) {
+      head = new ByteOutput(64); // a long response was written here
+    }
+    head.clear();
+    head.writeBytes(NO_HEADER, 0, NO_HEADER.length);
+    return head;
+  }
+
+  /** Writes a frame without a message of its own. */
+  protected final void endFrame(int type, int flags, int stream) {
+    writeFrame(type, flags, 0, stream, EMPTY, 0, 0);
+  }
+
+  /** Writes a frame whose message was written behind what precedes it. */
+  protected final void endFrame(int type, int flags, int codec, int stream) {
+    writeFrame(type, flags, codec, stream, EMPTY, 0, 0);
+  }
+
+  /** Writes a message, or its beginning if it is long. */
+  protected final void endFrame(
+      int type, int flags, int codec, int stream, byte[] message, int length) {
+    int room = FrameLayout.FRAGMENT - (head.size() - FrameLayout.HEADER_SIZE);
+    if (length <= room) {
+      writeFrame(type, flags, codec, stream, message, 0, length);
+    } else {
+      writeFrame(type, flags | FrameLayout.MORE, codec, stream, message, 0, room);
+      fragments.add(new Fragments(codec, stream, message, length, room));
+    }
+  }
+
+  private void writeFrame(
+      int type, int flags, int codec, int stream, byte[] message, int offset, int length) {
+    byte[] first = head.array();
+    int size = head.size();
+    int body = size - FrameLayout.HEADER_SIZE + length;
+    if (!checksums) {
+      FrameLayout.writeHeader(first, body, type, flags, codec, stream);
+      connection.write(first, 0, size);
+      if (length > 0) {
+        connection.write(message, offset, length);
+      }
+      return;
+    }
+    FrameLayout.writeHeader(
+        first, body + FrameLayout.CHECKSUM_SIZE, type, flags | FrameLayout.CHECKSUM, codec, stream);
+    checksum.reset();
+    checksum.update(first, 0, size);
+    checksum.update(message, offset, length);
+    trailer.clear();
+    trailer.writeInt((int) checksum.getValue());
+    connection.write(first, 0, size);
+    connection.write(message, offset, length);
+    connection.write(trailer.array(), 0, trailer.size());
+  }
+
+  protected final void sendPreface() {
+    byte[] bytes = own.encode();
+    connection.write(bytes, 0, bytes.length);
+    connection.flush();
+  }
+
+  /** Ends the connection after telling the other side why. */
+  protected void goAway(StatusCode code, String reason) {
+    writeGoAway(lastReceivedStream(), code, reason);
+    connection.close();
+  }
+
+  /** Returns the last call of the other side that may have been executed. */
+  protected abstract int lastReceivedStream();
+
+  protected final void writeGoAway(int lastStream, StatusCode code, String reason) {
+    ByteOutput out = beginFrame();
+    out.writeInt(lastStream);
+    out.writeByte(StatusCodes.numberOf(code));
+    out.writeText(reason);
+    endFrame(FrameLayout.GOAWAY, 0, 0);
+  }
+
+  @Override
+  public final void onRead(ByteBuffer bytes) {
+    scheduled = true; // until the end of the batch
+    reading = true;
+    now = ticker.getAsLong();
+    try {
+      if (peer != null || readPreface(bytes)) {
+        reader.read(bytes, this);
+      }
+    } catch (ProtocolException | CodecException e) {
+      LOG.info("closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
+      goAway(StatusCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+    }
+    if (!connection.isOpen()) {
+      runInThread(turn); // instead of the end of the batch, which is not reported
+    }
+  }
+
+  private boolean readPreface(ByteBuffer bytes) throws ProtocolException {
+    if (isOther(bytes)) {
+      return false;
+    }
+    Preface received = Preface.read(bytes, own);
+    if (received == null) {
+      return false;
+    }
+    peer = received;
+    greet();
+    if (!own.isCompatibleWith(received)) {
+      throw new ProtocolException(
+          "no common version: "
+              + connection.remoteAddress()
+              + " speaks "
+              + received.oldest()
+              + " to "
+              + received.newest()
+              + ", this side "
+              + own.oldest()
+              + " to "
+              + own.newest());
+    }
+    onPreface();
+    return true;
+  }
+
+  /** Returns whether the first bytes belong to another protocol, which is dealt with elsewhere. */
+  protected boolean isOther(ByteBuffer bytes) {
+    return false;
+  }
+
+  @Override
+  public final boolean isReading() {
+    return connection.isOpen();
+  }
+
+  /** Deals with frames that are the same on both sides, and with unknown ones. */
+  protected final void onCommonFrame(int type, int flags, ByteInput body) throws ProtocolException {
+    if (type == FrameLayout.PING) {
+      onPing(body);
+    } else if (type != FrameLayout.PONG && (flags & FrameLayout.IGNORABLE) == 0) {
+      throw new ProtocolException("type=" + type + ", unknown or not allowed here");
+    }
+  }
+
+  protected abstract void onPing(ByteInput body) throws ProtocolException;
+
+  /** Answers frames with a checksum in the same way. */
+  protected final void noteChecksum(int flags) {
+    checksums |= (flags & FrameLayout.CHECKSUM) != 0;
+  }
+
+  @Override
+  public final void onReadComplete() {
+    reading = false;
+    turn();
+  }
+
+  @Override
+  public final void onWritable() {
+    turn();
+  }
+
+  @Override
+  public final void onClosed(@Nullable IOException cause) {
+    ended = true;
+    fragments.clear();
+    scheduled = false;
+    for (T message = postponed.poll(); message != null; message = postponed.poll()) {
+      queue.offer(message);
+    }
+    onEnd(cause);
+  }
+}

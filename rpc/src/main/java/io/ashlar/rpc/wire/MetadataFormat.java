@@ -1,0 +1,74 @@
+package io.ashlar.rpc.wire;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.rpc.Metadata;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Encodes or decodes the metadata of one connection. Consecutive calls usually have the same
+ * metadata, so the last value is kept in both forms. Confined to the connection's thread.
+ */
+public final class MetadataFormat {
+  private Metadata last = Metadata.empty();
+
+  /** The entries of the last value, without their length. */
+  private byte[] encoded = new byte[0];
+
+  /** Creates the format of a connection. */
+  public MetadataFormat() {}
+
+  /** Writes metadata. */
+  public void write(Metadata metadata, ByteOutput out) {
+    if (!metadata.equals(last)) {
+      ByteOutput entries = new ByteOutput(64);
+      metadata
+          .asMap()
+          .forEach((key, value) -> {
+            entries.writeText(key);
+            entries.writeText(value);
+          });
+      encoded = entries.toByteArray();
+      last = metadata;
+    }
+    out.writeVarint(encoded.length);
+    out.writeBytes(encoded, 0, encoded.length);
+  }
+
+  /** Reads metadata. The length is checked before anything is copied. */
+  public Metadata read(ByteInput in) {
+    long length = in.readVarint();
+    if (length < 0 || length > Metadata.MAX_BYTES || length > in.remaining()) {
+      throw new CodecException(
+          "metadata size " + length + " exceeds the frame or the maximum of " + Metadata.MAX_BYTES);
+    }
+    int start = in.position();
+    int end = start + (int) length;
+    if (!Arrays.equals(in.array(), start, end, encoded, 0, encoded.length)) {
+      last = decode(new ByteInput(in.array(), start, (int) length));
+      encoded = Arrays.copyOfRange(in.array(), start, end);
+    }
+    in.skip((int) length);
+    return last;
+  }
+
+  private static Metadata decode(ByteInput in) {
+    Map<String, String> entries = new LinkedHashMap<>();
+    while (in.remaining() > 0) {
+      String key = in.readText();
+      String value = in.readText();
+      if (key == null || value == null) {
+        throw new CodecException("the metadata have an invalid entry");
+      }
+      entries.put(key, value);
+    }
+    try {
+      return Metadata.of(entries);
+    } catch (IllegalArgumentException e) {
+      throw new CodecException("the metadata have an invalid entry", e);
+    }
+  }
+}
