@@ -10,8 +10,15 @@ package io.ashlar.storage.log;
  * @param stepBytes the number of bytes by which a full segment grows, at least 512. They are filled
  *     with zeros, so that most forces have no change of size to store
  * @param spares the maximum number of obsolete segments kept for reuse, at least 0
+ * @param segmentBytes the size at which the log rolls to the next segment, from 512 bytes to 2 GiB,
+ *     or {@link #NO_ROLLING}. A larger record gets a segment of its own
  */
-public record LogOptions(boolean mapped, int stepBytes, int spares) {
+public record LogOptions(boolean mapped, int stepBytes, int spares, long segmentBytes) {
+  /** The segment size of a log that rolls only when {@link WriteAheadLog#roll} is called. */
+  public static final long NO_ROLLING = Long.MAX_VALUE;
+
+  private static final long DEFAULT_SEGMENT = 64 << 20;
+  private static final long MAX_SEGMENT = 1L << 31;
   private static final int SMALLEST_STEP = 512;
   private static final int LARGEST_STEP = 1 << 30;
 
@@ -21,6 +28,7 @@ public record LogOptions(boolean mapped, int stepBytes, int spares) {
    * @param mapped whether to write through mapped memory
    * @param stepBytes the number of bytes by which a full segment grows, at least 512
    * @param spares the maximum number of obsolete segments kept for reuse, at least 0
+   * @param segmentBytes the size at which the log rolls, or {@link #NO_ROLLING}
    * @throws IllegalArgumentException if a number is out of range
    */
   public LogOptions {
@@ -31,23 +39,57 @@ public record LogOptions(boolean mapped, int stepBytes, int spares) {
     if (spares < 0) {
       throw new IllegalArgumentException("spares=" + spares + ", must be >= 0");
     }
+    if (segmentBytes < SMALLEST_STEP
+        || (segmentBytes > MAX_SEGMENT && segmentBytes != NO_ROLLING)) {
+      throw new IllegalArgumentException(
+          "segmentBytes="
+              + segmentBytes
+              + ", must be from "
+              + SMALLEST_STEP
+              + " to "
+              + MAX_SEGMENT);
+    }
+  }
+
+  /**
+   * Creates the options of a log whose owner decides when to roll.
+   *
+   * @param mapped whether to write through mapped memory
+   * @param stepBytes the number of bytes by which a full segment grows, at least 512
+   * @param spares the maximum number of obsolete segments kept for reuse, at least 0
+   * @throws IllegalArgumentException if a number is out of range
+   */
+  public LogOptions(boolean mapped, int stepBytes, int spares) {
+    this(mapped, stepBytes, spares, NO_ROLLING);
+  }
+
+  /**
+   * Returns these options with another segment size, and with steps that do not exceed it.
+   *
+   * @param bytes from 512 bytes to 2 GiB, or {@link #NO_ROLLING}
+   * @return the new options
+   * @throws IllegalArgumentException if the size is out of range
+   */
+  public LogOptions withSegmentBytes(long bytes) {
+    int step = (int) Math.max(SMALLEST_STEP, Math.min(stepBytes, bytes));
+    return new LogOptions(mapped, step, spares, bytes);
   }
 
   /**
    * Returns the options for records that must survive a kill of the process.
    *
-   * @return mapped memory, steps of 1 MiB, 4 spares
+   * @return mapped memory, steps of 1 MiB, 4 spares, segments of 64 MiB
    */
   public static LogOptions buffered() {
-    return new LogOptions(true, 1 << 20, 4);
+    return new LogOptions(true, 1 << 20, 4, DEFAULT_SEGMENT);
   }
 
   /**
    * Returns the options for records that must survive a power loss.
    *
-   * @return system calls, steps of 1 MiB, 4 spares
+   * @return system calls, steps of 1 MiB, 4 spares, segments of 64 MiB
    */
   public static LogOptions synced() {
-    return new LogOptions(false, 1 << 20, 4);
+    return new LogOptions(false, 1 << 20, 4, DEFAULT_SEGMENT);
   }
 }

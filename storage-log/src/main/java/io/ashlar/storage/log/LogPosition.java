@@ -1,5 +1,7 @@
 package io.ashlar.storage.log;
 
+import io.ashlar.storage.log.record.SegmentHeader;
+
 /**
  * Positions in a log of several segments. A position is one number that grows with the log: the
  * segment's number in the upper 32 bits, the offset in the lower 32.
@@ -9,6 +11,11 @@ public final class LogPosition {
 
   static long of(long segment, long offset) {
     return segment << 32 | offset;
+  }
+
+  /** Returns whether a position lies before the first record of its segment. */
+  static boolean beginsSegment(long position) {
+    return offset(position) == 0 || offset(position) == SegmentHeader.END;
   }
 
   /**

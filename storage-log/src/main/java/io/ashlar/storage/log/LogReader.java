@@ -7,7 +7,9 @@ import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.SegmentHeader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +20,18 @@ import org.jspecify.annotations.Nullable;
  * records were appended. A record is returned as soon as it was appended; it survives a power loss
  * only if its {@link #position} is at most {@link WriteAheadLog#synced}.
  *
+ * <p>A reader fails because of a release only if it has not read one of the released records.
+ *
  * <p>Used by one thread at a time.
  */
 public final class LogReader implements AutoCloseable {
   private final WriteAheadLog log;
   private final StoreDirectory directory;
 
-  /** The end of the last record returned. */
+  /** The end of the last record returned, or the position at which the reader began. */
+  private long returned;
+
+  /** Where the next record is looked for: {@link #returned}, or after notes that follow it. */
   private long position;
 
   /** The segment of {@link #position}, null until it is opened. */
@@ -46,6 +53,7 @@ public final class LogReader implements AutoCloseable {
     this.log = log;
     this.directory = directory;
     this.position = position;
+    returned = position;
   }
 
   /**
@@ -54,17 +62,55 @@ public final class LogReader implements AutoCloseable {
    * @return false if there is none yet
    * @throws StorageException if the record was released, or cannot be read
    * @throws CorruptionException if the record is damaged
-   * @throws IllegalStateException if the reader is closed
+   * @throws IllegalStateException if the reader or the log is closed
    */
   public boolean next() {
     if (closed) {
       throw new IllegalStateException("the reader is closed");
     }
-    try {
-      return advance();
-    } catch (CorruptionException e) {
-      requireKept(LogPosition.segment(position)); // Released records look like damage.
-      throw e;
+    log.requireOpen();
+    while (true) {
+      skipReleased();
+      try {
+        return advance();
+      } catch (StorageException e) {
+        if (position >= log.released().start()) {
+          throw e; // Otherwise the segment was released meanwhile, which looks like corruption.
+        }
+      }
+    }
+  }
+
+  /**
+   * Moves to the next record, and waits for it to be appended if necessary.
+   *
+   * @param maxWait the maximum time to wait
+   * @return false if no record was appended in that time
+   * @throws InterruptedException if the thread is interrupted while it waits
+   * @throws StorageException if the record was released, or cannot be read
+   * @throws CorruptionException if the record is damaged
+   * @throws IllegalStateException if the reader or the log is closed, also while the thread waits
+   */
+  public boolean next(Duration maxWait) throws InterruptedException {
+    long remainingNanos = TimeUnit.NANOSECONDS.convert(maxWait);
+    while (true) {
+      long seen = log.written();
+      if (next()) {
+        return true;
+      }
+      if (remainingNanos <= 0) {
+        return false;
+      }
+      remainingNanos = log.awaitGrowth(seen, remainingNanos);
+    }
+  }
+
+  private void skipReleased() {
+    Released released = log.released();
+    if (position < released.start()) {
+      released.requireKept(position);
+      closeFile();
+      position = released.start();
     }
   }
 
@@ -102,6 +148,7 @@ public final class LogReader implements AutoCloseable {
       return false;
     }
     record = Arrays.copyOfRange(from.bytes(), from.offset(), from.offset() + from.length());
+    returned = end;
     return true;
   }
 
@@ -115,11 +162,8 @@ public final class LogReader implements AutoCloseable {
     return fresh;
   }
 
-  /** Opens the segment of the position, or the next one if the position ends a released segment. */
+  /** Opens the segment of the position, or the next one if that segment was empty and is gone. */
   private ReadableFile openFirst() {
-    if (LogPosition.segment(position) == 0) {
-      position = LogPosition.of(directory.numbers(FileKind.LOG).get(0), 0);
-    }
     Path path = directory.log(LogPosition.segment(position));
     if (Files.exists(path)) {
       file = ReadableFile.open(path);
@@ -132,15 +176,11 @@ public final class LogReader implements AutoCloseable {
     return enter(next);
   }
 
-  private void requireKept(long segment) {
-    if (!Files.exists(directory.log(segment))) {
-      throw new StorageException(
-          "the log no longer has " + LogPosition.describe(position) + ": it was released", null);
-    }
-  }
-
   private CorruptionException damaged() {
-    return new CorruptionException("the log is damaged at " + LogPosition.describe(position));
+    return new CorruptionException(
+        "the log is damaged at "
+            + LogPosition.describe(position)
+            + ", or has no record that ends there");
   }
 
   /**
@@ -161,9 +201,7 @@ public final class LogReader implements AutoCloseable {
   private ReadableFile enter(long next) {
     ReadableFile opened = ReadableFile.open(directory.log(next));
     SegmentHeader header = new RecordReader(opened, next).header();
-    if (header == null
-        || header.previous() != LogPosition.segment(position)
-        || header.previousEnd() != LogPosition.offset(position)) {
+    if (header == null || !continuesFromPosition(header)) {
       opened.close();
       throw damaged();
     }
@@ -171,6 +209,12 @@ public final class LogReader implements AutoCloseable {
     file = opened;
     position = LogPosition.of(next, 0);
     return opened;
+  }
+
+  private boolean continuesFromPosition(SegmentHeader header) {
+    return header.previous() < LogPosition.segment(position)
+        ? file == null && LogPosition.beginsSegment(position)
+        : LogPosition.of(header.previous(), header.previousEnd()) == position;
   }
 
   /**
@@ -188,7 +232,7 @@ public final class LogReader implements AutoCloseable {
    * @return the position after the last record
    */
   public long position() {
-    return position;
+    return returned;
   }
 
   /** Closes the file. Idempotent. */

@@ -1,14 +1,16 @@
 package io.ashlar.storage.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.SteadyChannel;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.record.LogLayout;
 import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.SegmentHeader;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ public final class LogRecovery {
   private final long oldest;
   private final long durable;
   private final RecoveryMode mode;
-  private final RecordConsumer consumer;
+  private final PositionedRecordConsumer consumer;
 
   /** The existing segments, ascending. */
   private final List<Long> numbers;
@@ -53,12 +55,18 @@ public final class LogRecovery {
 
   private long end;
 
-  private LogRecovery(
+  /** The end of the segment before the last one that counts. */
+  private long previousEnd;
+
+  /** The position up to which the headers of these segments say that the log was durable. */
+  private long knownDurable;
+
+  LogRecovery(
       StoreDirectory directory,
       long oldest,
       long durable,
       RecoveryMode mode,
-      RecordConsumer consumer) {
+      PositionedRecordConsumer consumer) {
     this.directory = directory;
     this.oldest = oldest;
     this.durable = durable;
@@ -88,8 +96,34 @@ public final class LogRecovery {
       long durable,
       RecoveryMode mode,
       RecordConsumer consumer) {
-    LogRecovery recovery = new LogRecovery(directory, oldest, durable, mode, consumer);
-    return mode == RecoveryMode.SKIP_CORRUPT ? recovery.salvage() : recovery.replay();
+    LogRecovery recovery =
+        new LogRecovery(
+            directory,
+            oldest,
+            durable,
+            mode,
+            (position, bytes, offset, length) -> consumer.accept(bytes, offset, length));
+    Result result = recovery.read();
+    if (mode != RecoveryMode.SKIP_CORRUPT && !directory.isReadOnly()) {
+      recovery.putInOrder();
+    }
+    return result;
+  }
+
+  /** Passes the records to the consumer, and changes no file. */
+  Result read() {
+    return mode == RecoveryMode.SKIP_CORRUPT ? salvage() : replay();
+  }
+
+  /** Returns the last segment whose records count, or 0. */
+  long lastSegment() {
+    return replayed == 0 ? 0 : numbers.get(replayed - 1);
+  }
+
+  /** Lets {@link #putInOrder} remove the last segment, which has no records. */
+  void dropLastSegment() {
+    replayed--;
+    end = previousEnd;
   }
 
   private Result replay() {
@@ -99,11 +133,14 @@ public final class LogRecovery {
     for (long number : numbers) {
       try (ReadableFile file = ReadableFile.open(directory.log(number))) {
         RecordReader reader = new RecordReader(file, number);
-        if (!follows(reader.header(), previous)) {
+        SegmentHeader header = reader.header();
+        if (header == null || !follows(header, previous)) {
           break;
         }
+        previousEnd = end;
+        knownDurable = Math.max(knownDurable, header.synced());
         while (reader.advance()) {
-          take(reader);
+          take(number, reader);
         }
         clean = reader.isAtEnd();
         end = LogPosition.of(number, reader.end());
@@ -111,22 +148,16 @@ public final class LogRecovery {
       previous = number;
       replayed++;
     }
-    String corruption = judge(clean);
-    if (!directory.isReadOnly()) {
-      putInOrder();
-    }
-    return new Result(records, corruption);
+    return new Result(records, judge(clean));
   }
 
-  private void take(RecordReader reader) {
+  private void take(long number, RecordReader reader) {
     records++;
-    consumer.accept(reader.bytes(), reader.offset(), reader.length());
+    long position = LogPosition.of(number, reader.end());
+    consumer.accept(position, reader.bytes(), reader.offset(), reader.length());
   }
 
-  private boolean follows(@Nullable SegmentHeader header, long previous) {
-    if (header == null) {
-      return false;
-    }
+  private boolean follows(SegmentHeader header, long previous) {
     return previous == 0
         ? header.previous() < oldest
         : header.previous() == previous && header.previousEnd() == LogPosition.offset(end);
@@ -152,6 +183,10 @@ public final class LogRecovery {
         if (header != null) {
           followed = true;
           synced = Math.max(synced, header.synced());
+        } else if (i >= replayed && isText(file)) {
+          throw new StorageException(
+              file + " is a text file with the name of a segment; move it out of the directory",
+              null);
         }
       }
     }
@@ -171,12 +206,32 @@ public final class LogRecovery {
     return corruption;
   }
 
+  /** Recognizes a file such as {@code 20261226.log}, which must not be deleted as a torn tail. */
+  private static boolean isText(ReadableFile file) {
+    byte[] start = new byte[(int) Math.min(file.size(), 64)];
+    file.read(0, start, 0, start.length);
+    for (byte b : start) {
+      if (b >= 0 && b < '\t') {
+        return false; // The type of a fragment is such a byte.
+      }
+    }
+    return start.length > LogLayout.TYPE && isUtf8(start);
+  }
+
+  private static boolean isUtf8(byte[] start) {
+    CharBuffer text = CharBuffer.allocate(start.length);
+    return !UTF_8.newDecoder().decode(ByteBuffer.wrap(start), text, false).isError();
+  }
+
   /** Makes the valid records durable and removes everything after them. */
-  private void putInOrder() {
+  void putInOrder() {
     for (long number : numbers.subList(replayed, numbers.size())) {
-      delete(directory.log(number));
+      SegmentFiles.delete(directory.log(number));
     }
     for (long number : numbers.subList(0, replayed)) {
+      if (number < LogPosition.segment(knownDurable) && number != lastSegment()) {
+        continue;
+      }
       try (SteadyChannel file = SteadyChannel.openToWrite(directory.log(number))) {
         if (number == LogPosition.segment(end)) {
           file.truncate(LogPosition.offset(end));
@@ -189,24 +244,22 @@ public final class LogRecovery {
     }
   }
 
-  private static void delete(Path file) {
-    try {
-      Files.delete(file);
-    } catch (IOException e) {
-      throw new StorageException("cannot delete " + file, e);
-    }
-  }
-
   /** Reads all valid records of all segments. */
   private Result salvage() {
     long holes = 0;
+    long previous = 0;
     for (long number : numbers) {
       try (ReadableFile file = ReadableFile.open(directory.log(number))) {
         RecordReader reader = new RecordReader(file, number);
+        SegmentHeader header = reader.header();
+        boolean followsGap =
+            header != null && header.previous() >= oldest && header.previous() != previous;
+        holes += followsGap ? 1 : 0;
+        previous = number;
         boolean more;
         do {
           while (reader.advance()) {
-            take(reader);
+            take(number, reader);
           }
           boolean torn = !reader.isAtEnd();
           more = reader.skip();
@@ -214,6 +267,7 @@ public final class LogRecovery {
         } while (more);
       }
     }
+    replayed = numbers.size();
     String corruption = "the log in " + directory + " is not valid in " + holes + " places";
     return new Result(records, holes == 0 ? null : corruption);
   }

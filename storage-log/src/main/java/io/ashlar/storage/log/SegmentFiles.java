@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the files of new segments and recycles those of obsolete ones. Up to a limit, obsolete
@@ -23,6 +24,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * <p>Thread-safe.
  */
 final class SegmentFiles {
+  private static final int RESERVE_BYTES = 512;
+
   private final StoreDirectory directory;
   private final int limit;
   private final Queue<Spare> spares = new ConcurrentLinkedQueue<>();
@@ -61,11 +64,45 @@ final class SegmentFiles {
   }
 
   /**
+   * Sets aside a small file, if there is space for it. On a full disk it becomes the next segment,
+   * so that the log can still be opened, rolled and then released.
+   */
+  void replenishReserve() {
+    Path reserve = reserve();
+    try {
+      if (!Files.exists(reserve) || Files.size(reserve) < RESERVE_BYTES) {
+        Files.deleteIfExists(reserve);
+        try (SteadyChannel file = SteadyChannel.create(reserve)) {
+          file.write(ByteBuffer.allocate(RESERVE_BYTES), 0);
+        }
+      }
+    } catch (IOException | StorageException e) {
+      // The next release tries again.
+    }
+  }
+
+  /** Opens a new segment in the reserve, or returns null if there is none. */
+  @Nullable Segment openReserve(long number, LogOptions options, ByteBuffer gathered) {
+    if (!Files.exists(reserve()) || !isOnlyLinkedHere(reserve())) {
+      return null;
+    }
+    move(reserve(), directory.log(number));
+    SteadyChannel file = SteadyChannel.openToWrite(directory.log(number));
+    LogOptions unmapped = new LogOptions(false, options.stepBytes(), options.spares());
+    MappedWindows windows = new MappedWindows(options.stepBytes());
+    return new Segment(number, directory, file, windows, unmapped, gathered);
+  }
+
+  private Path reserve() {
+    return directory.path().resolve("RESERVE");
+  }
+
+  /**
    * Returns whether a file has another hard link, which a backup may have created. Writing to the
    * file would then change the backup. Java cannot read the link count on Windows, so every file
    * there is assumed to have another link.
    */
-  private static boolean isLinkedElsewhere(Path file) {
+  static boolean isLinkedElsewhere(Path file) {
     if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return file.getFileSystem().getSeparator().equals("\\");
     }
@@ -101,8 +138,9 @@ final class SegmentFiles {
     delete(file);
   }
 
-  /** Deletes the spares, and frees their space immediately. */
-  void close() {
+  /** Deletes the spares, and frees their space immediately. Returns whether there were any. */
+  boolean deleteSpares() {
+    boolean any = !spares.isEmpty();
     for (Spare spare = spares.poll(); spare != null; spare = spares.poll()) {
       if (isOnlyLinkedHere(spare.file)) {
         try (SteadyChannel file = SteadyChannel.openToWrite(spare.file)) {
@@ -113,6 +151,7 @@ final class SegmentFiles {
       }
       delete(spare.file);
     }
+    return any;
   }
 
   /** Returns false if the number of links is unknown, for example because the file is gone. */

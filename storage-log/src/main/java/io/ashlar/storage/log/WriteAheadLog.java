@@ -12,7 +12,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Threads</h2>
  *
  * {@link #append}, {@link #roll} and {@link #close} must be called by one thread at a time, for
- * example under the lock that assigns sequence numbers. {@link #sync}, {@link #prepare} and {@link
- * #release} may be called by any thread at any time.
+ * example under the lock that assigns sequence numbers. {@link #sync}, {@link #read}, {@link
+ * #prepare} and {@link #release} may be called by any thread at any time.
  */
 public final class WriteAheadLog implements AutoCloseable {
   private final LogOptions options;
@@ -84,36 +89,68 @@ public final class WriteAheadLog implements AutoCloseable {
   /** The end of the last record. Publishes the record's bytes to the thread that forces them. */
   private volatile long written;
 
-  private boolean closed;
+  private volatile boolean closed;
+
+  /** The end of the last record of each segment before the current one, if it has a record. */
+  private final NavigableMap<Long, Long> lastRecords = new ConcurrentSkipListMap<>();
+
+  /** Written while no force is in progress, before the segments are removed. */
+  private volatile Released released;
+
+  /** Set after a failed write. The next release then frees its files instead of keeping spares. */
+  private volatile boolean isShortOfSpace;
+
+  private final ReentrantLock following = new ReentrantLock();
+  private final Condition grown = following.newCondition();
+
+  /** Whether a reader may be waiting for {@link #grown}. Written under {@link #following}. */
+  private volatile boolean isAwaited;
 
   private final StoreDirectory directory;
 
   /** Null if the log belongs to a store, which remembers the oldest segment itself. */
-  private final @Nullable OldestSegment oldest;
+  private final @Nullable ControlFile control;
+
+  private final LogRecovery.Result recovery;
 
   private WriteAheadLog(
       StoreDirectory directory,
-      @Nullable OldestSegment oldest,
+      @Nullable ControlFile control,
+      long minNumber,
       LogOptions options,
-      List<Long> inherited,
-      long firstNumber,
-      SegmentHeader header) {
+      LogRecovery.Result recovery) {
+    if (minNumber < 1 || minNumber > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "firstNumber=" + minNumber + ", must be from 1 to " + Integer.MAX_VALUE);
+    }
     this.directory = directory;
-    this.oldest = oldest;
+    this.control = control;
     this.options = options;
-    this.inherited = new ArrayDeque<>(inherited);
+    this.recovery = recovery;
+    inherited = new ArrayDeque<>(directory.numbers(FileKind.LOG));
+    long previous = inherited.isEmpty() ? 0 : inherited.getLast();
+    long end = inherited.isEmpty() ? 0 : size(directory.log(previous));
+    long number = Math.max(minNumber, previous + 1);
     files = new SegmentFiles(directory, options.spares());
+    if (control != null) {
+      released = control.released();
+      files.replenishReserve();
+    } else {
+      released = Released.before(inherited.isEmpty() ? number : inherited.getFirst());
+      inherited.forEach(old -> lastRecords.put(old, LogPosition.of(old + 1, 0)));
+    }
     // Uses real time, because it measures the scheduler of the operating system. A single thread
     // never yields, so simulations stay deterministic.
     YieldingWait yieldingWait = new YieldingWait(System::nanoTime, Thread::yield);
-    commits = new GroupCommit(LogPosition.of(firstNumber, 0), this::force, yieldingWait);
-    current = begin(open(firstNumber), header);
+    commits = new GroupCommit(LogPosition.of(number, 0), this::force, yieldingWait);
+    SegmentHeader header = new SegmentHeader(previous, end, LogPosition.of(previous, end));
+    current = begin(openOrUseReserve(number), header);
   }
 
   /**
    * Opens the log in a directory, or creates one. Records of earlier runs are handed over first,
    * then the log continues after them. If the last run ended with a power loss, a record that was
-   * cut off at the end of the log is dropped.
+   * cut off at the end of the log is dropped, and {@link #recovery} reports it.
    *
    * @param directory the log's own directory. It is created if it does not exist, and locked until
    *     the log is closed
@@ -126,28 +163,60 @@ public final class WriteAheadLog implements AutoCloseable {
    *     written
    */
   public static WriteAheadLog open(Path directory, LogOptions options, RecordConsumer recovered) {
+    return open(
+        directory,
+        options,
+        0,
+        RecoveryMode.POINT_IN_TIME,
+        (position, bytes, offset, length) -> recovered.accept(bytes, offset, length));
+  }
+
+  /**
+   * Opens or creates a log, and hands over only the records after a position, such as that of the
+   * caller's last checkpoint. Earlier records are verified, too.
+   *
+   * <p>After {@link RecoveryMode#SKIP_CORRUPT} the corrupt segments remain, and other modes still
+   * reject them. Append the salvaged records again or store them elsewhere, then release the old
+   * segments.
+   *
+   * @param directory the log's own directory. It is created if it does not exist, and locked until
+   *     the log is closed
+   * @param options how to write
+   * @param from a position of this log, or 0 to begin with the oldest record
+   * @param mode how to handle damage
+   * @param recovered receives the records after the position. If it throws, opening fails with that
+   *     exception
+   * @return the log, open for appending
+   * @throws IllegalArgumentException if the log has no such position
+   * @throws CorruptionException if the log has damage that the mode does not tolerate
+   * @throws StorageException if a record after the position was released, another log has locked
+   *     the directory, or a file cannot be read or written
+   */
+  public static WriteAheadLog open(
+      Path directory,
+      LogOptions options,
+      long from,
+      RecoveryMode mode,
+      PositionedRecordConsumer recovered) {
+    requireNotNegative(from);
     StoreDirectory locked = StoreDirectory.lock(directory, true);
     try {
-      OldestSegment oldest = new OldestSegment(locked);
-      long first = oldest.number();
-      LogRecovery.replay(locked, first, 0, RecoveryMode.POINT_IN_TIME, recovered);
-      finishRelease(locked, first);
-      return create(locked, oldest, first, options);
+      ControlFile control = new ControlFile(locked, mode);
+      StandaloneRecovery recovery = new StandaloneRecovery(locked, control, from, mode, recovered);
+      LogRecovery.Result result = recovery.run();
+      WriteAheadLog log =
+          new WriteAheadLog(locked, control, recovery.nextSegment(), options, result);
+      log.lastRecords.putAll(recovery.lastRecords());
+      return log;
     } catch (Throwable e) {
       locked.close();
       throw e;
     }
   }
 
-  /**
-   * Deletes segments that were released before the process ended, but not deleted. Otherwise a
-   * {@link LogReader} would begin with them.
-   */
-  private static void finishRelease(StoreDirectory directory, long below) {
-    for (long number : directory.numbers(FileKind.LOG)) {
-      if (number < below) {
-        SegmentFiles.delete(directory.log(number));
-      }
+  private static void requireNotNegative(long position) {
+    if (position < 0) {
+      throw new IllegalArgumentException("position=" + position + ", must be >= 0");
     }
   }
 
@@ -166,28 +235,17 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public static WriteAheadLog create(
       StoreDirectory directory, long firstNumber, LogOptions options) {
-    return create(directory, null, firstNumber, options);
+    return new WriteAheadLog(
+        directory, null, firstNumber, options, new LogRecovery.Result(0, null));
   }
 
-  private static WriteAheadLog create(
-      StoreDirectory directory,
-      @Nullable OldestSegment oldest,
-      long firstNumber,
-      LogOptions options) {
-    if (firstNumber < 1 || firstNumber > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException(
-          "firstNumber=" + firstNumber + ", must be from 1 to " + Integer.MAX_VALUE);
-    }
-    List<Long> inherited = directory.numbers(FileKind.LOG);
-    if (inherited.isEmpty()) {
-      SegmentHeader header = new SegmentHeader(0, 0, 0);
-      return new WriteAheadLog(directory, oldest, options, inherited, firstNumber, header);
-    }
-    long previous = inherited.get(inherited.size() - 1);
-    long end = size(directory.log(previous));
-    SegmentHeader header = new SegmentHeader(previous, end, LogPosition.of(previous, end));
-    long number = Math.max(firstNumber, previous + 1);
-    return new WriteAheadLog(directory, oldest, options, inherited, number, header);
+  /**
+   * Returns the report of the recovery that {@link #open} has made.
+   *
+   * @return the number of records that the log had, and what was dropped
+   */
+  public LogRecovery.Result recovery() {
+    return recovery;
   }
 
   private static long size(Path file) {
@@ -210,6 +268,19 @@ public final class WriteAheadLog implements AutoCloseable {
       }
       files.delete(number);
       throw e;
+    }
+  }
+
+  private Segment openOrUseReserve(long number) {
+    try {
+      return open(number);
+    } catch (StorageException e) {
+      isShortOfSpace = true;
+      Segment small = control == null ? null : files.openReserve(number, options, gathered);
+      if (small == null) {
+        throw e;
+      }
+      return small;
     }
   }
 
@@ -238,7 +309,31 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public void reserve(int length) {
     commits.requireUsable();
-    current.reserve(length);
+    rollIfFull(length);
+    allocate(length);
+  }
+
+  private void rollIfFull(int length) {
+    if (current.end() + length > options.segmentBytes() && hasRecords()) {
+      roll();
+    }
+  }
+
+  private boolean hasRecords() {
+    return current.end() > SegmentHeader.END;
+  }
+
+  /** Grows the current segment, at the expense of the spares if the disk is full. */
+  private void allocate(int length) {
+    try {
+      current.reserve(length);
+    } catch (StorageException e) {
+      isShortOfSpace = true;
+      if (!files.deleteSpares()) {
+        throw e;
+      }
+      current.reserve(length);
+    }
   }
 
   /**
@@ -265,7 +360,12 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public long append(byte[] record, int offset, int length) {
     commits.requireUsable();
+    Objects.checkFromIndexSize(offset, length, record.length);
+    rollIfFull(length);
     Segment segment = current;
+    if (control != null) {
+      allocate(length); // A store calls reserve itself.
+    }
     try {
       segment.append(synced(segment), record, offset, length);
     } catch (Throwable e) {
@@ -274,7 +374,20 @@ public final class WriteAheadLog implements AutoCloseable {
     }
     long position = LogPosition.of(segment.number(), segment.end());
     written = position;
+    if (isAwaited) {
+      wakeReaders();
+    }
     return position;
+  }
+
+  private void wakeReaders() {
+    following.lock();
+    try {
+      isAwaited = false;
+      grown.signalAll();
+    } finally {
+      following.unlock();
+    }
   }
 
   /** Returns the offset up to which a segment is durable. */
@@ -284,7 +397,8 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Begins the next segment.
+   * Begins the next segment. A log from {@link #open} stays in the current one if that has no
+   * records yet.
    *
    * @return its number
    * @throws StorageException if that fails. The log then continues in the old segment
@@ -295,10 +409,15 @@ public final class WriteAheadLog implements AutoCloseable {
     if (hasFailedRecord) {
       current.eraseFailed(); // Recovery would miss the new segment if it found that record.
     }
+    if (hasRecords()) {
+      lastRecords.put(current.number(), written);
+    } else if (control != null) {
+      return current.number();
+    }
     SegmentHeader header = new SegmentHeader(current.number(), current.end(), commits.synced());
     opening.lock();
     try {
-      Segment next = prepared != null ? prepared : open(current.number() + 1);
+      Segment next = prepared != null ? prepared : openOrUseReserve(current.number() + 1);
       prepared = null;
       current = begin(next, header);
       hasFailedRecord = false;
@@ -349,11 +468,16 @@ public final class WriteAheadLog implements AutoCloseable {
    * @throws IllegalStateException if the log is closed
    */
   public void sync(long position) {
+    requireWritten(position);
+    commits.await(position);
+  }
+
+  private void requireWritten(long position) {
     if (position > written) {
       throw new IllegalArgumentException(
-          LogPosition.describe(position) + " is beyond the last record");
+          LogPosition.describe(position)
+              + " is beyond the last record: it is of another log, or its record was lost");
     }
-    commits.await(position);
   }
 
   /**
@@ -362,14 +486,49 @@ public final class WriteAheadLog implements AutoCloseable {
    * @param position a position returned by {@link #append} or {@link LogReader#position}, or 0 to
    *     begin with the oldest record
    * @return a reader, which the caller closes
+   * @throws IllegalArgumentException if the position is negative or beyond the last record
+   * @throws IllegalStateException if the log is closed
    */
   public LogReader read(long position) {
-    return new LogReader(this, directory, position);
+    requireOpen();
+    requireNotNegative(position);
+    requireWritten(position);
+    return new LogReader(this, directory, position == 0 ? released.start() : position);
   }
 
-  /** Returns the end of the last record. */
-  long written() {
+  /**
+   * Returns the end of the log. A reader that begins there gets only the records appended later.
+   *
+   * @return a position, see {@link LogPosition}
+   */
+  public long written() {
     return written;
+  }
+
+  Released released() {
+    return released;
+  }
+
+  void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the log is closed");
+    }
+  }
+
+  /** Waits until the log has grown beyond a position or is closed. Returns the time left. */
+  long awaitGrowth(long position, long maxWaitNanos) throws InterruptedException {
+    following.lockInterruptibly();
+    try {
+      long remainingNanos = maxWaitNanos;
+      isAwaited = true; // Before the check, so that an append either is seen or sees this.
+      while (written <= position && !closed && remainingNanos > 0) {
+        remainingNanos = grown.awaitNanos(remainingNanos);
+        isAwaited = true;
+      }
+      return remainingNanos;
+    } finally {
+      following.unlock();
+    }
   }
 
   /**
@@ -399,12 +558,15 @@ public final class WriteAheadLog implements AutoCloseable {
         segment.close(); // It is complete and durable, and may be kept for a long time.
       }
     }
+    if (control != null) {
+      control.raiseNewest(LogPosition.segment(target));
+    }
     return target;
   }
 
   /**
    * Releases the segments whose records are no longer needed. Their files are reused, except those
-   * of earlier runs, which are deleted.
+   * of earlier runs, which are deleted. Works on a full disk, and then deletes all of them.
    *
    * @param below the first segment still needed, with which a recovery will begin: a number that
    *     {@link #roll} or {@link #segment} returned. The current segment is never released
@@ -413,22 +575,36 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public void release(long below) {
     commits.requireUsable();
-    if (oldest != null) {
-      oldest.advance(Math.min(below, LogPosition.segment(written)));
+    long kept = Math.min(below, LogPosition.segment(written));
+    Map.Entry<Long, Long> last = lastRecords.lowerEntry(kept);
+    Released next = new Released(kept, last != null ? last.getValue() : released.end());
+    if (control != null) {
+      control.advance(next);
     }
     List<Long> old = new ArrayList<>();
     List<Segment> own = new ArrayList<>();
     commits.exclusively(() -> {
       commits.requireUsable();
-      while (!inherited.isEmpty() && inherited.getFirst() < below) {
+      if (kept > released.below()) {
+        released = next;
+        lastRecords.headMap(kept).clear();
+      }
+      while (!inherited.isEmpty() && inherited.getFirst() < kept) {
         old.add(inherited.removeFirst());
       }
-      while (segments.getFirst().number() < below && segments.getFirst() != segments.getLast()) {
+      while (segments.getFirst().number() < kept) {
         own.add(segments.removeFirst());
       }
     });
     old.forEach(files::delete);
-    own.forEach(files::retire);
+    if (control != null && isShortOfSpace && !(old.isEmpty() && own.isEmpty())) {
+      isShortOfSpace = false;
+      own.forEach(files::discard);
+      files.deleteSpares();
+      files.replenishReserve();
+    } else {
+      own.forEach(files::retire);
+    }
   }
 
   /**
@@ -442,6 +618,7 @@ public final class WriteAheadLog implements AutoCloseable {
       return;
     }
     closed = true;
+    wakeReaders();
     try {
       if (commits.isUsable()) {
         current.note(synced(current), new byte[0]);
@@ -453,11 +630,16 @@ public final class WriteAheadLog implements AutoCloseable {
         segment.close();
       }
       discardPrepared();
-      files.close();
-      if (oldest != null) {
-        oldest.close();
+      files.deleteSpares();
+      if (control != null) {
+        control.close();
       }
     }
+  }
+
+  @Override
+  public String toString() {
+    return "WriteAheadLog[" + directory + ", ends at " + LogPosition.describe(written) + "]";
   }
 
   private void discardPrepared() {

@@ -192,7 +192,7 @@ class LogReaderTest {
       log.append(record(0));
       long kept = log.roll();
       log.append(record(1));
-      disk.injectAt(2, FileFault.ioError(), OperationKind.RENAME); // The first is that of OLDEST.
+      disk.injectAt(1, FileFault.ioError(), OperationKind.RENAME);
 
       assertThatExceptionOfType(StorageException.class).isThrownBy(() -> log.release(kept));
     }

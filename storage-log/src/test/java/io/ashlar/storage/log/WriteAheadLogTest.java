@@ -31,8 +31,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What the log promises beyond the contract of all logs, and the traps on the way there. */
+@Isolated("counts the mapped buffers of the whole JVM")
 class WriteAheadLogTest {
   private static final LogOptions SMALL = new LogOptions(false, 512, 2);
 
@@ -82,7 +84,7 @@ class WriteAheadLogTest {
       log.release(10);
     }
 
-    assertThat(Logs.look(real, 10, RecoveryMode.ABSOLUTE)).hasSize(12);
+    assertThat(Logs.look(real, 10, RecoveryMode.ABSOLUTE)).hasSize(11);
   }
 
   private static int openFilesIn(Path folder) throws IOException {

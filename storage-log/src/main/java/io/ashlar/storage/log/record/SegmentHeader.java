@@ -15,6 +15,9 @@ public record SegmentHeader(long previous, long previousEnd, long synced) {
   private static final byte VERSION = 1;
   private static final int BYTES = 1 + 3 * Long.BYTES;
 
+  /** The offset at which the header ends in its segment. */
+  public static final int END = LogLayout.HEADER_BYTES + BYTES;
+
   /** Returns the encoded header. */
   public byte[] encoded() {
     return ByteBuffer.allocate(BYTES)

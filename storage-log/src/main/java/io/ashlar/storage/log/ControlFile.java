@@ -1,0 +1,193 @@
+package io.ashlar.storage.log;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.ashlar.storage.log.file.AppendableFile;
+import io.ashlar.storage.log.file.FileKind;
+import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.log.file.SteadyChannel;
+import io.ashlar.storage.log.file.StoreDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.zip.CRC32C;
+
+/**
+ * The file {@code OLDEST} of a standalone log, which says which segments must exist. In a store,
+ * the manifest does that.
+ *
+ * <p>Without the oldest segment's number, a power loss could bring back some of the released
+ * segments but not others, and recovery would take the gap for corruption. Without the newest one,
+ * a log that has lost its last files would look complete.
+ *
+ * <p>A release must work on a full disk, so the file is overwritten in place. It has two copies of
+ * its content, in different sectors. The first is forced before the second is written, so a power
+ * loss tears at most one, and either is correct until the release deletes a segment.
+ *
+ * <p>Thread-safe.
+ */
+final class ControlFile implements AutoCloseable {
+  private static final int COPY_BYTES = 3 * Long.BYTES + Integer.BYTES;
+  private static final int SECOND_COPY = 512;
+  private static final int BYTES = SECOND_COPY + COPY_BYTES;
+
+  private final StoreDirectory directory;
+  private final Path file;
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /** Guarded by {@link #writing}, like {@link #newest}. */
+  private Released released = Released.before(1);
+
+  private long newest;
+
+  /**
+   * Reads the file, or writes it if the directory contains no log.
+   *
+   * @param directory a locked directory, which is closed with this object
+   * @param mode with {@link RecoveryMode#SKIP_CORRUPT}, a file that is corrupt or missing is
+   *     rebuilt from the names of the segments
+   * @throws CorruptionException if the file is corrupt, or missing although there are segments
+   */
+  ControlFile(StoreDirectory directory, RecoveryMode mode) {
+    this.directory = directory;
+    file = directory.path().resolve("OLDEST");
+    // The caller acts on the file, but it may be known to the operating system's cache alone.
+    directory.force();
+    boolean exists = Files.exists(file);
+    if (exists && read()) {
+      return;
+    }
+    List<Long> segments = directory.numbers(FileKind.LOG);
+    if ((exists || !segments.isEmpty()) && mode != RecoveryMode.SKIP_CORRUPT) {
+      throw new CorruptionException(file + (exists ? " is damaged" : " is missing"));
+    }
+    released = Released.before(segments.isEmpty() ? 1 : segments.get(0));
+    replace(encode(released, 0));
+  }
+
+  private boolean read() {
+    ByteBuffer bytes = ByteBuffer.wrap(ReadableFile.readAll(file, BYTES));
+    if (bytes.capacity() != BYTES) {
+      return false;
+    }
+    for (int at : new int[] {0, SECOND_COPY}) {
+      if (bytes.getInt(at + 3 * Long.BYTES) == checksum(bytes.array(), at)) {
+        released = new Released(bytes.position(at).getLong(), bytes.getLong());
+        newest = bytes.getLong();
+        repair(at == 0 ? SECOND_COPY : 0);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Makes the copy that was read durable, and then the other one equal to it. */
+  private void repair(int other) {
+    if (SegmentFiles.isLinkedElsewhere(file)) {
+      return; // The next change replaces the whole file.
+    }
+    try (SteadyChannel channel = SteadyChannel.openToWrite(file)) {
+      channel.force(false);
+      channel.write(ByteBuffer.wrap(encode(released, newest)), other);
+      channel.force(false);
+    }
+  }
+
+  /** Returns what had been released when the log was opened. */
+  Released released() {
+    return released;
+  }
+
+  /** Returns the newest segment known to have been durable when the log was opened, or 0. */
+  long newest() {
+    return newest;
+  }
+
+  /** Stores a release durably, unless this or a later one is stored already. */
+  void advance(Released next) {
+    writing.lock();
+    try {
+      if (next.below() > released.below()) {
+        store(next, newest, true);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Notes that a segment is durable. The note itself need not be, so it costs no fsync. */
+  void raiseNewest(long segment) {
+    writing.lock();
+    try {
+      if (segment > newest) {
+        store(released, segment, false);
+      }
+    } catch (StorageException e) {
+      // The records are durable all the same, and the next force tries again.
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Stores durably that segments after the given one may be missing. Called while opening. */
+  void lowerNewest(long segment) {
+    if (segment < newest) {
+      store(released, segment, true);
+    }
+  }
+
+  private void store(Released nextReleased, long nextNewest, boolean durably) {
+    byte[] copy = encode(nextReleased, nextNewest);
+    if (SegmentFiles.isLinkedElsewhere(file)) {
+      replace(copy); // Overwriting would change a backup, too.
+    } else {
+      try (SteadyChannel channel = SteadyChannel.openToWrite(file)) {
+        channel.write(ByteBuffer.wrap(copy), 0);
+        if (durably) {
+          channel.force(false);
+          channel.write(ByteBuffer.wrap(copy), SECOND_COPY);
+          channel.force(false);
+        }
+      }
+    }
+    released = nextReleased;
+    newest = nextNewest;
+  }
+
+  private void replace(byte[] copy) {
+    byte[] bytes = ByteBuffer.allocate(BYTES).put(copy).put(SECOND_COPY, copy).array();
+    Path next = directory.path().resolve("OLDEST.next");
+    try {
+      Files.deleteIfExists(next);
+      try (AppendableFile written = AppendableFile.create(next)) {
+        written.append(bytes, 0, BYTES);
+        written.force();
+      }
+      Files.move(next, file, ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new StorageException("cannot replace " + file, e);
+    }
+    directory.force();
+  }
+
+  private static byte[] encode(Released released, long newest) {
+    ByteBuffer copy = ByteBuffer.allocate(COPY_BYTES);
+    copy.putLong(released.below()).putLong(released.end()).putLong(newest);
+    return copy.putInt(checksum(copy.array(), 0)).array();
+  }
+
+  private static int checksum(byte[] bytes, int at) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes, at, 3 * Long.BYTES);
+    return (int) checksum.getValue();
+  }
+
+  /** Releases the lock on the directory. */
+  @Override
+  public void close() {
+    directory.close();
+  }
+}

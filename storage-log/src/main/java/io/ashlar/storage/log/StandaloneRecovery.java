@@ -1,0 +1,129 @@
+package io.ashlar.storage.log;
+
+import io.ashlar.storage.log.file.FileKind;
+import io.ashlar.storage.log.file.StoreDirectory;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Recovers a standalone log: checks its segments against its {@link ControlFile} and the caller's
+ * start position, and changes the directory only if both agree with them.
+ */
+final class StandaloneRecovery {
+  private final StoreDirectory directory;
+  private final ControlFile control;
+  private final long from;
+  private final RecoveryMode mode;
+  private final PositionedRecordConsumer consumer;
+
+  /** The end of the last record of each segment that has one. */
+  private final NavigableMap<Long, Long> lastRecords = new TreeMap<>();
+
+  /** Whether {@link #from} is known to be a position of this log. */
+  private boolean isStartFound;
+
+  private long nextSegment;
+
+  StandaloneRecovery(
+      StoreDirectory directory,
+      ControlFile control,
+      long from,
+      RecoveryMode mode,
+      PositionedRecordConsumer consumer) {
+    this.directory = directory;
+    this.control = control;
+    this.from = from;
+    this.mode = mode;
+    this.consumer = consumer;
+  }
+
+  LogRecovery.Result run() {
+    Released released = control.released();
+    List<Long> numbers = directory.numbers(FileKind.LOG);
+    long last = numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1);
+    nextSegment = Math.max(released.below(), Math.max(last, control.newest()) + 1);
+    if (from != 0) {
+      released.requireKept(from);
+    }
+    isStartFound =
+        mode == RecoveryMode.SKIP_CORRUPT
+            || from < released.start()
+            || (LogPosition.beginsSegment(from) && LogPosition.segment(from) <= nextSegment);
+    if (control.newest() >= released.below()
+        && control.newest() > last
+        && mode != RecoveryMode.SKIP_CORRUPT) {
+      throw new CorruptionException(
+          directory.log(control.newest())
+              + " is missing, and was durable; restore it, or open the log with "
+              + RecoveryMode.SKIP_CORRUPT);
+    }
+
+    LogRecovery recovery = new LogRecovery(directory, released.below(), 0, mode, this::take);
+    LogRecovery.Result result = recovery.read();
+    requireStart();
+    String corruption = result.corruption();
+    if (numbers.stream().noneMatch(number -> number >= released.below())) {
+      corruption = null; // The name of a segment that was never synced may be lost.
+    }
+    if (corruption == null && control.newest() >= released.below() && isLost(recovery)) {
+      corruption = directory.log(control.newest()) + " is missing or empty, and was durable";
+    }
+    tidy(recovery, numbers);
+    return new LogRecovery.Result(result.records(), corruption);
+  }
+
+  private boolean isLost(LogRecovery recovery) {
+    return control.newest() > recovery.lastSegment();
+  }
+
+  private void take(long position, byte[] bytes, int offset, int length) {
+    lastRecords.put(LogPosition.segment(position), position);
+    if (position > from) {
+      requireStart();
+      consumer.accept(position, bytes, offset, length);
+    } else if (position == from) {
+      isStartFound = true;
+    }
+  }
+
+  private void requireStart() {
+    if (!isStartFound) {
+      throw new IllegalArgumentException(
+          "no record of the log in "
+              + directory
+              + " ends at "
+              + LogPosition.describe(from)
+              + ": the position is of another log, or its record was lost");
+    }
+  }
+
+  /**
+   * Deletes released segments, the torn tail, and a last segment without records, so that idle
+   * restarts leave nothing behind. Its number is not reused: a follower may hold the position of a
+   * record that a power loss has removed from it.
+   */
+  private void tidy(LogRecovery recovery, List<Long> numbers) {
+    long last = recovery.lastSegment();
+    if (last > 0 && !lastRecords.containsKey(last) && mode != RecoveryMode.SKIP_CORRUPT) {
+      recovery.dropLastSegment();
+    }
+    control.lowerNewest(recovery.lastSegment());
+    recovery.putInOrder();
+    for (long number : numbers) {
+      if (number < control.released().below()) {
+        SegmentFiles.delete(directory.log(number));
+      }
+    }
+  }
+
+  /** Returns the end of the last record of each segment that has one. */
+  NavigableMap<Long, Long> lastRecords() {
+    return lastRecords;
+  }
+
+  /** Returns a number that no segment has had. */
+  long nextSegment() {
+    return nextSegment;
+  }
+}
