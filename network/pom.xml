@@ -13,7 +13,7 @@
   <artifactId>ashlar-network</artifactId>
 
   <name>Ashlar network</name>
-  <description>Ordered connections over TCP and TLS, within a process or simulated, and codecs.</description>
+  <description>The connections between the nodes of a cluster; transports over TCP and TLS, and codecs.</description>
 
   <properties>
     <ashlar.coverage.line>0.85</ashlar.coverage.line>

@@ -5,6 +5,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{36} - %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Tests disconnect peers on purpose. -->
+  <logger name="io.ashlar.network.peer" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

@@ -28,7 +28,8 @@ class MutualTlsTest {
     Path key = Files.writeString(directory.resolve(name + ".key"), identity.getPrivateKeyPEM());
     Path trusted =
         Files.writeString(directory.resolve(name + ".pem"), authority.getRootCertificatePEM());
-    Tls tls = Tls.ofIdentity(certificate, key).withTrust(trusted).withMutual();
+    Tls tls =
+        Tls.ofIdentity(certificate, key).withTrust(trusted).withClientAuth(Tls.ClientAuth.REQUIRED);
     return TcpTransport.builder().tls(tls).build();
   }
 

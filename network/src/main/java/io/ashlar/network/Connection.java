@@ -4,6 +4,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.Principal;
 import java.util.concurrent.ScheduledExecutorService;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the memory when the other side is slow.
  *
  * <p>Only {@link #executor} and {@link #remoteAddress} may be called by any thread. All other
- * methods belong to the connection's thread.
+ * methods are confined to the connection's thread.
  */
 public interface Connection {
   /**
@@ -44,6 +46,16 @@ public interface Connection {
    * @return the subject of the certificate, or null without mutual TLS
    */
   default @Nullable Principal peer() {
+    SSLSession session = tlsSession();
+    try {
+      return session == null ? null : session.getPeerPrincipal();
+    } catch (SSLPeerUnverifiedException e) {
+      return null;
+    }
+  }
+
+  /** {@return the TLS session of an open connection, or null if it is not encrypted} */
+  default @Nullable SSLSession tlsSession() {
     return null;
   }
 

@@ -5,8 +5,8 @@ import io.netty.util.IntSupplier;
 import java.util.function.BooleanSupplier;
 
 /**
- * Makes a thread look for events for some microseconds before it sleeps, while answers are
- * expected. To wake a thread up often takes longer than the other side needs for its answer. The
+ * Makes a thread look for events for some microseconds before it sleeps, while responses are
+ * expected. To wake a thread up often takes longer than the other side needs for its response. The
  * thread yields its core between two looks. Belongs to one thread.
  */
 final class SpinThenSleep implements SelectStrategy {

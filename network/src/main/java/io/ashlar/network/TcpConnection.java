@@ -18,14 +18,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.security.Principal;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * parsed there. The JDK would make the same copy to read into an array.
  *
  * <p><b>Closing.</b> A socket that is closed while unread bytes wait in it sends a reset, and a
- * reset destroys what the other side has not read yet: the last answers of a server that shuts
+ * reset destroys what the other side has not read yet: the last responses of a server that shuts
  * down. So {@link #close} ends only the output, reads on to the end of the input, and closes then,
  * or after some seconds.
  */
@@ -51,7 +50,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private static final int BATCH_SIZE = 1 << 14;
 
   /** Buffers with at most so many bytes are copied. */
-  private static final int MOST_COPIED = 1 << 12;
+  private static final int MAX_COPIED = 1 << 12;
 
   /** How long a closed connection waits for the other side's end. */
   private static final long LINGER_SECONDS = 2;
@@ -67,6 +66,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private final EventLoop loop;
   private final InetSocketAddress remoteAddress;
   private final Set<TcpConnection> registry;
+  private final @Nullable TlsHandlers tls;
   private final UnreadBytes unread = new UnreadBytes();
   private final CountDownLatch end = new CountDownLatch(1);
 
@@ -75,7 +75,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
   private Consumer<ByteBuffer> reader = bytes -> {};
 
-  // The following belong to the event loop.
+  // The following are confined to the event loop.
   private State state = State.CONNECTING;
   private @Nullable ChannelHandlerContext context;
   private @Nullable ByteBuf batch;
@@ -86,7 +86,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private boolean paused;
   private @Nullable IOException cause;
 
-  TcpConnection(EventLoop loop, InetSocketAddress remoteAddress, Set<TcpConnection> registry) {
+  TcpConnection(
+      EventLoop loop,
+      InetSocketAddress remoteAddress,
+      Set<TcpConnection> registry,
+      @Nullable TlsHandlers tls) {
+    this.tls = tls;
     this.loop = loop;
     this.remoteAddress = remoteAddress;
     this.registry = registry;
@@ -127,16 +132,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   }
 
   @Override
-  public @Nullable Principal peer() {
+  public @Nullable SSLSession tlsSession() {
     SslHandler ssl = context == null ? null : context.pipeline().get(SslHandler.class);
-    if (ssl == null) {
-      return null;
-    }
-    try {
-      return ssl.engine().getSession().getPeerPrincipal();
-    } catch (SSLPeerUnverifiedException e) {
-      return null;
-    }
+    return ssl == null ? null : ssl.engine().getSession();
   }
 
   @Override
@@ -163,7 +161,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     for (ByteBuffer buffer : buffers) {
       length += buffer.remaining();
     }
-    if (length <= MOST_COPIED) {
+    if (length <= MAX_COPIED) {
       ByteBuf target = batchFor((int) length);
       for (ByteBuffer buffer : buffers) {
         target.writeBytes(buffer.duplicate());
@@ -354,12 +352,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       if (handshake.isSuccess()) {
         opened(ctx);
       } else if (ctx == context && state == State.CONNECTING) {
-        refused(handshake.cause());
+        rejected(handshake.cause());
       }
     }
   }
 
-  private void refused(Throwable reason) {
+  private void rejected(Throwable reason) {
     if (reason instanceof ClosedChannelException) {
       // Health checks connect and leave, every second.
       LOG.debug("{} left before the connection was secure", remoteAddress);
@@ -369,7 +367,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
           reason instanceof NotSslRecordException
               ? new IOException(remoteAddress + " does not speak TLS", reason)
               : reason;
-      LOG.warn("no secure connection with {}: {}", remoteAddress, cause.toString());
+      String kind = reason instanceof NotSslRecordException ? "" : reason.toString();
+      if (tls == null || tls.shouldLog(remoteAddress.getHostString() + kind)) {
+        LOG.warn("no secure connection with {}: {}", remoteAddress, cause.toString());
+      }
       failed(cause);
     }
   }
@@ -456,7 +457,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     if (state != State.OPEN) {
       return;
     }
-    Throwable reason = failure.getCause() instanceof SSLException tls ? tls : failure;
+    Throwable reason = failure.getCause() instanceof SSLException ssl ? ssl : failure;
     if (reason instanceof IOException) {
       cause = asIoException(reason);
       abort(ctx);

@@ -128,7 +128,7 @@ public final class TcpTransport implements Transport {
   public Connection connect(InetSocketAddress address, HandlerFactory handlers) {
     Objects.requireNonNull(address, "address");
     requireOpen();
-    TcpConnection connection = new TcpConnection(loops.next(), address, connections);
+    TcpConnection connection = new TcpConnection(loops.next(), address, connections, tls);
     connection.begin(handlers.create(connection));
     try {
       if (address.isUnresolved()) {
@@ -173,9 +173,7 @@ public final class TcpTransport implements Transport {
                   @Override
                   protected void initChannel(SocketChannel channel) {
                     if (tls != null) {
-                      channel
-                          .pipeline()
-                          .addLast(tls.forClient(channel.alloc(), connection.remoteAddress()));
+                      channel.pipeline().addLast(tls.forClient(connection.remoteAddress()));
                     }
                     channel.pipeline().addLast(connection);
                   }
@@ -223,10 +221,10 @@ public final class TcpTransport implements Transport {
 
   private void accept(SocketChannel channel, HandlerFactory handlers) {
     if (tls != null) {
-      channel.pipeline().addLast(tls.forServer(channel.alloc()));
+      channel.pipeline().addLast(tls.forServer());
     }
     TcpConnection connection =
-        new TcpConnection(channel.eventLoop(), channel.remoteAddress(), connections);
+        new TcpConnection(channel.eventLoop(), channel.remoteAddress(), connections, tls);
     connection.begin(handlers.create(connection));
     channel.pipeline().addLast(connection);
   }

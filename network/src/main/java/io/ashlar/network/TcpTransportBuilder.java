@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of a {@link TcpTransport}. All have defaults. Not thread-safe. */
 public final class TcpTransportBuilder {
-  private static final int MOST_THREADS = 1_024;
-  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final int MAX_THREADS = 1_024;
+  private static final Duration MAX_DURATION = Duration.ofHours(1);
 
   String name = "transport";
   int threads = 1;
@@ -47,9 +47,9 @@ public final class TcpTransportBuilder {
    * @return this builder
    */
   public TcpTransportBuilder threads(int threads) {
-    if (threads < 1 || threads > MOST_THREADS) {
+    if (threads < 1 || threads > MAX_THREADS) {
       throw new IllegalArgumentException(
-          "threads=" + threads + ", must be from 1 to " + MOST_THREADS);
+          "threads=" + threads + ", must be from 1 to " + MAX_THREADS);
     }
     this.threads = threads;
     return this;
@@ -77,9 +77,9 @@ public final class TcpTransportBuilder {
    * @return this builder
    */
   public TcpTransportBuilder connectTimeout(Duration timeout) {
-    if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(LONGEST) > 0) {
+    if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(
-          "connectTimeout=" + timeout + ", must be from PT0.001S to " + LONGEST);
+          "connectTimeout=" + timeout + ", must be from PT0.001S to " + MAX_DURATION);
     }
     this.connectTimeout = timeout;
     return this;
@@ -89,7 +89,7 @@ public final class TcpTransportBuilder {
    * Sets when the threads look for events for some microseconds before they sleep. That shortens
    * single calls to near servers, and costs processor time. Default: never.
    *
-   * @param expecting returns whether answers are awaited; called by all threads, often
+   * @param expecting returns whether responses are awaited; called by all threads, often
    * @return this builder
    */
   public TcpTransportBuilder spinWhile(BooleanSupplier expecting) {

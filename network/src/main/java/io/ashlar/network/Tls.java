@@ -1,85 +1,200 @@
 package io.ashlar.network;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of a {@link TcpTransport}, as PEM files.
+ * The certificates of a {@link TcpTransport}: PEM files, key stores or an {@link SSLContext}.
  *
  * <pre>{@code
  * Tls tls = Tls.ofIdentity(Path.of("node.crt"), Path.of("node.key")).withTrust(Path.of("ca.crt"));
  * }</pre>
  *
- * <p>Changed files are noticed within a second and used for new connections, so that certificates
- * can be renewed while the process runs. A client always checks that the server's certificate was
- * issued for the name it connects to.
+ * <p>Changed PEM files are noticed within a second and used for new connections, so that
+ * certificates can be renewed while the process runs. A key that does not match its certificate is
+ * rejected when the transport is built. A client always checks that the server's certificate was
+ * issued for the host it connects to.
  *
- * @param certificates the file of this side's certificate chain, or null for a client without one
- * @param privateKey the file of the private key, unencrypted PKCS #8, or null
- * @param trusted the file of the certificates that this side trusts, or null for the JDK's
- * @param mutual whether a server accepts only clients with a trusted certificate
+ * <p>Immutable.
  */
-public record Tls(
-    @Nullable Path certificates,
-    @Nullable Path privateKey,
-    @Nullable Path trusted,
-    boolean mutual) {
-  /**
-   * Checks that the certificate has a key.
-   *
-   * @param certificates see the record
-   * @param privateKey see the record
-   * @param trusted see the record
-   * @param mutual see the record
-   */
-  public Tls {
-    if ((certificates == null) != (privateKey == null)) {
-      throw new IllegalArgumentException(
-          "certificates=" + certificates + ", privateKey=" + privateKey + ", must be set together");
-    }
+public final class Tls {
+  /** Whether a server requests certificates from its clients. */
+  public enum ClientAuth {
+    /** Clients are anonymous. */
+    NONE,
+    /** A client may present a certificate, which must then be trusted. */
+    OPTIONAL,
+    /** Mutual TLS: each client must present a trusted certificate. */
+    REQUIRED
   }
 
-  /**
-   * Returns the options of a client without a certificate, which trusts the JDK's authorities.
-   *
-   * @return the options
-   */
+  private final @Nullable Credentials identity;
+  private final @Nullable Credentials trust;
+  private final @Nullable SSLContext context;
+  private final ClientAuth clientAuth;
+
+  private Tls(
+      @Nullable Credentials identity,
+      @Nullable Credentials trust,
+      @Nullable SSLContext context,
+      ClientAuth clientAuth) {
+    this.identity = identity;
+    this.trust = trust;
+    this.context = context;
+    this.clientAuth = clientAuth;
+  }
+
+  /** {@return the options of a client without a certificate, which trusts the JDK's authorities} */
   public static Tls ofDefaults() {
-    return new Tls(null, null, null, false);
+    return new Tls(null, null, null, ClientAuth.NONE);
   }
 
   /**
    * Returns options with a certificate for this side. Servers need one.
    *
-   * @param certificates the file of the certificate chain
-   * @param privateKey the file of its key, unencrypted PKCS #8
+   * @param certificates the PEM file of the certificate chain
+   * @param privateKey the PEM file of its unencrypted key: PKCS #8, PKCS #1 or SEC 1
    * @return the options
    */
   public static Tls ofIdentity(Path certificates, Path privateKey) {
-    return new Tls(
-        Objects.requireNonNull(certificates, "certificates"),
-        Objects.requireNonNull(privateKey, "privateKey"),
-        null,
-        false);
+    Credentials files =
+        new Credentials.PemFiles(
+            Objects.requireNonNull(certificates, "certificates"),
+            Objects.requireNonNull(privateKey, "privateKey"));
+    return new Tls(files, null, null, ClientAuth.NONE);
   }
 
   /**
-   * Returns these options with the authorities that this side trusts.
+   * Returns options with the certificate and the key in a key store.
    *
-   * @param certificates the file of their certificates
+   * @param keyStore for example from {@link KeyStore#getInstance(java.io.File, char[])}
+   * @param password the password of the key; copied
+   * @return the options
+   */
+  public static Tls ofIdentity(KeyStore keyStore, char[] password) {
+    Objects.requireNonNull(keyStore, "keyStore");
+    return new Tls(new Credentials.Store(keyStore, password.clone()), null, null, ClientAuth.NONE);
+  }
+
+  /**
+   * Returns options that take certificates, trust and protocol versions from a context.
+   *
+   * @param context initialized
+   * @return the options
+   */
+  public static Tls ofContext(SSLContext context) {
+    return new Tls(null, null, Objects.requireNonNull(context, "context"), ClientAuth.NONE);
+  }
+
+  /**
+   * Returns these options with the authorities that this side trusts, instead of the JDK's.
+   *
+   * @param certificates the PEM file of their certificates
    * @return the changed options
+   * @throws IllegalStateException if the options come from a context
    */
   public Tls withTrust(Path certificates) {
-    return new Tls(this.certificates, privateKey, certificates, mutual);
+    Objects.requireNonNull(certificates, "certificates");
+    return trusting(new Credentials.PemFiles(certificates, null));
   }
 
   /**
-   * Returns these options for a server that accepts only clients with a trusted certificate.
+   * Returns these options with the authorities that this side trusts, instead of the JDK's.
    *
+   * @param trustStore contains their certificates
+   * @return the changed options
+   * @throws IllegalStateException if the options come from a context
+   */
+  public Tls withTrust(KeyStore trustStore) {
+    Objects.requireNonNull(trustStore, "trustStore");
+    return trusting(new Credentials.Store(trustStore, new char[0]));
+  }
+
+  private Tls trusting(Credentials authorities) {
+    if (context != null) {
+      throw new IllegalStateException("an SSLContext has its own trust managers");
+    }
+    return new Tls(identity, authorities, null, clientAuth);
+  }
+
+  /**
+   * Returns these options with another demand on clients. Default: {@link ClientAuth#NONE}.
+   *
+   * @param clientAuth {@link ClientAuth#REQUIRED} for mutual TLS
    * @return the changed options
    */
-  public Tls withMutual() {
-    return new Tls(certificates, privateKey, trusted, true);
+  public Tls withClientAuth(ClientAuth clientAuth) {
+    return new Tls(identity, trust, context, Objects.requireNonNull(clientAuth, "clientAuth"));
+  }
+
+  /** {@return whether a server requests certificates from its clients} */
+  public ClientAuth clientAuth() {
+    return clientAuth;
+  }
+
+  /** {@return the PEM file of this side's certificate chain, or null if there is no such file} */
+  public @Nullable Path certificates() {
+    return identity instanceof Credentials.PemFiles files ? files.certificates() : null;
+  }
+
+  /** {@return the PEM file of this side's private key, or null if there is no such file} */
+  public @Nullable Path privateKey() {
+    return identity instanceof Credentials.PemFiles files ? files.privateKey() : null;
+  }
+
+  boolean canServe() {
+    return identity != null || context != null;
+  }
+
+  boolean hasOwnProtocols() {
+    return context != null;
+  }
+
+  /** Returns the files whose changes require a new context. */
+  List<Path> files() {
+    return Stream.concat(Stream.ofNullable(identity), Stream.ofNullable(trust))
+        .flatMap(credentials -> credentials.files().stream())
+        .toList();
+  }
+
+  /** Reads and checks the certificates. */
+  SSLContext load() throws IOException, GeneralSecurityException {
+    if (context != null) {
+      return context;
+    }
+    SSLContext loaded = SSLContext.getInstance("TLS");
+    loaded.init(
+        identity == null ? null : identity.keyManagers(),
+        trust == null ? null : trust.trustManagers(),
+        null);
+    return loaded;
+  }
+
+  private List<@Nullable Object> values() {
+    return Arrays.<@Nullable Object>asList(identity, trust, context, clientAuth);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Tls tls && values().equals(tls.values());
+  }
+
+  @Override
+  public int hashCode() {
+    return values().hashCode();
+  }
+
+  @Override
+  public String toString() {
+    String source = context != null ? "SSLContext" : "identity=" + identity + ", trust=" + trust;
+    return "Tls[" + source + ", clientAuth=" + clientAuth + "]";
   }
 }

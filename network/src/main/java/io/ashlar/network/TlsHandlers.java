@@ -1,23 +1,20 @@
 package io.ashlar.network;
 
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,57 +22,80 @@ import org.slf4j.LoggerFactory;
 final class TlsHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(TlsHandlers.class);
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int MAX_LOGGED = 32;
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   private final Tls options;
 
-  /** The times and sizes of the files in use; guarded by this object, as the contexts are. */
+  /** The times and sizes of the files in use; guarded by this object, as the context is. */
   private List<Object> versions;
 
   private long lastCheck = System.nanoTime();
-  private SslContext client;
-  private @Nullable SslContext server;
+  private SSLContext context;
+
+  /** The failed handshakes that were logged in the last minute; guarded by this object. */
+  private final Set<String> logged = new HashSet<>();
+
+  private long loggedSince = System.nanoTime();
 
   TlsHandlers(Tls options) {
     this.options = options;
     try {
       versions = versions();
-      client = clientContext();
-      server = serverContext();
-    } catch (IOException | IllegalArgumentException e) {
+      context = options.load();
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new UncheckedIOException(new IOException("cannot use " + options + ": " + e, e));
     }
   }
 
-  SslHandler forClient(ByteBufAllocator allocator, InetSocketAddress address) {
-    SslContext context;
-    synchronized (this) {
-      refresh();
-      context = client;
-    }
-    SSLEngine engine = context.newEngine(allocator, address.getHostString(), address.getPort());
-    // Netty 4.1 does not verify host names by default.
+  SslHandler forClient(InetSocketAddress address) {
+    SSLEngine engine = context().createSSLEngine(address.getHostString(), address.getPort());
+    engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    parameters.setEndpointIdentificationAlgorithm("HTTPS"); // verifies the host name
     engine.setSSLParameters(parameters);
+    return handlerOf(engine);
+  }
+
+  SslHandler forServer() {
+    SSLEngine engine = context().createSSLEngine();
+    engine.setUseClientMode(false);
+    if (options.clientAuth() == Tls.ClientAuth.REQUIRED) {
+      engine.setNeedClientAuth(true);
+    } else {
+      engine.setWantClientAuth(options.clientAuth() == Tls.ClientAuth.OPTIONAL);
+    }
+    return handlerOf(engine);
+  }
+
+  private SslHandler handlerOf(SSLEngine engine) {
+    if (!options.hasOwnProtocols()) {
+      engine.setEnabledProtocols(PROTOCOLS);
+    }
     return new SslHandler(engine);
   }
 
-  SslHandler forServer(ByteBufAllocator allocator) {
-    SslContext context;
-    synchronized (this) {
-      refresh();
-      context = requireIdentity();
-    }
-    return context.newHandler(allocator);
+  private synchronized SSLContext context() {
+    refresh();
+    return context;
   }
 
   /** Checks that this side can be a server. */
-  synchronized SslContext requireIdentity() {
-    if (server == null) {
+  void requireIdentity() {
+    if (!options.canServe()) {
       throw new IllegalStateException("a server needs a certificate: Tls.ofIdentity");
     }
-    return server;
+  }
+
+  /** Returns whether to log a failed handshake. A peer with a bad certificate keeps trying. */
+  synchronized boolean shouldLog(String failure) {
+    long now = System.nanoTime();
+    if (now - loggedSince > LOG_NANOS) {
+      loggedSince = now;
+      logged.clear();
+    }
+    return logged.size() < MAX_LOGGED && logged.add(failure);
   }
 
   /** Keeps the old certificates while the new ones are incomplete or invalid. */
@@ -88,58 +108,21 @@ final class TlsHandlers {
     try {
       List<Object> current = versions();
       if (!current.equals(versions)) {
-        SslContext newClient = clientContext();
-        server = serverContext();
-        client = newClient;
+        context = options.load();
         versions = current;
         LOG.info("uses new certificates: {}", options);
       }
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       LOG.warn("keeps its certificates, because the new ones cannot be used: {}", options, e);
     }
   }
 
   private List<Object> versions() throws IOException {
     List<Object> found = new ArrayList<>();
-    for (Path file :
-        new @Nullable Path[] {options.certificates(), options.privateKey(), options.trusted()}) {
-      if (file != null) {
-        found.add(Files.getLastModifiedTime(file));
-        found.add(Files.size(file));
-      }
+    for (Path file : options.files()) {
+      found.add(Files.getLastModifiedTime(file));
+      found.add(Files.size(file));
     }
     return found;
-  }
-
-  private SslContext clientContext() throws IOException {
-    SslContextBuilder builder = SslContextBuilder.forClient();
-    File certificates = file(options.certificates());
-    File key = file(options.privateKey());
-    if (certificates != null && key != null) {
-      builder.keyManager(certificates, key);
-    }
-    return build(builder);
-  }
-
-  private @Nullable SslContext serverContext() throws IOException {
-    File certificates = file(options.certificates());
-    File key = file(options.privateKey());
-    return certificates == null || key == null
-        ? null
-        : build(
-            SslContextBuilder.forServer(certificates, key)
-                .clientAuth(options.mutual() ? ClientAuth.REQUIRE : ClientAuth.NONE));
-  }
-
-  private SslContext build(SslContextBuilder builder) throws IOException {
-    File trusted = file(options.trusted());
-    if (trusted != null) {
-      builder.trustManager(trusted);
-    }
-    return builder.sslProvider(SslProvider.JDK).protocols(PROTOCOLS).build();
-  }
-
-  private static @Nullable File file(@Nullable Path path) {
-    return path == null ? null : path.toFile();
   }
 }

@@ -10,7 +10,9 @@ class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
     super(
         "io.ashlar.network",
+        "javax.naming..",
         "javax.net.ssl..",
+        "javax.security.auth.x500",
         "org.slf4j..",
         "io.netty..",
         "com.fasterxml.jackson..",

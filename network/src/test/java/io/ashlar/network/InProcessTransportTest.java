@@ -58,7 +58,7 @@ class InProcessTransportTest extends TransportContractTest {
   }
 
   @Test
-  void nameInUseIsRefused() {
+  void nameInUseIsRejected() {
     Listener listener = transport.listen(address(), connection -> new Recorder());
 
     assertThatThrownBy(() -> transport.listen(listener.address(), connection -> new Recorder()))
@@ -67,7 +67,7 @@ class InProcessTransportTest extends TransportContractTest {
   }
 
   @Test
-  void closedTransportRefusesConnectionsAndEndsItsOwn() {
+  void closedTransportRejectsConnectionsAndEndsItsOwn() {
     Recorder client = connect();
 
     transport.close();

@@ -16,14 +16,14 @@ class SpinThenSleepTest {
   }
 
   @Test
-  void sleepsAtOnceIfNoAnswerIsExpected() throws Exception {
+  void sleepsAtOnceIfNoResponseIsExpected() throws Exception {
     assertThat(next(false)).isEqualTo(SelectStrategy.SELECT);
     ready = 3;
     assertThat(next(true)).isEqualTo(3);
   }
 
   @Test
-  void looksForAnswersBeforeItSleeps() throws Exception {
+  void looksForResponsesBeforeItSleeps() throws Exception {
     expecting = true;
     assertThat(next(false)).isEqualTo(SelectStrategy.CONTINUE);
     ready = 1;

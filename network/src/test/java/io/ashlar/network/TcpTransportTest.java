@@ -71,10 +71,10 @@ class TcpTransportTest extends TransportContractTest {
   void triesAllAddressesOfAName() throws IOException {
     Recorder accepted = new Recorder();
     Listener listener = server.listen(address(), connection -> accepted);
-    InetAddress refusing = InetAddress.getByName("127.0.0.2");
+    InetAddress rejecting = InetAddress.getByName("127.0.0.2");
     InetAddress serving = listener.address().getAddress();
     TcpTransportBuilder options = TcpTransport.builder();
-    options.hosts = name -> new InetAddress[] {refusing, serving};
+    options.hosts = name -> new InetAddress[] {rejecting, serving};
     try (TcpTransport transport = options.build()) {
       Recorder handler = new Recorder();
       int port = listener.address().getPort();
@@ -114,7 +114,7 @@ class TcpTransportTest extends TransportContractTest {
   }
 
   @Test
-  void refusesCallsOfOtherThreads() {
+  void rejectsCallsOfOtherThreads() {
     Recorder handler = connect();
 
     assertThatThrownBy(() -> handler.connection().flush())
@@ -133,7 +133,7 @@ class TcpTransportTest extends TransportContractTest {
   }
 
   @Test
-  void closedTransportRefusesConnectionsAndEndsItsOwn() {
+  void closedTransportRejectsConnectionsAndEndsItsOwn() {
     Recorder handler = connect();
 
     client.close();

@@ -51,7 +51,7 @@ class TlsTransportTest extends TransportContractTest {
         transport(
             identity("server", authority, "localhost")
                 .withTrust(trust(authority, "ca"))
-                .withMutual());
+                .withClientAuth(Tls.ClientAuth.REQUIRED));
   }
 
   @AfterEach
@@ -132,7 +132,7 @@ class TlsTransportTest extends TransportContractTest {
   }
 
   /** Returns what a client learns that tries to connect to a server. */
-  private IOException refusal(Transport from, Transport to) {
+  private IOException rejection(Transport from, Transport to) {
     Listener listener = to.listen(address(), connection -> new Recorder());
     Recorder handler = new Recorder();
     from.connect(listener.address(), connection -> handler);
@@ -141,17 +141,17 @@ class TlsTransportTest extends TransportContractTest {
   }
 
   @Test
-  void certificateForAnotherNameIsRefused() throws Exception {
+  void certificateForAnotherNameIsRejected() throws Exception {
     Transport impostor = transport(identity("other", authority, "other.example"));
 
-    assertThat(refusal(client, impostor)).hasStackTraceContaining("No subject alternative");
+    assertThat(rejection(client, impostor)).hasStackTraceContaining("No subject alternative");
   }
 
   @Test
-  void certificateOfAnUnknownAuthorityIsRefused() throws Exception {
+  void certificateOfAnUnknownAuthorityIsRejected() throws Exception {
     Transport stranger = transport(identity("stranger", authority("their"), "localhost"));
 
-    assertThat(refusal(client, stranger)).hasStackTraceContaining("PKIX path");
+    assertThat(rejection(client, stranger)).hasStackTraceContaining("PKIX path");
   }
 
   @Test
@@ -168,7 +168,7 @@ class TlsTransportTest extends TransportContractTest {
   }
 
   @Test
-  void transportWithoutACertificateRefusesToListen() {
+  void transportWithoutACertificateRejectsToListen() {
     Transport anonymous = transport(Tls.ofDefaults());
 
     assertThatThrownBy(() -> anonymous.listen(address(), connection -> new Recorder()))
@@ -212,7 +212,7 @@ class TlsTransportTest extends TransportContractTest {
   void renewedCertificateIsUsedForNewConnections() throws Exception {
     Tls first = identity("renewed", authority("former"), "localhost");
     Transport renewing = transport(first);
-    assertThat(refusal(client, renewing)).isNotNull();
+    assertThat(rejection(client, renewing)).isNotNull();
     Tls second = identity("renewed", authority, "localhost");
     for (Path file : List.of(second.certificates(), second.privateKey())) {
       Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(60)));
@@ -234,8 +234,5 @@ class TlsTransportTest extends TransportContractTest {
     assertThatThrownBy(() -> transport(Tls.ofIdentity(broken, broken)))
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("broken.pem");
-    assertThatThrownBy(() -> new Tls(broken, null, null, false))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("together");
   }
 }

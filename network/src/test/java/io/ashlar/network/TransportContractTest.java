@@ -188,20 +188,20 @@ public abstract class TransportContractTest {
   @Test
   void closeDeliversTheLastBytesAlthoughTheOtherSideIsSending() {
     Recorder client = connect();
-    byte[] answer = new byte[300_000];
-    new Random(2).nextBytes(answer);
+    byte[] response = new byte[300_000];
+    new Random(2).nextBytes(response);
     client.write("a request that the server never reads");
     accepted()
         .run(connection -> {
           connection.pauseReading();
-          connection.write(answer, 0, answer.length);
+          connection.write(response, 0, response.length);
           connection.close();
         });
     client.write("another one");
 
     await(() -> client.closes.get() > 0);
     assertThat(client.cause).isNull();
-    assertThat(client.received()).isEqualTo(answer);
+    assertThat(client.received()).isEqualTo(response);
     await(() -> accepted().closes.get() > 0);
     assertThat(accepted().cause).isNull();
   }
@@ -267,7 +267,7 @@ public abstract class TransportContractTest {
   }
 
   @Test
-  void closedListenerRefusesConnections() {
+  void closedListenerRejectsConnections() {
     Listener listener = listen(recorder -> {});
     listener.close();
     Recorder client = new Recorder();

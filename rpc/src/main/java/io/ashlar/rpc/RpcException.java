@@ -1,11 +1,11 @@
 package io.ashlar.rpc;
 
+import io.ashlar.network.Addresses;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.Failure;
-import io.ashlar.rpc.call.HostAndPort;
 import io.ashlar.rpc.wire.StatusCodes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -104,7 +104,7 @@ public final class RpcException extends ResilienceException {
     text.append(" (").append(attempt.method());
     InetSocketAddress address = attempt.server();
     if (address != null) {
-      text.append(" at ").append(HostAndPort.of(address));
+      text.append(" at ").append(Addresses.format(address));
     }
     text.append(", attempt ").append(attempt.number());
     text.append(", after ").append(attempt.elapsedNanos() / 1_000_000).append(" ms");

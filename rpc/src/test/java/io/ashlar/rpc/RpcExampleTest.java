@@ -169,7 +169,8 @@ class RpcExampleTest {
     Path authority = Files.writeString(folder.resolve("ca.crt"), issuer.getRootCertificatePEM());
     // snippet: tls
     Tls tls = Tls.ofIdentity(certificate, key).withTrust(authority);
-    TcpTransport transport = TcpTransport.builder().tls(tls.withMutual()).build();
+    TcpTransport transport =
+        TcpTransport.builder().tls(tls.withClientAuth(Tls.ClientAuth.REQUIRED)).build();
     // end
     try (transport;
         RpcServer server =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A list, a set or a collection: the number of elements plus one, then the elements. */
 final class CollectionShape extends Shape {
-  private static final int MOST_PREPARED = 1_024;
+  private static final int MAX_PREPARED = 1_024;
 
   private final Shape element;
   private final boolean unique;
@@ -51,7 +51,7 @@ final class CollectionShape extends Shape {
       return absent();
     }
     Collection<@Nullable Object> elements =
-        unique ? new LinkedHashSet<>() : new ArrayList<>(Math.min(size, MOST_PREPARED));
+        unique ? new LinkedHashSet<>() : new ArrayList<>(Math.min(size, MAX_PREPARED));
     for (int i = 0; i < size; i++) {
       elements.add(element.read(in));
     }

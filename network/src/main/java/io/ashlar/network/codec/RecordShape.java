@@ -186,7 +186,7 @@ final class RecordShape extends Shape {
     return value;
   }
 
-  /** A constructor may refuse the values: to the receiver, such a message is malformed. */
+  /** A constructor may reject the values: to the receiver, such a message is malformed. */
   private CodecException asCodecException(String action, Throwable failure) {
     if (failure instanceof CodecException exception) {
       return exception;

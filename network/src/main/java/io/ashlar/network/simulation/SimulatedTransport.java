@@ -75,7 +75,7 @@ public final class SimulatedTransport implements Transport {
     return true;
   }
 
-  /** Refuses further connections. Open ones end with the node. */
+  /** Rejects further connections. Open ones end with the node. */
   @Override
   public void close() {
     closed = true;
@@ -104,8 +104,8 @@ public final class SimulatedTransport implements Transport {
     public void close() {
       node.listen(
           address.getPort(),
-          refused -> {
-            refused.reset();
+          rejected -> {
+            rejected.reset();
             return (connection, bytes) -> {};
           });
     }

@@ -188,7 +188,7 @@ final class TransportConnection implements Connection, ConnectionHandler {
           case CLOSED_BY_PEER -> null;
           case RESET -> new SocketException("connection reset by " + remoteAddress);
           case REFUSED -> new ConnectException("connection refused: " + remoteAddress);
-          case TIMED_OUT -> new SocketTimeoutException("no answer from " + remoteAddress);
+          case TIMED_OUT -> new SocketTimeoutException("no response from " + remoteAddress);
         });
   }
 

@@ -210,7 +210,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void deepNestingIsRefusedInBothDirections() {
+  void deepNestingIsRejectedInBothDirections() {
     Tree deep = new Tree("leaf", List.of());
     for (int i = 0; i < 100; i++) {
       deep = new Tree("t", List.of(deep));
@@ -253,7 +253,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void valueOfAnotherClassIsRefused() {
+  void valueOfAnotherClassIsRejected() {
     Format<Object> texts = codec.format((Type) String.class);
 
     assertThatThrownBy(() -> texts.encode(5))
@@ -262,7 +262,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void refusalOfAConstructorIsAMalformedMessage() {
+  void rejectionOfAConstructorIsAMalformedMessage() {
     Format<Positive> format = codec.format(Positive.class);
 
     assertThatThrownBy(() -> format.decode(new byte[] {2, 1}))
@@ -329,7 +329,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void lengthBeyondTheEndIsRefusedBeforeAnythingIsAllocated() {
+  void lengthBeyondTheEndIsRejectedBeforeAnythingIsAllocated() {
     byte[] claimsTwoGigabytes = {(byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, 7, 1};
 
     for (Type type : List.of(String.class, byte[].class, int[].class, Tree.class)) {

@@ -56,7 +56,7 @@ class SimulatedTransportTest extends TransportContractTest {
   }
 
   @Test
-  void closedTransportRefusesConnections() {
+  void closedTransportRejectsConnections() {
     client.close();
 
     assertThatThrownBy(() -> client.connect(address(), connection -> new Recorder()))

@@ -1,9 +1,9 @@
 package io.ashlar.rpc.client;
 
 import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.network.Addresses;
 import io.ashlar.network.Transport;
 import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.rpc.call.HostAndPort;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -83,7 +83,7 @@ final class EndpointLink {
   }
 
   private String address() {
-    return HostAndPort.of(endpoint.address());
+    return Addresses.format(endpoint.address());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.ashlar.rpc.server;
 
 import io.ashlar.loadbalancer.policy.LoadMeter;
 import io.ashlar.loadbalancer.policy.LoadReport;
+import io.ashlar.network.Addresses;
 import io.ashlar.network.Listener;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
@@ -11,7 +12,6 @@ import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.CallThreads;
-import io.ashlar.rpc.call.HostAndPort;
 import io.ashlar.rpc.wire.Preface;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -315,6 +315,6 @@ public final class ServerEngine {
 
   @Override
   public String toString() {
-    return "RpcServer[" + HostAndPort.of(address()) + "]";
+    return "RpcServer[" + Addresses.format(address()) + "]";
   }
 }

@@ -1,0 +1,60 @@
+package io.ashlar.network.peer;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** A named protocol that shares the connections of {@link Peers} with others. Thread-safe. */
+public final class Channel implements AutoCloseable {
+  final String name;
+
+  /** Differs from that of every earlier channel of this node; above 0. */
+  final int id;
+
+  final Audience audience;
+  final PeerHandler handler;
+
+  /** The connected sessions by the names of their peers. Confined to the event loop. */
+  final Map<String, Session> sessions = new HashMap<>();
+
+  /** The states of the sessions with members, as {@link PeerStatus#state} shows them. */
+  final Map<String, String> states = new ConcurrentHashMap<>();
+
+  private final Consumer<Channel> onClose;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  Channel(String name, int id, Audience audience, PeerHandler handler, Consumer<Channel> onClose) {
+    this.name = name;
+    this.id = id;
+    this.audience = audience;
+    this.handler = handler;
+    this.onClose = onClose;
+  }
+
+  /** {@return the name, which is the same on all nodes} */
+  public String name() {
+    return name;
+  }
+
+  boolean isClosed() {
+    return closed.get();
+  }
+
+  /**
+   * Disconnects all peers from this channel and frees its name. Other channels are not disturbed,
+   * and the handler gets no further calls. Idempotent.
+   */
+  @Override
+  public void close() {
+    if (!closed.getAndSet(true)) {
+      onClose.accept(this);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "Channel[" + name + "]";
+  }
+}

@@ -1,0 +1,414 @@
+package io.ashlar.network.peer;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.Transport;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one connection with each member, and decides handshakes. Confined to the event loop, except
+ * where a member says otherwise.
+ *
+ * <p><b>Both sides dial.</b> So a member that has moved to another address is connected without a
+ * change of the other members, and each side learns why the other one is unreachable. If two hellos
+ * cross, the one from the lower name wins. The loser's next hello wins in any case, because the
+ * winner may have dialled an outdated address.
+ *
+ * <p><b>Two incarnations of one name</b> are a restart or a second process. The new one replaces
+ * the old one only after that has fallen silent, so a stray process cannot evict a living member.
+ */
+final class Mesh implements Link.Owner {
+  /** Of accepted connections without a handshake. The oldest one makes way for a new one. */
+  private static final int MAX_HANDSHAKES = 256;
+
+  private static final int MAX_CLIENTS = 1_024;
+  private static final int MAX_LOG_LINES = 32;
+
+  private final PeerSettings settings;
+  private final Cluster cluster;
+  private final String self;
+  private final Transport transport;
+  private final ScheduledExecutorService loop;
+  private final long incarnation;
+
+  /** Read by any thread. */
+  private final SortedMap<String, Member> members = new ConcurrentSkipListMap<>();
+
+  /** All connections whose handshake is complete. Replaced, so that callbacks can change it. */
+  private List<Link> established = List.of();
+
+  private final Set<Link> handshaking = new LinkedHashSet<>();
+  private final List<Channel> channels = new ArrayList<>();
+
+  /** For everything that is not a member. */
+  private final ThrottledLog log;
+
+  private int clients;
+  private long clusterId;
+  private long serial;
+  private @Nullable Future<?> checks;
+  private boolean closed;
+
+  Mesh(PeerSettings settings, Transport transport) {
+    this.settings = settings;
+    this.cluster = settings.cluster();
+    this.self = cluster.self();
+    this.transport = transport;
+    this.loop = transport.executor();
+    this.incarnation = settings.random().nextLong();
+    this.log = new ThrottledLog(self, MAX_LOG_LINES);
+    cluster
+        .members()
+        .forEach((name, address) -> {
+          if (!name.equals(self)) {
+            members.put(name, new Member(self, name, address));
+          }
+        });
+  }
+
+  /** Called by any thread. */
+  PeerId self() {
+    return new PeerId(self, incarnation);
+  }
+
+  /** Called by any thread. */
+  List<PeerStatus> status() {
+    return members.values().stream().map(member -> member.status).toList();
+  }
+
+  void start() {
+    long period = settings.timeout().toNanos() / Link.MAX_SILENT_CHECKS;
+    checks = loop.scheduleWithFixedDelay(this::check, period, period, TimeUnit.NANOSECONDS);
+    members.values().forEach(this::dial);
+  }
+
+  private void check() {
+    log.check();
+    established.forEach(Link::check);
+    List.copyOf(handshaking).forEach(Link::check);
+    for (Member member : members.values()) {
+      member.log.check();
+      if (member.attempt != null) {
+        member.attempt.check();
+      }
+    }
+  }
+
+  // Members and channels
+
+  void add(String name, InetSocketAddress address) {
+    Member member = members.computeIfAbsent(name, added -> new Member(self, added, address));
+    member.setAddress(address);
+    member.resetBackoff();
+    dial(member);
+  }
+
+  void remove(String name) {
+    Member member = members.remove(name);
+    if (member != null) {
+      abandonAttempt(member);
+      if (member.link != null) {
+        member.link.reject(name + " is no longer a member");
+      }
+    }
+  }
+
+  void open(Channel channel) {
+    channels.add(channel);
+    established.forEach(link -> link.open(channel));
+  }
+
+  void close(Channel channel) {
+    channels.remove(channel);
+    established.forEach(link -> link.close(channel));
+  }
+
+  void setClusterId(long id) {
+    clusterId = id;
+    for (Link link : established) {
+      link.sendClusterId(id);
+      onClusterId(link);
+    }
+  }
+
+  @Override
+  public void flush() {
+    for (int i = 0; i < established.size(); i++) {
+      established.get(i).flush();
+    }
+  }
+
+  // Connecting
+
+  ConnectionHandler accept(Connection connection) {
+    if (handshaking.size() >= MAX_HANDSHAKES) {
+      handshaking.iterator().next().reset("is dropped: too many handshakes are in progress");
+    }
+    Link link = new Link(this, connection, null, settings.maxUnsentBytes());
+    handshaking.add(link);
+    if (closed) {
+      loop.execute(link::shutDown);
+    }
+    return link;
+  }
+
+  private void dial(Member member) {
+    if (closed
+        || member.link != null
+        || member.attempt != null
+        || members.get(member.name) != member) {
+      return;
+    }
+    try {
+      transport.connect(
+          member.status.address(),
+          connection -> {
+            Link attempt = new Link(this, connection, member.name, settings.maxUnsentBytes());
+            member.attempt = attempt;
+            return attempt;
+          });
+    } catch (IllegalStateException e) {
+      member.setState("cannot be reached: the transport is closed");
+    }
+  }
+
+  private void dialLater(Member member) {
+    if (!member.waiting && !closed) {
+      member.waiting = true;
+      Runnable task =
+          () -> {
+            member.waiting = false;
+            dial(member);
+          };
+      Future<?> unused =
+          loop.schedule(task, member.nextPauseMillis(settings.random()), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private static void abandonAttempt(Member member) {
+    Link attempt = member.attempt;
+    if (attempt != null) {
+      member.attempt = null;
+      attempt.defer();
+    }
+  }
+
+  // Handshakes
+
+  @Override
+  public Hello helloTo(String peer) {
+    return new Hello(cluster.name(), clusterId, self, peer, incarnation, ++serial);
+  }
+
+  @Override
+  public void onHello(Link link, Hello hello) {
+    String rejection = rejectionOf(link, hello);
+    Member member = members.get(hello.from());
+    if (rejection != null) {
+      link.reject(rejection);
+    } else if (member == null) {
+      PeerId client = new PeerId("#" + ++serial, hello.incarnation());
+      clients++;
+      establish(link, client, hello);
+    } else if (link.dialled != null || supersedes(link, hello, member)) {
+      if (link.dialled == null) {
+        abandonAttempt(member);
+      }
+      if (member.link != null) {
+        member.link.reset(null);
+      }
+      member.attempt = null;
+      member.link = link;
+      member.setState(PeerStatus.CONNECTED);
+      member.log.info(member.status.toString());
+      establish(link, new PeerId(member.name, hello.incarnation()), hello);
+    }
+  }
+
+  /** Returns why a hello is rejected, in words that suit the logs of both sides, or null. */
+  private @Nullable String rejectionOf(Link link, Hello hello) {
+    String from = hello.from();
+    if (!hello.cluster().equals(cluster.name())) {
+      return from
+          + " belongs to the cluster "
+          + hello.cluster()
+          + ", "
+          + self
+          + " to "
+          + cluster.name();
+    } else if (isOtherCluster(hello.clusterId())) {
+      return otherClusterId(from, hello.clusterId());
+    } else if (link.dialled != null && !from.equals(link.dialled)) {
+      return from + " responds at the address of " + link.dialled;
+    } else if (!hello.to().equals(self)) {
+      return from + " has dialled " + hello.to() + " and reached " + self;
+    } else if (hello.isFromClient()) {
+      return rejectionOfClient();
+    } else if (from.equals(self)) {
+      return "two nodes are named " + self;
+    } else if (!members.containsKey(from)) {
+      return from + " is not among the members that " + self + " knows";
+    }
+    SSLSession session = link.connection.tlsSession();
+    Set<String> names = CertificateNames.of(session);
+    if (session == null || names.contains(from)) {
+      return null;
+    }
+    return names.isEmpty()
+        ? from + " has presented no certificate with a name; members need mutual TLS"
+        : "the certificate of "
+            + from
+            + " is for "
+            + names
+            + "; its common name or a DNS name must be "
+            + from;
+  }
+
+  private @Nullable String rejectionOfClient() {
+    if (channels.stream().allMatch(channel -> channel.audience == Audience.MEMBERS)) {
+      return self + " has no channel for clients";
+    }
+    return clients < MAX_CLIENTS ? null : self + " has " + MAX_CLIENTS + " clients already";
+  }
+
+  private boolean isOtherCluster(long id) {
+    return id != 0 && clusterId != 0 && id != clusterId;
+  }
+
+  private String otherClusterId(String peer, long id) {
+    return "%s has the cluster id %016x, %s has %016x: they belong to different clusters of the same name"
+        .formatted(peer, id, self, clusterId);
+  }
+
+  @Override
+  public void onClusterId(Link link) {
+    if (isOtherCluster(link.clusterId)) {
+      link.reject(otherClusterId(Objects.requireNonNull(link.peer).name(), link.clusterId));
+    }
+  }
+
+  /** Returns whether an accepted connection becomes that of a member. If not, ends it. */
+  private boolean supersedes(Link link, Hello hello, Member member) {
+    Link present = member.link;
+    Link attempt = member.attempt;
+    if (present == null) {
+      boolean crossed = attempt != null && attempt.connection.isOpen() && !attempt.preferred;
+      if (attempt == null || !crossed || self.compareTo(member.name) > 0) {
+        return true;
+      }
+      attempt.preferred = true;
+    } else if (Objects.requireNonNull(present.peer).incarnation() == hello.incarnation()) {
+      if (hello.serial() > present.serial) {
+        return true; // The member has lost the connection, and this side has not noticed yet.
+      }
+    } else if (present.isSilent()) {
+      return true;
+    } else if (present.rival == hello.incarnation() && present.heardSinceRival) {
+      link.reject("another process is running as " + member.name + ": stop one of them");
+      return false;
+    } else {
+      present.rival = hello.incarnation();
+      present.heardSinceRival = false;
+      present.sendHeartbeat(); // A restarted machine responds with a reset.
+    }
+    link.defer();
+    return false;
+  }
+
+  private void establish(Link link, PeerId peer, Hello hello) {
+    handshaking.remove(link);
+    link.establish(peer, hello, audiencesOf(link, peer), peer.isClient() || cluster.isClient());
+    established = Stream.concat(established.stream(), Stream.of(link)).toList();
+    if (link.dialled == null) {
+      link.sendHello(hello.from());
+    } else if (clusterId != 0) {
+      link.sendClusterId(clusterId); // It may have been set after the hello was sent.
+    }
+    channels.forEach(link::open);
+  }
+
+  private Set<Audience> audiencesOf(Link link, PeerId peer) {
+    Set<Audience> audiences = EnumSet.of(Audience.CLIENTS);
+    if (!peer.isClient()) {
+      audiences.add(Audience.MEMBERS);
+    }
+    InetAddress address = link.connection.remoteAddress().getAddress();
+    Set<String> names = CertificateNames.of(link.connection.tlsSession());
+    if (cluster.isClient()
+        || (address != null && address.isLoopbackAddress())
+        || !Collections.disjoint(names, settings.administrators())) {
+      audiences.add(Audience.ADMINISTRATORS);
+    }
+    return audiences;
+  }
+
+  // The end of connections
+
+  @Override
+  public void onEnd(Link link, @Nullable String cause) {
+    handshaking.remove(link);
+    if (link.peer != null) {
+      established = established.stream().filter(other -> other != link).toList();
+      clients -= link.peer.isClient() ? 1 : 0;
+    }
+    Member member = memberOf(link);
+    if (member != null && (member.link == link || member.attempt == link)) {
+      member.link = null;
+      member.attempt = null;
+      if (link.wasStable()) {
+        member.resetBackoff();
+      }
+      if (cause != null || link.peer != null) {
+        member.setState(cause == null ? "is not connected" : cause);
+      }
+      dialLater(member);
+    }
+    boolean clientHasLeft = link.peer != null && link.peer.isClient() && !link.wasRejected();
+    if (cause != null && !closed && !clientHasLeft) {
+      warn(link, cause, null);
+    }
+  }
+
+  private @Nullable Member memberOf(Link link) {
+    String name = link.peer == null ? link.dialled : link.peer.name();
+    return name == null ? null : members.get(name);
+  }
+
+  @Override
+  public void warn(Link link, String text, @Nullable Throwable failure) {
+    Member member = memberOf(link);
+    if (member != null) {
+      member.log.warn(member.status.withState(text).toString(), failure);
+    } else {
+      String host = link.connection.remoteAddress().getHostString();
+      log.warn("the peer at " + host + " " + text, failure);
+    }
+  }
+
+  void close() {
+    closed = true;
+    if (checks != null) {
+      checks.cancel(false);
+    }
+    members.values().forEach(Mesh::abandonAttempt);
+    established.forEach(Link::shutDown);
+    List.copyOf(handshaking).forEach(Link::shutDown);
+  }
+}

@@ -1,0 +1,14 @@
+package io.ashlar.network.peer;
+
+import io.ashlar.network.Cluster;
+import java.time.Duration;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/** The settings of {@link Mesh}. The builder of the peers documents them. */
+record PeerSettings(
+    Cluster cluster,
+    Duration timeout,
+    long maxUnsentBytes,
+    Set<String> administrators,
+    RandomGenerator random) {}

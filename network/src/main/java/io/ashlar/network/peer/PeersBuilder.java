@@ -1,0 +1,155 @@
+package io.ashlar.network.peer;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.TcpTransportBuilder;
+import io.ashlar.network.Transport;
+import java.io.UncheckedIOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The options of {@link Peers}. All have defaults. Not thread-safe. */
+public final class PeersBuilder {
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(120);
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+  private static final int MIN_UNSENT = 1 << 16;
+
+  private final Cluster cluster;
+  private @Nullable Transport transport;
+  private UnaryOperator<TcpTransportBuilder> tcp = UnaryOperator.identity();
+  private Duration timeout = Duration.ofSeconds(3);
+  private long maxUnsentBytes = 128 << 20;
+  private Set<String> administrators = Set.of();
+  private @Nullable RandomGenerator random;
+
+  PeersBuilder(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /**
+   * Sets the transport, for example a simulated one. Default: TCP with the cluster's TLS.
+   *
+   * @param transport has one thread, which becomes the event loop; stays open
+   * @return this builder
+   * @throws IllegalArgumentException if the transport has several threads, or the cluster has TLS
+   *     settings, which a given transport would ignore
+   */
+  public PeersBuilder transport(Transport transport) {
+    if (cluster.tls().isPresent()) {
+      throw new IllegalArgumentException(
+          "the cluster has TLS settings, which a given transport would ignore: set only one of them");
+    }
+    this.transport = requireOneThread(Objects.requireNonNull(transport, "transport"));
+    return this;
+  }
+
+  private static Transport requireOneThread(Transport transport) {
+    if (transport instanceof TcpTransport given && given.threads() > 1) {
+      throw new IllegalArgumentException(
+          "threads=" + given.threads() + " of the transport, must be 1: it is the event loop");
+    }
+    return transport;
+  }
+
+  /**
+   * Changes the options of the default transport.
+   *
+   * @param options changes a builder that has its name and the cluster's TLS already
+   * @return this builder
+   */
+  public PeersBuilder tcp(UnaryOperator<TcpTransportBuilder> options) {
+    this.tcp = Objects.requireNonNull(options, "options");
+    return this;
+  }
+
+  /**
+   * Sets the silence after which a connection is replaced, and the time for a handshake. An idle
+   * connection carries twelve heartbeats in this time. Default: 3 seconds.
+   *
+   * @param timeout from 120 milliseconds to an hour, the same on all nodes
+   * @return this builder
+   */
+  public PeersBuilder timeout(Duration timeout) {
+    if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "timeout=" + timeout + ", must be from " + MIN_TIMEOUT + " to " + MAX_TIMEOUT);
+    }
+    this.timeout = timeout;
+    return this;
+  }
+
+  /**
+   * Sets how much may be queued for a member that reads slowly, apart from the last message. Beyond
+   * that, the member is disconnected. Default: 128 MiB. Clients get at most 4 MiB.
+   *
+   * @param bytes at least 64 KiB
+   * @return this builder
+   */
+  public PeersBuilder maxUnsentBytes(long bytes) {
+    if (bytes < MIN_UNSENT) {
+      throw new IllegalArgumentException("maxUnsentBytes=" + bytes + ", must be >= " + MIN_UNSENT);
+    }
+    this.maxUnsentBytes = bytes;
+    return this;
+  }
+
+  /**
+   * Sets the certificates that may use channels for {@link Audience#ADMINISTRATORS} from other
+   * machines. Default: none.
+   *
+   * @param names their common names or DNS names
+   * @return this builder
+   */
+  public PeersBuilder administrators(String... names) {
+    this.administrators = Set.copyOf(List.of(names));
+    return this;
+  }
+
+  /**
+   * Sets the source of randomness for the incarnation and the back-off. Default: one with a random
+   * seed.
+   *
+   * @param random differs for each start; used by the event loop
+   * @return this builder
+   */
+  public PeersBuilder random(RandomGenerator random) {
+    this.random = Objects.requireNonNull(random, "random");
+    return this;
+  }
+
+  /**
+   * Listens and begins to connect.
+   *
+   * @return the peers, which must be closed
+   * @throws UncheckedIOException if the port is in use, or the certificates cannot be used
+   */
+  public Peers build() {
+    RandomGenerator source =
+        random != null ? random : new SplittableRandom(new SecureRandom().nextLong());
+    PeerSettings settings =
+        new PeerSettings(cluster, timeout, maxUnsentBytes, administrators, source);
+    if (transport != null) {
+      return new Peers(settings, transport, false);
+    }
+    TcpTransportBuilder options =
+        TcpTransport.builder()
+            .name(cluster.self() + "-peers")
+            .maxUnsentBytes(2 * FrameFormat.MAX_BODY)
+            .connectTimeout(timeout.dividedBy(2));
+    cluster.tls().ifPresent(options::tls);
+    TcpTransport own = tcp.apply(options).build();
+    try {
+      return new Peers(settings, requireOneThread(own), true);
+    } catch (RuntimeException e) {
+      own.close();
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,322 @@
+package io.ashlar.network.peer;
+
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One channel on one connection. Confined to the event loop.
+ *
+ * <p>Either side may register and close its channel while the connection lasts. Each side announces
+ * its channel with OPEN, and responds to the other's with ACCEPT or REJECT. A side is connected
+ * once it has sent and received an ACCEPT. An ACCEPT names the ids of both channels, so that one
+ * for an earlier registration is ignored, and with it the messages that were still in flight.
+ */
+final class Session {
+  private static final int MAX_HANDSHAKE = 1 << 15;
+
+  /** The connection of a session. */
+  interface Carrier {
+    /** Returns whether the peer belongs to an audience. */
+    boolean permits(Audience audience);
+
+    /** Returns the size of the largest message in either direction. */
+    int maxMessageBytes();
+
+    /** Returns whether messages can still be sent, and ends the connection if too many wait. */
+    boolean checkCapacity();
+
+    /** Calls a handler outside of a read; a failure ends the connection. */
+    void guarded(Runnable callback);
+
+    /** Logs a line about the peer, unless that was done recently. */
+    void warn(String text);
+  }
+
+  private enum Verdict {
+    NONE,
+    PENDING,
+    ACCEPTED,
+    REJECTED
+  }
+
+  final String name;
+  private final PeerId peer;
+  private final Carrier carrier;
+  private final Outbox outbox;
+
+  /** This side's channel, or null. */
+  private @Nullable Channel channel;
+
+  /** The id of the other side's channel, or 0. */
+  private int remoteId;
+
+  private byte[] remoteHandshake = {};
+  private Pairing pairing = new Pairing(0);
+
+  /** The state for one pair of channels. */
+  private final class Pairing implements PeerHandler.Admission {
+    final Outbox.Lane ordinary;
+    final Outbox.Lane bulk;
+    Verdict own = Verdict.NONE;
+    Verdict remote = Verdict.NONE;
+    boolean connected;
+
+    /** Whether the handler awaits {@link PeerHandler#onReadComplete}. */
+    boolean hasRead;
+
+    /** The beginnings of long messages: an ordinary one and a bulk one. */
+    final @Nullable ByteOutput[] partial = new @Nullable ByteOutput[2];
+
+    Pairing(int id) {
+      ordinary = new Outbox.Lane(id, FrameFormat.MESSAGE, FrameFormat.PART);
+      bulk = new Outbox.Lane(id, FrameFormat.BULK_MESSAGE, FrameFormat.BULK_PART);
+    }
+
+    @Override
+    public void accept() {
+      if (pairing == this && own == Verdict.PENDING) {
+        own = Verdict.ACCEPTED;
+        respond(FrameFormat.ACCEPT, "");
+        carrier.guarded(Session.this::connectIfAccepted);
+        outbox.flush();
+      }
+    }
+
+    @Override
+    public void reject(String reason) {
+      if (pairing == this && own == Verdict.PENDING) {
+        own = Verdict.REJECTED;
+        respond(FrameFormat.REJECT, reason);
+        report("is rejected on the channel " + name + ": " + reason);
+        outbox.flush();
+      }
+    }
+  }
+
+  Session(String name, PeerId peer, Carrier carrier, Outbox outbox) {
+    this.name = name;
+    this.peer = peer;
+    this.carrier = carrier;
+    this.outbox = outbox;
+  }
+
+  boolean hasRemoteId(int id) {
+    return remoteId == id && id != 0;
+  }
+
+  boolean hasLocalId(int id) {
+    return channel != null && channel.id == id;
+  }
+
+  /** Returns whether neither side has the channel. */
+  boolean isUnused() {
+    return channel == null && remoteId == 0;
+  }
+
+  private @Nullable Channel active() {
+    return channel == null || channel.isClosed() ? null : channel;
+  }
+
+  // This side
+
+  void open(Channel registered) {
+    channel = registered;
+    restart();
+    announce();
+    admit();
+  }
+
+  private void announce() {
+    Channel local = active();
+    if (local == null || !carrier.permits(local.audience)) {
+      return;
+    }
+    byte[] handshake = local.handler.handshake(peer);
+    if (handshake.length > MAX_HANDSHAKE) {
+      throw new IllegalArgumentException(
+          "handshake size " + handshake.length + " exceeds the maximum of " + MAX_HANDSHAKE);
+    }
+    ByteOutput body = new ByteOutput(16 + handshake.length);
+    body.writeText(name);
+    body.writeArray(handshake);
+    outbox.control(FrameFormat.OPEN, local.id, body);
+  }
+
+  /** Repeats a handshake that the peer has rejected. Its reason may have passed. */
+  void retry() {
+    if (pairing.remote == Verdict.REJECTED) {
+      pairing.remote = Verdict.NONE;
+      announce();
+    }
+  }
+
+  private void admit() {
+    Channel local = active();
+    if (local == null || remoteId == 0) {
+      return;
+    }
+    pairing.own = Verdict.PENDING;
+    if (carrier.permits(local.audience)) {
+      local.handler.admit(peer, remoteHandshake.clone(), pairing);
+    } else if (local.audience == Audience.MEMBERS) {
+      pairing.reject("the channel is for members only");
+    } else {
+      pairing.reject("administration needs loopback or a listed certificate");
+    }
+  }
+
+  private void respond(byte kind, String reason) {
+    ByteOutput body = new ByteOutput(16);
+    body.writeInt(remoteId);
+    body.writeText(FrameFormat.shortened(reason));
+    outbox.control(kind, Objects.requireNonNull(channel).id, body);
+  }
+
+  private void connectIfAccepted() {
+    Channel local = active();
+    boolean accepted = pairing.own == Verdict.ACCEPTED && pairing.remote == Verdict.ACCEPTED;
+    if (local != null && accepted && !pairing.connected) {
+      pairing.connected = true;
+      local.sessions.put(peer.name(), this);
+      setState(PeerStatus.CONNECTED);
+      local.handler.onConnected(peer);
+    }
+  }
+
+  /** This side has closed its channel. */
+  void close() {
+    outbox.flush();
+    outbox.control(FrameFormat.CLOSE, Objects.requireNonNull(channel).id, new ByteOutput(0));
+    restart();
+    channel = null;
+  }
+
+  boolean send(ByteBuffer... parts) {
+    return send(pairing.ordinary, parts);
+  }
+
+  private boolean send(Outbox.Lane lane, ByteBuffer... parts) {
+    long length = 0;
+    for (ByteBuffer part : parts) {
+      length += part.remaining();
+    }
+    if (length > carrier.maxMessageBytes()) {
+      throw new IllegalArgumentException(tooLong(length));
+    } else if (!carrier.checkCapacity()) {
+      return false;
+    }
+    outbox.send(lane, (int) length, parts);
+    return true;
+  }
+
+  boolean sendBulk(ByteBuffer... parts) {
+    return send(pairing.bulk, parts);
+  }
+
+  long unsentBytes() {
+    return outbox.unsentBytes();
+  }
+
+  private String tooLong(long length) {
+    return "message size " + length + " exceeds the maximum of " + carrier.maxMessageBytes();
+  }
+
+  // The other side
+
+  void onOpen(int id, byte @Nullable [] handshake) {
+    if (id == 0 || handshake == null || handshake.length > MAX_HANDSHAKE) {
+      throw new CodecException("the handshake of the channel " + name + " is malformed");
+    } else if (remoteId != 0 && remoteId != id) {
+      throw new CodecException("the channel " + name + " is opened twice");
+    }
+    remoteId = id;
+    remoteHandshake = handshake;
+    if (pairing.own == Verdict.NONE || pairing.own == Verdict.REJECTED) {
+      admit();
+    }
+  }
+
+  void onAccept(int id) {
+    if (hasRemoteId(id)) {
+      pairing.remote = Verdict.ACCEPTED;
+      connectIfAccepted();
+    }
+  }
+
+  void onReject(String reason) {
+    if (!pairing.connected) {
+      pairing.remote = Verdict.REJECTED;
+      report("rejects this node on the channel " + name + ": " + reason);
+    }
+  }
+
+  /** The other side has closed its channel, or the connection has ended. */
+  void onClose() {
+    remoteId = 0;
+    remoteHandshake = new byte[0];
+    restart();
+  }
+
+  @SuppressWarnings("ByteBufferBackingArray") // transports pass buffers with arrays
+  void onData(byte kind, ByteBuffer body) {
+    Channel local = active();
+    if (local == null || !pairing.connected) {
+      return; // sent to an earlier registration
+    }
+    int lane = kind >= FrameFormat.BULK_MESSAGE ? 1 : 0;
+    boolean last = kind == FrameFormat.MESSAGE || kind == FrameFormat.BULK_MESSAGE;
+    ByteOutput partial = pairing.partial[lane];
+    ByteBuffer message = body;
+    if (partial != null || !last) {
+      partial = partial == null ? new ByteOutput(2 * body.remaining()) : partial;
+      if (partial.size() + body.remaining() > carrier.maxMessageBytes()) {
+        throw new CodecException(tooLong(partial.size() + (long) body.remaining()));
+      }
+      partial.writeBytes(body.array(), body.arrayOffset() + body.position(), body.remaining());
+      pairing.partial[lane] = last ? null : partial;
+      message = ByteBuffer.wrap(partial.array(), 0, partial.size());
+    }
+    if (last) {
+      pairing.hasRead = true;
+      local.handler.onMessage(peer, message);
+    }
+  }
+
+  void onReadComplete() {
+    Channel local = active();
+    if (local != null && pairing.hasRead) {
+      pairing.hasRead = false;
+      local.handler.onReadComplete();
+    }
+  }
+
+  /** Forgets the present pair of channels, and reports the disconnection. */
+  private void restart() {
+    Pairing ended = pairing;
+    Channel local = channel;
+    pairing = new Pairing(local == null ? 0 : local.id);
+    outbox.discard(ended.ordinary);
+    outbox.discard(ended.bulk);
+    if (local != null) {
+      local.states.remove(peer.name());
+      local.sessions.remove(peer.name(), this);
+      if (ended.connected && !local.isClosed()) {
+        carrier.guarded(() -> local.handler.onDisconnected(peer));
+      }
+    }
+  }
+
+  private void report(String state) {
+    setState(state);
+    carrier.warn(state);
+  }
+
+  private void setState(String state) {
+    if (channel != null && !peer.isClient()) {
+      channel.states.put(peer.name(), state);
+    }
+  }
+}

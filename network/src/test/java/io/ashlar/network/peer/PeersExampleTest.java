@@ -1,0 +1,84 @@
+package io.ashlar.network.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.Tls;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The example of the README, and the mistakes that a first user makes. */
+class PeersExampleTest {
+  private static int freePort() throws IOException {
+    try (ServerSocket free = new ServerSocket(0)) {
+      return free.getLocalPort();
+    }
+  }
+
+  @Test
+  void twoNodesExchangeMessages() throws Exception {
+    String members = "ada=localhost:" + freePort() + ",bob=localhost:" + freePort();
+    CompletableFuture<String> received = new CompletableFuture<>();
+    // snippet: peers
+    try (Peers ada = Peers.open(Cluster.of("ada", members));
+        Peers bob = Peers.open(Cluster.of("bob", members))) {
+      bob.register(
+          "chat",
+          Audience.MEMBERS,
+          (peer, message) -> received.complete(peer.name() + ": " + UTF_8.decode(message)));
+      Channel chat = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
+      await().until(() -> ada.status(chat).get(0).connected());
+
+      ada.executor()
+          .execute(() -> {
+            ada.send("bob", chat, UTF_8.encode("hello"));
+            ada.flush();
+          });
+
+      assertThat(received.get()).isEqualTo("ada: hello");
+    }
+    // end
+  }
+
+  @Test
+  void readmeShowsCodeThatRuns() {
+    MarkdownSnippets.assertTested("README.md", "src/test/java");
+  }
+
+  @Test
+  void mistakesAreNamed() throws IOException {
+    Cluster cluster = Cluster.of("ada", "ada=localhost:" + freePort());
+    Peers ada = Peers.open(cluster);
+    Channel chat = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
+
+    assertThatThrownBy(() -> ada.send("bob", chat)).hasMessageContaining("Peers.executor()");
+    assertThatThrownBy(() -> ada.register("chat", Audience.MEMBERS, (peer, message) -> {}))
+        .hasMessageContaining("has a channel named chat already");
+    assertThatThrownBy(() -> ada.add("ada", Addresses.parse("a:1")))
+        .hasMessageContaining("this node");
+    assertThatThrownBy(() -> ada.setClusterId(0)).hasMessageContaining("id=0");
+    assertThatThrownBy(() -> Peers.open(cluster)).hasMessageContaining("cannot listen at");
+    PeersBuilder builder = Peers.builder(cluster);
+    assertThatThrownBy(() -> builder.timeout(Duration.ZERO)).hasMessageContaining("timeout=PT0S");
+    assertThatThrownBy(() -> builder.maxUnsentBytes(0)).hasMessageContaining("maxUnsentBytes=0");
+    assertThatThrownBy(() -> builder.tcp(tcp -> tcp.threads(2)).build())
+        .hasMessageContaining("threads=2");
+    assertThatThrownBy(
+            () -> Peers.builder(cluster.withTls(Tls.ofDefaults())).transport(ada.transport()))
+        .hasMessageContaining("would ignore");
+
+    ada.close();
+    ada.close();
+    chat.close();
+    assertThatThrownBy(() -> ada.remove("bob")).hasMessage("Peers[ada of default] is closed");
+    assertThat(ada.describe()).endsWith("is closed");
+  }
+}

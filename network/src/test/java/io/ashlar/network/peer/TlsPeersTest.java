@@ -1,0 +1,117 @@
+package io.ashlar.network.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.network.Certificates;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.Connection;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Tls;
+import io.ashlar.network.Transport;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The contract over mutual TLS, and the binding of names to certificates. */
+class TlsPeersTest extends TcpPeersTest {
+  private Certificates authority;
+
+  @BeforeEach
+  void createAuthority(@TempDir Path folder) throws Exception {
+    authority = new Certificates(folder);
+  }
+
+  @Override
+  Transport newTransport(String machine, String name) {
+    return transport(authority.tls(name).withClientAuth(Tls.ClientAuth.REQUIRED));
+  }
+
+  private static Transport transport(Tls tls) {
+    return TcpTransport.builder().tls(tls).build();
+  }
+
+  @Test
+  void memberCannotClaimTheNameOfAnotherWithItsOwnCertificate() {
+    Cluster ofAda = Cluster.of("ada", members("ada", "bob", "cyd")).withTls(authority.tls("ada"));
+    Cluster forged = Cluster.of("bob", members("ada", "bob", "cyd")).withTls(authority.tls("cyd"));
+
+    try (Peers ada = Peers.open(ofAda);
+        Peers forger = Peers.open(forged)) {
+      Numbering channel = record(ada);
+      record(forger);
+
+      String reason = "the certificate of bob is for [cyd, localhost]";
+      awaitState(forger, "rejects this node: " + reason); // when it dials
+      awaitState(ada, "is rejected: " + reason); // when it is dialled
+      assertThat(channel.connected).isEmpty();
+    }
+  }
+
+  @Test
+  void memberWithoutACertificateIsRejected() {
+    Cluster ofAda = Cluster.of("ada", "ada=" + address("ada"), "bob=" + address("nowhere"));
+    start(ofAda, transport(authority.tls("ada")), builder -> builder);
+
+    awaitState(start("bob", "ada", "bob"), "members need mutual TLS");
+  }
+
+  @Test
+  void nodeWithoutTlsLearnsThatTheOtherUsesIt() {
+    try (LoggedLines log = new LoggedLines()) {
+      start("ada", "ada", "bob");
+      start(
+          Cluster.of("bob", members("ada", "bob")), TcpTransport.ofDefaults(), builder -> builder);
+
+      waitUntil(() -> log.lines().toString().contains("it uses TLS, and this node does not"));
+    }
+  }
+
+  @Test
+  void listedCertificateAdministersFromAnotherMachine() {
+    Cluster cluster = Cluster.of("ada", members("ada"));
+    Peers ada =
+        start(
+            cluster, remote(newTransport("ada", "ada")), builder -> builder.administrators("ops"));
+    record(ada, "admin", Audience.ADMINISTRATORS);
+
+    Peers listed = start("ops", Cluster.ofClient(members("ada")), builder -> builder);
+    Peers other = start("app", Cluster.ofClient(members("ada")), builder -> builder);
+    Numbering admitted = record(listed, "admin", Audience.ADMINISTRATORS);
+    Numbering rejected = record(other, "admin", Audience.ADMINISTRATORS);
+
+    waitUntil(() -> admitted.isConnectedWith("ada"));
+    waitUntil(() -> other.status(rejected.channel).toString().contains("a listed certificate"));
+  }
+
+  /** Returns a transport whose accepted connections seem to come from another machine. */
+  private static Transport remote(Transport transport) {
+    return proxy(
+        Transport.class,
+        (proxy, method, arguments) -> {
+          if (!method.getName().equals("listen")) {
+            return method.invoke(transport, arguments);
+          }
+          HandlerFactory handlers = (HandlerFactory) arguments[1];
+          return transport.listen(
+              (InetSocketAddress) arguments[0], connection -> handlers.create(remote(connection)));
+        });
+  }
+
+  private static Connection remote(Connection connection) {
+    return proxy(
+        Connection.class,
+        (proxy, method, arguments) ->
+            method.getName().equals("remoteAddress")
+                ? new InetSocketAddress("192.0.2.1", 1)
+                : method.invoke(connection, arguments));
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
