@@ -33,7 +33,11 @@ class BalancingPolicyTest {
     double roundRobin = p99Millis(Policies.roundRobin());
 
     System.out.printf(Locale.ROOT, "P99: yours %.0f ms, round robin %.0f ms%n", yours, roundRobin);
-    assertThat(yours).isLessThan(roundRobin / 10);
+    assertThat(yours)
+        .withFailMessage(
+            "Your P99 is %.0f ms; it must be below %.0f ms, a tenth of round robin's.",
+            yours, roundRobin / 10)
+        .isLessThan(roundRobin / 10);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ashlar.examples.course;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.LocalCache;
@@ -19,7 +20,7 @@ class EvictionPolicyTest {
   private static final PolicyFactory OURS = Lru::new;
 
   @Test
-  void givesTheSameAnswersAsOurs() {
+  void hitsAndMissesLikeOurs() {
     PolicySimulator yours = new PolicySimulator(YOURS, 1_000);
     PolicySimulator ours = new PolicySimulator(OURS, 1_000);
     SplittableRandom random = new SplittableRandom(1);
@@ -28,7 +29,9 @@ class EvictionPolicyTest {
       long key = (long) (10_000 * Math.pow(random.nextDouble(), 3)); // low numbers are popular
       boolean hit = ours.request(key);
       if (yours.request(key) != hit) {
-        assertThat(!hit).as("request %d, key %d: a hit", request, key).isEqualTo(hit);
+        fail(
+            "Request %d for key %d must be a %s, so your policy has evicted another key than ours.",
+            request, key, hit ? "hit" : "miss");
       }
     }
 
@@ -44,6 +47,8 @@ class EvictionPolicyTest {
       cache.invalidate(key / 2);
     }
 
-    assertThat(cache.size()).isBetween(1L, 100L);
+    assertThat(cache.size())
+        .withFailMessage("A cache for 100 entries holds %d with your policy.", cache.size())
+        .isBetween(1L, 100L);
   }
 }

@@ -35,7 +35,11 @@ class HashRingTest {
         100 * balance.deviation(),
         balance.peak());
     Files.writeString(Path.of("target", "ring.svg"), RingSvg.render("Your ring", ring));
-    assertThat(balance.deviation()).isLessThan(0.1);
+    assertThat(balance.deviation())
+        .withFailMessage(
+            "The shares of the nodes deviate by %.1f %%; the limit is 10 %%.",
+            100 * balance.deviation())
+        .isLessThan(0.1);
   }
 
   @Test
@@ -44,8 +48,14 @@ class HashRingTest {
         RingAnalyzer.migration(yours(NODES), yours(NODES.subList(0, NODES.size() - 1)));
 
     System.out.printf(Locale.ROOT, "%.2f %% of the keys move%n", 100 * migration.moved());
-    assertThat(migration.movedNeedlessly()).as("keys that move between other nodes").isZero();
-    assertThat(migration.moved()).isBetween(0.005, 0.015);
+    assertThat(migration.movedNeedlessly())
+        .withFailMessage("Keys move between nodes that stay; only those of the leaving node may.")
+        .isZero();
+    assertThat(migration.moved())
+        .withFailMessage(
+            "%.2f %% of the keys move when one of 100 nodes leaves; expected about 1 %%.",
+            100 * migration.moved())
+        .isBetween(0.005, 0.015);
   }
 
   @Test
@@ -53,7 +63,12 @@ class HashRingTest {
     Placement<String> ring = yours(NODES);
     int owner = ring.ownerIndex(42);
 
-    assertThat(ring.ownerIndex(42, node -> node != owner)).isBetween(0, 99).isNotEqualTo(owner);
-    assertThat(ring.ownerIndex(42, node -> false)).isEqualTo(-1);
+    assertThat(ring.ownerIndex(42, node -> node != owner))
+        .withFailMessage("A key whose owner is down must go to another node.")
+        .isBetween(0, 99)
+        .isNotEqualTo(owner);
+    assertThat(ring.ownerIndex(42, node -> false))
+        .withFailMessage("ownerIndex must return -1 if all nodes are down.")
+        .isEqualTo(-1);
   }
 }
