@@ -51,7 +51,7 @@ class CoursePageTest {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     System.setOut(new PrintStream(printed, true, UTF_8));
     try {
-      new EvictionPolicyTest().givesTheSameAnswersAsOurs();
+      new EvictionPolicyTest().hitsAndMissesLikeOurs();
       new HashRingTest().distributesKeysEvenly();
       new HashRingTest().movesOnlyTheKeysOfANodeThatLeaves();
     } finally {
