@@ -84,6 +84,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <jctools.version>4.0.7</jctools.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <snakeyaml-engine.version>3.1</snakeyaml-engine.version>
     <fastexcel.version>0.20.2</fastexcel.version>
     <lz4.version>1.10.1</lz4.version>
@@ -143,6 +144,11 @@
         <scope>import</scope>
       </dependency>
 
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson3.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
@@ -549,7 +555,7 @@
               <!-- Applications, which are no modules. -->
               <skippedModules>ashlar-benchmarks,ashlar-examples-.*</skippedModules>
               <!-- Exported to other modules of Ashlar alone. -->
-              <excludePackageNames>io.ashlar.resilience.call,io.ashlar.storage.log.file,io.ashlar.storage.log.record</excludePackageNames>
+              <excludePackageNames>io.ashlar.cache.task,io.ashlar.resilience.call,io.ashlar.storage.log.file,io.ashlar.storage.log.record</excludePackageNames>
             </configuration>
           </execution>
         </executions>

@@ -36,6 +36,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- The package simulation. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>

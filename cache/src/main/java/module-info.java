@@ -20,4 +20,6 @@ module io.ashlar.cache {
   exports io.ashlar.cache.protection;
   exports io.ashlar.cache.tier;
   exports io.ashlar.cache.update;
+  exports io.ashlar.cache.task to
+      io.ashlar.cache.jcache;
 }

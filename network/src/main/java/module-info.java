@@ -16,6 +16,7 @@ module io.ashlar.network {
   requires static com.fasterxml.jackson.databind;
   requires static io.ashlar.testkit;
   requires static org.jspecify;
+  requires static tools.jackson.databind;
 
   exports io.ashlar.network;
   exports io.ashlar.network.bytes;

@@ -3,6 +3,7 @@ package io.ashlar.cache;
 import io.ashlar.cache.expiry.Jitter;
 import io.ashlar.cache.policy.AdaptiveTinyLfu;
 import io.ashlar.cache.policy.PolicyFactory;
+import io.ashlar.cache.task.DefaultExecutor;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * Uses the pool without referencing it, so that tools that measure a cache's memory do not
    * include the pool.
    */
-  Executor executor = task -> new CompletableFuture<Void>().defaultExecutor().execute(task);
+  Executor executor = DefaultExecutor.INSTANCE;
 
   @Nullable TimeToLive<? super K, ? super @NonNull V> timeToLive;
   @Nullable TimeToLive<? super K, ? super @NonNull V> timeToRefresh;
@@ -295,8 +296,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   /**
    * Sets the executor that refreshes values, and that reports removals if the {@link
    * RemovalListener} falls behind. Default: the one that {@link CompletableFuture} uses, which is
-   * the common pool if that has threads. If it drops a task, later operations notice that after ten
-   * seconds. The cache never shuts the executor down.
+   * the common pool if that has threads, with the caller's context class loader. If it drops a
+   * task, later operations notice that after ten seconds. The cache never shuts the executor down.
    *
    * @param executor runs these tasks; may run them in the calling thread
    * @return this builder

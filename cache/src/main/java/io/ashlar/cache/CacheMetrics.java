@@ -9,6 +9,8 @@ import io.ashlar.cache.update.WriteBehindStats;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Objects;
@@ -91,15 +93,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheMetrics implements MeterBinder {
   private final Cache<?, ?> cache;
+  private final Tags tags;
 
   /**
-   * Creates the meters of one cache. Two caches with the same name in one registry would share
-   * their meters.
+   * Creates the meters of one cache. They replace those of an earlier cache with the same name, and
+   * are removed when the cache is closed.
    *
    * @param cache the cache to measure
    */
   public CacheMetrics(Cache<?, ?> cache) {
+    this(cache, Tags.empty());
+  }
+
+  /**
+   * Creates the meters of one cache. They replace those of an earlier cache with the same name and
+   * tags, and are removed when the cache is closed.
+   *
+   * @param cache the cache to measure
+   * @param tags further tags of all meters
+   */
+  public CacheMetrics(Cache<?, ?> cache, Iterable<Tag> tags) {
     this.cache = Objects.requireNonNull(cache, "cache");
+    this.tags = Tags.of(tags).and("cache", cache.name());
   }
 
   /**
@@ -109,15 +124,18 @@ public final class CacheMetrics implements MeterBinder {
    */
   @Override
   public void bindTo(MeterRegistry registry) {
-    Meters meters = new Meters(Objects.requireNonNull(registry, "registry"), cache.name());
+    Meters meters =
+        new Meters(Objects.requireNonNull(registry, "registry"), new MeterSet(registry), tags);
     if (cache instanceof LocalCache<?, ?> local) {
       bind(local, meters);
     } else if (cache instanceof GuardedCache<?, ?> guarded) {
       bind(guarded, meters);
     } else if (cache instanceof TieredCache<?, ?> tiered) {
       bind(tiered, meters);
+      tiered.onClose(meters.set::remove);
     } else if (cache instanceof WriteBehindCache<?, ?> behind) {
       bind(behind, meters);
+      behind.onClose(meters.set::remove);
     } else {
       throw new IllegalArgumentException(
           "cache=" + cache.name() + ", has no statistics: " + cache.getClass().getName());
@@ -222,30 +240,24 @@ public final class CacheMetrics implements MeterBinder {
   }
 
   /** Registers meters with the name of one cache. */
-  private record Meters(MeterRegistry registry, String cacheName) {
+  private record Meters(MeterRegistry registry, MeterSet set, Tags common) {
     <C> void gauge(
         String name, String description, C cache, ToDoubleFunction<C> value, String... tags) {
-      Gauge.builder(name, cache, value)
-          .tag("cache", cacheName)
-          .tags(tags)
-          .description(description)
-          .register(registry);
+      Gauge.Builder<C> meter = Gauge.builder(name, cache, value).description(description);
+      set.add(name, common.and(tags), () -> meter.tags(common.and(tags)).register(registry));
     }
 
     <C> void count(
         String name, String description, C cache, ToDoubleFunction<C> value, String... tags) {
-      FunctionCounter.builder(name, cache, value)
-          .tag("cache", cacheName)
-          .tags(tags)
-          .description(description)
-          .register(registry);
+      FunctionCounter.Builder<C> meter =
+          FunctionCounter.builder(name, cache, value).description(description);
+      set.add(name, common.and(tags), () -> meter.tags(common.and(tags)).register(registry));
     }
 
     <C> void time(String name, String description, C cache, ToDoubleFunction<C> nanos) {
-      TimeGauge.builder(name, cache, TimeUnit.NANOSECONDS, nanos)
-          .tag("cache", cacheName)
-          .description(description)
-          .register(registry);
+      TimeGauge.Builder<C> meter =
+          TimeGauge.builder(name, cache, TimeUnit.NANOSECONDS, nanos).description(description);
+      set.add(name, common, () -> meter.tags(common).register(registry));
     }
   }
 }

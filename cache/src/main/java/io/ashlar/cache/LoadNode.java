@@ -53,6 +53,9 @@ abstract sealed class LoadNode permits Flight {
   /** The loads that this one's loader requested without waiting, or null. Guarded by JOINING. */
   private @Nullable List<LoadNode> neededLater;
 
+  /** The size at which loads that have ended are removed from the list. Guarded by JOINING. */
+  private int pruneAt;
+
   /** Returns the key that is being loaded. */
   abstract Object key();
 
@@ -131,6 +134,10 @@ abstract sealed class LoadNode permits Flight {
   private void addLater(LoadNode other) {
     if (neededLater == null) {
       neededLater = new ArrayList<>();
+    }
+    if (neededLater.size() >= pruneAt) {
+      neededLater.removeIf(LoadNode::hasLanded); // They would keep their values in memory.
+      pruneAt = 2 * neededLater.size();
     }
     neededLater.add(other);
   }

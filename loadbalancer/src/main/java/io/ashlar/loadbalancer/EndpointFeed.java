@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
@@ -27,7 +28,8 @@ public final class EndpointFeed implements EndpointSource {
   }
 
   /**
-   * Replaces the list. Returns after all listeners have received it.
+   * Replaces the list. Returns after all listeners have received it. If listeners throw, the others
+   * receive it all the same, and this method then throws the first exception.
    *
    * @param endpoints the complete new list, copied; may be empty
    */
@@ -36,9 +38,21 @@ public final class EndpointFeed implements EndpointSource {
     order.lock();
     try {
       latest = copy;
-      listeners.forEach(listener -> listener.accept(copy));
+      notifyAll(listeners.iterator(), copy);
     } finally {
       order.unlock();
+    }
+  }
+
+  private static void notifyAll(
+      Iterator<Consumer<? super List<Endpoint>>> remaining, List<Endpoint> endpoints) {
+    try {
+      while (remaining.hasNext()) {
+        remaining.next().accept(endpoints);
+      }
+    } catch (Throwable first) {
+      remaining.forEachRemaining(listener -> BestEffort.run(() -> listener.accept(endpoints)));
+      throw first;
     }
   }
 

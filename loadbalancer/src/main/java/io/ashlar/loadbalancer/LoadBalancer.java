@@ -8,10 +8,13 @@ import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.Leftover;
+import io.ashlar.resilience.call.Tried;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -245,6 +248,9 @@ public final class LoadBalancer implements AutoCloseable {
    * Outcome#of}. If a time limit inside leaves the call behind, its time-out counts immediately,
    * and the call counts as running until it has ended.
    *
+   * <p>Inside a retry or a hedge, further attempts avoid the endpoints that the call has tried, as
+   * long as there are others.
+   *
    * @param call makes the call
    * @param <T> the type of the result
    * @param <X> the type of the call's checked exceptions
@@ -255,7 +261,7 @@ public final class LoadBalancer implements AutoCloseable {
   public <T extends @Nullable Object, X extends Exception> T call(EndpointCall<T, X> call)
       throws X {
     Objects.requireNonNull(call, "call");
-    Lease lease = lease();
+    Lease lease = leaseUntried();
     Endpoint endpoint = lease.endpoint();
     long mark = Leftover.mark();
     Outcome outcome = Outcome.NONE;
@@ -276,6 +282,22 @@ public final class LoadBalancer implements AutoCloseable {
     }
   }
 
+  private Lease leaseUntried() {
+    AtomicReference<@Nullable Object> notes = Tried.notes();
+    Set<String> tried = Tried.toAvoid(notes);
+    Lease lease = tried.isEmpty() ? lease() : leaseAvoiding(tried);
+    Tried.add(notes, lease.endpoint().id());
+    return lease;
+  }
+
+  private Lease leaseAvoiding(Set<String> ids) {
+    try {
+      return lease(endpoint -> !ids.contains(endpoint.id()));
+    } catch (NoEndpointException allTried) {
+      return lease();
+    }
+  }
+
   /**
    * Starts an asynchronous call to an endpoint. Its outcome counts as soon as it is known, and the
    * call counts as running until its work has ended, whatever the caller does with the future.
@@ -290,7 +312,7 @@ public final class LoadBalancer implements AutoCloseable {
     Objects.requireNonNull(call, "call");
     Lease lease;
     try {
-      lease = lease();
+      lease = leaseUntried();
     } catch (RuntimeException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }

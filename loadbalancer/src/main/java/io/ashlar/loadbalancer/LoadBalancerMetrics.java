@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.lang.ref.WeakReference;
@@ -51,10 +52,11 @@ import java.util.function.ToDoubleFunction;
 public final class LoadBalancerMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.loadbalancer.";
 
-  /** The current meters by registry and by name of the balancer. Guarded by its own monitor. */
-  private static final Map<MeterRegistry, Map<String, Binding>> BINDINGS = new WeakHashMap<>();
+  /** The current meters by registry and by tags. Guarded by its own monitor. */
+  private static final Map<MeterRegistry, Map<Tags, Binding>> BINDINGS = new WeakHashMap<>();
 
   private final LoadBalancer balancer;
+  private final Tags tags;
 
   /**
    * Creates the meters of a balancer.
@@ -62,15 +64,26 @@ public final class LoadBalancerMetrics implements MeterBinder {
    * @param balancer the balancer; its meters refer to it until it is closed
    */
   public LoadBalancerMetrics(LoadBalancer balancer) {
+    this(balancer, Tags.empty());
+  }
+
+  /**
+   * Creates the meters of a balancer.
+   *
+   * @param balancer the balancer; its meters refer to it until it is closed
+   * @param tags further tags of all meters
+   */
+  public LoadBalancerMetrics(LoadBalancer balancer, Iterable<Tag> tags) {
     this.balancer = Objects.requireNonNull(balancer, "balancer");
+    this.tags = Tags.of(tags).and("name", balancer.name());
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    Binding binding = new Binding(registry, balancer.name());
+    Binding binding = new Binding(registry, tags);
     synchronized (BINDINGS) {
       Binding former =
-          BINDINGS.computeIfAbsent(registry, any -> new HashMap<>()).put(balancer.name(), binding);
+          BINDINGS.computeIfAbsent(registry, any -> new HashMap<>()).put(tags, binding);
       if (former != null) {
         former.remove();
       }
@@ -84,7 +97,6 @@ public final class LoadBalancerMetrics implements MeterBinder {
     /** Weak, because a map with weak keys leads here. */
     private final WeakReference<MeterRegistry> registry;
 
-    private final String name;
     private final Tags tags;
 
     // Guarded by this object's monitor.
@@ -92,10 +104,9 @@ public final class LoadBalancerMetrics implements MeterBinder {
     private final Map<Member, List<Meter>> byMember = new HashMap<>();
     private boolean removed;
 
-    Binding(MeterRegistry registry, String name) {
+    Binding(MeterRegistry registry, Tags tags) {
       this.registry = new WeakReference<>(registry);
-      this.name = name;
-      this.tags = Tags.of("name", name);
+      this.tags = tags;
     }
 
     synchronized void add(LoadBalancer balancer, MeterRegistry registry) {
@@ -137,9 +148,9 @@ public final class LoadBalancerMetrics implements MeterBinder {
       remove();
       MeterRegistry target = registry.get();
       synchronized (BINDINGS) {
-        Map<String, Binding> current = target == null ? null : BINDINGS.get(target);
+        Map<Tags, Binding> current = target == null ? null : BINDINGS.get(target);
         if (current != null) {
-          current.remove(name, this);
+          current.remove(tags, this);
         }
       }
     }

@@ -84,7 +84,7 @@ final class PolledSource implements EndpointSource {
           listener.accept(endpoints);
           latest = endpoints;
         }
-      } catch (Exception e) {
+      } catch (Throwable e) { // Even an error must not end the schedule.
         warn(
             "cannot read endpoints from {}, the last {} stay: {}",
             what,

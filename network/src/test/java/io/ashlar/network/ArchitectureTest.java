@@ -16,6 +16,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "org.slf4j..",
         "io.netty..",
         "com.fasterxml.jackson..",
+        "tools.jackson..",
         "io.ashlar.testkit.simulation..");
   }
 

@@ -78,6 +78,11 @@ public class CallRejectedException extends ResilienceException {
     return Outcome.NONE;
   }
 
+  @Override
+  public boolean maybeExecuted() {
+    return false;
+  }
+
   /**
    * Returns the waiting time as a part of a message.
    *

@@ -2,7 +2,10 @@ package io.ashlar.resilience;
 
 import org.jspecify.annotations.Nullable;
 
-/** The root of all exceptions that this module throws, except for invalid options. */
+/**
+ * An exception that knows its {@link FailureKind}: the root of all exceptions that this module and
+ * the modules above it throw, except for invalid options.
+ */
 public abstract class ResilienceException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -24,5 +27,24 @@ public abstract class ResilienceException extends RuntimeException {
    */
   public Outcome outcome() {
     return Outcome.FAILURE;
+  }
+
+  /**
+   * Returns whether another attempt may succeed and does no harm, as far as this exception knows. A
+   * retry with default options repeats only such calls.
+   *
+   * @return whether the outcome is a failure or a time-out, unless a subclass knows better
+   */
+  public boolean isRetryable() {
+    return outcome().isFailure();
+  }
+
+  /**
+   * Returns whether the operation may have had its effect.
+   *
+   * @return false only if it certainly has not
+   */
+  public boolean maybeExecuted() {
+    return true;
   }
 }

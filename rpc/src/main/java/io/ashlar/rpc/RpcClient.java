@@ -3,6 +3,7 @@ package io.ashlar.rpc;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.rpc.client.ClientEngine;
 import io.ashlar.rpc.client.ClientSettings;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Calls the services of other processes.
@@ -30,6 +31,7 @@ import io.ashlar.rpc.client.ClientSettings;
 public final class RpcClient implements AutoCloseable {
   private final String name;
   private final ClientEngine engine;
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   RpcClient(ClientSettings settings) {
     this.name = settings.name();
@@ -93,7 +95,16 @@ public final class RpcClient implements AutoCloseable {
    */
   @Override
   public void close() {
-    engine.close();
+    try {
+      engine.close();
+    } finally {
+      closed.complete(true);
+    }
+  }
+
+  /** Runs an action when this client has been closed. */
+  void onClose(Runnable action) {
+    CompletableFuture<?> unused = closed.thenRun(action);
   }
 
   @Override

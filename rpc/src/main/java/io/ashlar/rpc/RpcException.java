@@ -182,6 +182,7 @@ public final class RpcException extends ResilienceException {
    *
    * @return false only if it certainly has not
    */
+  @Override
   public boolean maybeExecuted() {
     return received == null || received.maybeExecuted();
   }
@@ -190,12 +191,22 @@ public final class RpcException extends ResilienceException {
    * Returns whether another attempt may succeed and can do no harm: the server was unavailable or
    * overloaded, and the call has not reached its handler or is {@linkplain Idempotent idempotent}.
    *
-   * @return whether to repeat the call
+   * @return whether the client repeats such a call itself, while it has attempts left
    */
   public boolean isRepeatable() {
     return received != null
         && (code == StatusCode.UNAVAILABLE || code == StatusCode.RESOURCE_EXHAUSTED)
         && (idempotent || !received.maybeExecuted());
+  }
+
+  /**
+   * Returns whether a retry around the client may repeat the call: it {@linkplain #isRepeatable is
+   * repeatable}, or it timed out and is idempotent or was never sent.
+   */
+  @Override
+  public boolean isRetryable() {
+    return isRepeatable()
+        || (code == StatusCode.DEADLINE_EXCEEDED && (idempotent || !maybeExecuted()));
   }
 
   /**

@@ -4,12 +4,13 @@ import io.ashlar.rpc.call.CallStats;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +33,17 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a repeated
- * call counts twice. All meters read at the time of the scrape what is counted anyway. Needs {@code
+ * call counts twice. All meters read at the time of the scrape what is counted anyway. Closing the
+ * client or server removes them, and a successor with the same name replaces them. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
  */
 public final class RpcMetrics implements MeterBinder {
   private static final double SECOND = 1e9;
+  private static final String ENDED = "Calls that have ended";
 
   private final @Nullable RpcClient client;
   private final @Nullable RpcServer server;
+  private final Tags tags;
 
   /**
    * Creates the meters of a client.
@@ -47,8 +51,19 @@ public final class RpcMetrics implements MeterBinder {
    * @param client the client, whose later methods are measured, too
    */
   public RpcMetrics(RpcClient client) {
+    this(client, Tags.empty());
+  }
+
+  /**
+   * Creates the meters of a client.
+   *
+   * @param client the client
+   * @param tags further tags of all meters
+   */
+  public RpcMetrics(RpcClient client, Iterable<Tag> tags) {
     this.client = Objects.requireNonNull(client, "client");
     this.server = null;
+    this.tags = Tags.of(tags).and("name", client.name());
   }
 
   /**
@@ -57,61 +72,77 @@ public final class RpcMetrics implements MeterBinder {
    * @param server the server
    */
   public RpcMetrics(RpcServer server) {
-    this.client = null;
+    this(server, Tags.empty());
+  }
+
+  /**
+   * Creates the meters of a server.
+   *
+   * @param server the server
+   * @param tags further tags of all meters
+   */
+  public RpcMetrics(RpcServer server, Iterable<Tag> tags) {
     this.server = Objects.requireNonNull(server, "server");
+    this.client = null;
+    this.tags = Tags.of(tags).and("name", server.name());
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
+    MeterSet meters = new MeterSet(registry);
     if (client != null) {
-      client.engine().follow(binder(registry, "ashlar.rpc.client.", client.name()));
+      client.engine().follow(new Binding(registry, meters, "ashlar.rpc.client.", tags)::add);
+      client.onClose(meters::remove);
     }
     if (server != null) {
-      server.engine().follow(binder(registry, "ashlar.rpc.server.", server.name()));
+      server.engine().follow(new Binding(registry, meters, "ashlar.rpc.server.", tags)::add);
+      server.onClose(meters::remove);
     }
   }
 
-  private static BiConsumer<String, CallStats> binder(
-      MeterRegistry registry, String prefix, String name) {
-    return (method, stats) ->
-        bind(registry, prefix, Tags.of("name", name, "method", method), stats);
-  }
-
-  private static void bind(MeterRegistry registry, String prefix, Tags tags, CallStats stats) {
-    count(registry, prefix, tags, stats, null);
-    for (StatusCode code : StatusCode.values()) {
-      count(registry, prefix, tags, stats, code);
-    }
-    FunctionTimer.builder(
-            prefix + "duration",
+  /** Registers the meters of the methods of one client or server. */
+  private record Binding(MeterRegistry registry, MeterSet meters, String prefix, Tags common) {
+    void add(String method, CallStats stats) {
+      Tags tags = common.and("method", method);
+      count("calls", tags.and("code", "ok"), ENDED, stats, s -> s.count(null));
+      for (StatusCode code : StatusCode.values()) {
+        String name = code.name().toLowerCase(Locale.ROOT);
+        count("calls", tags.and("code", name), ENDED, stats, s -> s.count(code));
+      }
+      FunctionTimer.Builder<CallStats> duration =
+          FunctionTimer.builder(
+              prefix + "duration",
+              stats,
+              CallStats::total,
+              CallStats::totalNanos,
+              TimeUnit.NANOSECONDS);
+      meters.add(
+          prefix + "duration",
+          tags,
+          () -> duration.tags(tags).description(ENDED).register(registry));
+      for (int i = 0; i < CallStats.BUCKETS; i++) {
+        int bucket = i;
+        long end = CallStats.endOf(bucket);
+        String seconds = end == Long.MAX_VALUE ? "+Inf" : String.valueOf(end / SECOND);
+        count(
+            "duration.bucket",
+            tags.and("le", seconds),
+            "Calls that took less than le seconds",
             stats,
-            CallStats::total,
-            CallStats::totalNanos,
-            TimeUnit.NANOSECONDS)
-        .tags(tags)
-        .description("Calls that have ended")
-        .register(registry);
-    for (int i = 0; i < CallStats.BUCKETS; i++) {
-      int bucket = i;
-      long end = CallStats.endOf(bucket);
-      String seconds = end == Long.MAX_VALUE ? "+Inf" : String.valueOf(end / SECOND);
-      FunctionCounter.builder(prefix + "duration.bucket", stats, s -> s.countUpTo(bucket))
-          .tags(tags.and("le", seconds))
-          .description("Calls that took less than le seconds")
-          .register(registry);
+            s -> s.countUpTo(bucket));
+      }
     }
-  }
 
-  private static void count(
-      MeterRegistry registry,
-      String prefix,
-      Tags tags,
-      CallStats stats,
-      @Nullable StatusCode code) {
-    String name = code == null ? "ok" : code.name().toLowerCase(Locale.ROOT);
-    FunctionCounter.builder(prefix + "calls", stats, s -> s.count(code))
-        .tags(tags.and("code", name))
-        .description("Calls that have ended")
-        .register(registry);
+    private void count(
+        String name,
+        Tags tags,
+        String description,
+        CallStats stats,
+        ToDoubleFunction<CallStats> value) {
+      FunctionCounter.Builder<CallStats> meter =
+          FunctionCounter.builder(prefix + name, stats, value);
+      meters.add(
+          prefix + name, tags, () -> meter.tags(tags).description(description).register(registry));
+    }
   }
 }

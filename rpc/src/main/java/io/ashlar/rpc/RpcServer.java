@@ -3,6 +3,7 @@ package io.ashlar.rpc;
 import io.ashlar.rpc.server.ServerEngine;
 import io.ashlar.rpc.server.ServerSettings;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Offers services to other processes.
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 public final class RpcServer implements AutoCloseable {
   private final String name;
   private final ServerEngine engine;
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   RpcServer(ServerSettings settings) {
     this.name = settings.name();
@@ -84,7 +86,16 @@ public final class RpcServer implements AutoCloseable {
    */
   @Override
   public void close() {
-    engine.close();
+    try {
+      engine.close();
+    } finally {
+      closed.complete(true);
+    }
+  }
+
+  /** Runs an action when this server has been closed. */
+  void onClose(Runnable action) {
+    CompletableFuture<?> unused = closed.thenRun(action);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.expiry.DurationOptions;
 import io.ashlar.cache.expiry.Jitter;
+import io.ashlar.cache.task.DefaultExecutor;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ public final class GuardedCacheBuilder<K> {
 
   String name = "cache";
   Predicate<? super K> mightExist = key -> true;
-  Executor executor = new CompletableFuture<Void>().defaultExecutor();
+  Executor executor = DefaultExecutor.INSTANCE;
   LongSupplier ticker = System::nanoTime;
   long staleNanos;
   long errorNanos;
@@ -196,7 +197,7 @@ public final class GuardedCacheBuilder<K> {
 
   /**
    * Sets the executor for background loads. Default: the one that {@link CompletableFuture} uses,
-   * which is the common pool if that has threads.
+   * which is the common pool if that has threads, with the caller's context class loader.
    *
    * @param executor runs loads; may run them in the calling thread, which then waits
    * @return this builder

@@ -86,10 +86,9 @@ public final class RedisStore implements RemoteStore {
     client =
         options.resources == null ? RedisClient.create() : RedisClient.create(options.resources);
     client.setOptions(
-        ClientOptions.builder()
+        withoutMaintenanceNotifications(ClientOptions.builder())
             .protocolVersion(ProtocolVersion.RESP3)
             .autoReconnect(false)
-            .maintNotificationsConfig(MaintNotificationsConfig.disabled())
             .timeoutOptions(TimeoutOptions.enabled(options.timeout))
             .socketOptions(SocketOptions.builder().connectTimeout(CONNECT_LIMIT).build())
             .build());
@@ -255,5 +254,15 @@ public final class RedisStore implements RemoteStore {
     routes.stop();
     scheduler.shutdownNow();
     client.shutdown(Duration.ZERO, Duration.ofSeconds(2));
+  }
+
+  /** Lettuce 7 has this option and enables it by default. Lettuce 6 lacks its class. */
+  private static ClientOptions.Builder withoutMaintenanceNotifications(
+      ClientOptions.Builder options) {
+    try {
+      return options.maintNotificationsConfig(MaintNotificationsConfig.disabled());
+    } catch (NoClassDefFoundError lettuce6) {
+      return options;
+    }
   }
 }

@@ -68,6 +68,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   private final @Nullable CacheLoader<? super K, ? extends @Nullable V> loader;
 
   private volatile boolean closed;
+  private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
 
   TieredCache(
       TieredCacheBuilder<K, V> options,
@@ -492,6 +493,17 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     remote.close();
     copies.lost();
     copies.invalidateAll();
+    closing.complete(true);
+  }
+
+  /**
+   * Adds an action that runs once when this cache is closed, or immediately if it is closed
+   * already.
+   *
+   * @param action for example the removal of meters; its exceptions are ignored
+   */
+  public void onClose(Runnable action) {
+    CompletableFuture<?> unused = closing.whenComplete((nothing, failure) -> action.run());
   }
 
   @Override

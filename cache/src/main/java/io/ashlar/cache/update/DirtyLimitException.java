@@ -1,6 +1,7 @@
 package io.ashlar.cache.update;
 
 import io.ashlar.cache.CacheException;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public final class DirtyLimitException extends CacheException {
             + (cause == null
                 ? ", as many keys wait to be written"
                 : ", interrupted while waiting for room"),
-        cause);
+        cause == null ? new RejectedExecutionException("the change was not made") : cause);
     this.maxDirty = maxDirty;
   }
 

@@ -527,6 +527,16 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     return closed.copy();
   }
 
+  /**
+   * Adds an action that runs once when this cache is closed, or immediately if it is closed
+   * already.
+   *
+   * @param action for example the removal of meters; its exceptions are ignored
+   */
+  public void onClose(Runnable action) {
+    CompletableFuture<?> unused = closed.whenComplete((nothing, failure) -> action.run());
+  }
+
   private void limitTime() {
     if (closed.isDone()) {
       return;

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -21,13 +22,22 @@ final class Rotation implements Picker {
 
   private static final int NEXT = 32;
 
+  /** Instead of an index: a turn that several members share, see {@link Weights}. */
+  private static final int SHARED = -2;
+
   private final Member[] members;
   private final int[] weights;
+
+  /** By place, the number of turns in the cycle. */
+  private final int[] wholeTurns;
+
+  /** Returns the place that takes the next shared turn. */
+  private final IntSupplier sharedTurns;
 
   /** By place, the index in the snapshot. */
   private final int[] indexes;
 
-  /** One cycle of places in the arrays above. */
+  /** One cycle of places in the arrays above. A shared turn has the place after the last. */
   private final int[] cycle;
 
   /** Indexes in the snapshot, in the order of their turns: one or more whole cycles. */
@@ -44,7 +54,16 @@ final class Rotation implements Picker {
 
   private final PolicyContext context;
 
-  Rotation(Member[] members, int[] weights, int[] indexes, int[] cycle, PolicyContext context) {
+  Rotation(
+      Member[] members,
+      int[] weights,
+      int[] indexes,
+      int[] wholeTurns,
+      int[] cycle,
+      IntSupplier sharedTurns,
+      PolicyContext context) {
+    this.wholeTurns = wholeTurns;
+    this.sharedTurns = sharedTurns;
     this.members = members;
     this.weights = weights;
     this.indexes = indexes;
@@ -53,7 +72,8 @@ final class Rotation implements Picker {
     int times = cycle.length == 0 ? 0 : (SHORTEST + cycle.length - 1) / cycle.length;
     this.turns = new int[times * cycle.length];
     for (int turn = 0; turn < turns.length; turn++) {
-      turns[turn] = indexes[cycle[turn % cycle.length]];
+      int place = cycle[turn % cycle.length];
+      turns[turn] = place == members.length ? SHARED : indexes[place];
     }
     this.owed = new double[members.length];
   }
@@ -83,7 +103,8 @@ final class Rotation implements Picker {
   @Override
   public int pick() {
     int turn = next.getAndIncrement(NEXT);
-    return turn < turns.length ? turns[turn] : pickAfterEnd(turn);
+    int index = turn < turns.length ? turns[turn] : pickAfterEnd(turn);
+    return index == SHARED ? indexes[sharedTurns.getAsInt()] : index;
   }
 
   private int pickAfterEnd(int turn) {
@@ -108,7 +129,10 @@ final class Rotation implements Picker {
     RandomGenerator random = context.random().get();
     int place =
         Substitutes.draw(
-            () -> cycle[random.nextInt(cycle.length)],
+            () -> {
+              int drawn = cycle[random.nextInt(cycle.length)];
+              return drawn == members.length ? sharedTurns.getAsInt() : drawn;
+            },
             members.length,
             candidate -> weights[candidate],
             candidate -> refused.test(indexes[candidate]),
@@ -129,9 +153,9 @@ final class Rotation implements Picker {
   /** Returns by place the credits that result from the turns of this cycle. */
   private double[] accounted() {
     int passed = isEmpty() ? 0 : next.get(NEXT) % cycle.length;
-    double[] accounted = new double[members.length];
+    double[] accounted = new double[wholeTurns.length];
     for (int place = 0; place < members.length; place++) {
-      accounted[place] = passed * (double) weights[place] / cycle.length;
+      accounted[place] = passed * (double) wholeTurns[place] / cycle.length;
     }
     for (int turn = 0; turn < passed; turn++) {
       accounted[cycle[turn]]--;

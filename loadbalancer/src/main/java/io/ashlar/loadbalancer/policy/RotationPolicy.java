@@ -3,6 +3,7 @@ package io.ashlar.loadbalancer.policy;
 import io.ashlar.loadbalancer.ClusterSnapshot;
 import io.ashlar.loadbalancer.Member;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +23,18 @@ import org.jspecify.annotations.Nullable;
  * cycle is entered at a random turn, because many clients that start together must not all begin
  * with the same member.
  *
- * <p><b>Limit.</b> A cycle has at most {@value #LONGEST} turns. Weights that would need more are
- * rounded.
+ * <p><b>Limit.</b> A cycle has at most {@value #LONGEST} turns. Weights that would need more share
+ * some of them, see {@link Weights}.
  */
 final class RotationPolicy implements BalancingPolicy {
-  /** Computing a cycle takes as many steps as it has turns, times the members. */
+  /** Computing a cycle takes as many steps as it has turns, times the different weights. */
   static final int LONGEST = 1 << 15;
 
   private final CycleRule rule;
   private final PolicyContext context;
+
+  /** Counts the shared turns of all cycles. */
+  private final AtomicLong shared = new AtomicLong();
 
   /** The picker of the latest snapshot. Guarded by the balancer's lock. */
   private @Nullable Rotation latest;
@@ -51,14 +55,25 @@ final class RotationPolicy implements BalancingPolicy {
       members[place] = snapshot.member(indexes[place]);
       weights[place] = weight(snapshot, indexes[place]);
     }
-    Weights.reduce(weights, LONGEST);
-    int[] cycle = rule.cycle(weights);
-    Rotation next = new Rotation(members, weights, indexes, cycle, context);
+    Weights scaled = new Weights(weights, LONGEST);
+    int[] cycle = rule.cycle(scaled.turns);
+    if (latest == null && scaled.turns.length > count) {
+      shared.set(context.random().get().nextLong());
+    }
+    Rotation next =
+        new Rotation(
+            members,
+            weights,
+            indexes,
+            scaled.turns,
+            cycle,
+            () -> scaled.takerOfSharedTurn(shared),
+            context);
     if (latest == null || latest.isEmpty()) {
       next.enter(randomStart(cycle), Map.of());
     } else {
       Map<Member, Double> credits = latest.credits();
-      next.enter(alike(cycle, weights, members, credits), credits);
+      next.enter(alike(cycle, scaled.turns, members, credits), credits);
     }
     latest = next;
     return next;
@@ -91,7 +106,7 @@ final class RotationPolicy implements BalancingPolicy {
     double squares = 0; // sum of squared shares
     for (int place = 0; place < weights.length; place++) {
       double share = weights[place] / sum;
-      apart[place] = -credits.getOrDefault(members[place], 0.0);
+      apart[place] = place == members.length ? 0 : -credits.getOrDefault(members[place], 0.0);
       drift += apart[place] * share;
       squares += share * share;
     }

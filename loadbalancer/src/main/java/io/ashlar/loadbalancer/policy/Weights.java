@@ -1,30 +1,64 @@
 package io.ashlar.loadbalancer.policy;
 
-/** Calculations with weights. */
-final class Weights {
-  private Weights() {}
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 
-  /**
-   * Reduces weights without changing their ratios. If their sum still exceeds the limit, they are
-   * scaled and rounded, but never to 0.
-   */
-  static void reduce(int[] weights, int greatestSum) {
+/**
+ * Weights as turns of a cycle of limited length.
+ *
+ * <p>If exact weights would need a longer cycle, they are scaled, and each member gets the whole
+ * part of its turns. The fractions add up to some more turns, which the members share: the n-th
+ * shared turn goes to the member in whose fraction n times the golden ratio falls (a
+ * low-discrepancy sequence). So a weight of 1 among thousands of heavy members still gets exactly
+ * its share.
+ */
+final class Weights {
+  /** 2^64 divided by the golden ratio. */
+  private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
+  /** By place, the whole turns. The shared turns follow as one more place, if there are any. */
+  final int[] turns;
+
+  /** By place, the sum of the fractions up to it. */
+  private final double[] fractions;
+
+  Weights(int[] weights, int maxTurns) {
     int divisor = 0;
+    long sum = 0;
     for (int weight : weights) {
       divisor = greatestDivisor(weight, divisor);
+      sum += weight;
     }
-    long sum = 0;
+    long length = sum == 0 ? 0 : Math.min(sum / divisor, maxTurns);
+    int[] whole = new int[weights.length + 1];
+    fractions = new double[weights.length];
+    long rest = 0;
     for (int place = 0; place < weights.length; place++) {
-      weights[place] /= divisor;
-      sum += weights[place];
+      whole[place] = (int) (weights[place] * length / sum);
+      rest += weights[place] * length % sum;
+      fractions[place] = (double) rest;
     }
-    if (sum > greatestSum) {
-      // Rounding up from 0 adds at most 1 for each weight.
-      double scale = Math.max(0, greatestSum - weights.length) / (double) sum;
-      for (int place = 0; place < weights.length; place++) {
-        weights[place] = 1 + (int) (weights[place] * scale);
+    whole[weights.length] = rest == 0 ? 0 : (int) (rest / sum);
+    turns = rest == 0 ? Arrays.copyOf(whole, weights.length) : whole;
+  }
+
+  /**
+   * Returns the place that takes the next shared turn.
+   *
+   * @param sequence counts the shared turns
+   */
+  int takerOfSharedTurn(AtomicLong sequence) {
+    double point = (sequence.addAndGet(GOLDEN) >>> 11) * 0x1p-53 * fractions[fractions.length - 1];
+    int low = 0;
+    for (int high = fractions.length - 1; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (fractions[middle] > point) {
+        high = middle;
+      } else {
+        low = middle + 1;
       }
     }
+    return low;
   }
 
   private static int greatestDivisor(int a, int b) {

@@ -5,13 +5,14 @@ import io.ashlar.resilience.Deadline;
 import io.micrometer.context.ContextSnapshot;
 import io.micrometer.context.ContextSnapshotFactory;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
  * The context of a caller, carried to another thread: its {@link Deadline}, its {@link Attempt},
- * SLF4J's MDC, and everything that is registered with {@code io.micrometer:context-propagation} if
- * that library is present.
+ * the endpoints that it has {@link Tried}, SLF4J's MDC, and everything that is registered with
+ * {@code io.micrometer:context-propagation} if that library is present.
  *
  * <p>Values that the caller does not have are cleared in the other thread, so a call never sees the
  * context of another caller.
@@ -21,6 +22,7 @@ public final class Context {
 
   private final @Nullable Deadline deadline;
   private final @Nullable Attempt attempt;
+  private final AtomicReference<@Nullable Object> tried;
   private final @Nullable Map<String, String> logging;
   private final @Nullable Object registered;
 
@@ -29,6 +31,7 @@ public final class Context {
     this(
         Deadline.current(),
         Attempt.current(),
+        Tried.notes(),
         MDC.getCopyOfContextMap(),
         HAS_LIBRARY ? Registered.capture() : null);
   }
@@ -36,17 +39,20 @@ public final class Context {
   private Context(
       @Nullable Deadline deadline,
       @Nullable Attempt attempt,
+      AtomicReference<@Nullable Object> tried,
       @Nullable Map<String, String> logging,
       @Nullable Object registered) {
     this.deadline = deadline;
     this.attempt = attempt;
+    this.tried = tried;
     this.logging = logging;
     this.registered = registered;
   }
 
   /** Returns the context of no caller, for work that several callers share. */
   public static Context none() {
-    return new Context(null, null, null, HAS_LIBRARY ? Registered.none() : null);
+    return new Context(
+        null, null, new AtomicReference<>(), null, HAS_LIBRARY ? Registered.none() : null);
   }
 
   private static boolean hasLibrary() {
@@ -94,7 +100,8 @@ public final class Context {
 
   private <T extends @Nullable Object, X extends Exception> T bound(Call<T, X> call)
       throws X, InterruptedException {
-    return Attempt.with(attempt, deadline == null ? call : () -> deadline.call(call));
+    Call<T, X> timed = deadline == null ? call : () -> deadline.call(call);
+    return Tried.with(tried, () -> Attempt.with(attempt, timed));
   }
 
   private static void setLogging(@Nullable Map<String, String> values) {

@@ -29,6 +29,14 @@ public final class SharedThreads {
           new SynchronousQueue<>(),
           daemons("ashlar-call-"));
 
+  /** Runs the call of a virtual thread in another virtual thread, and other calls in a worker. */
+  public static final Executor LIKE_THE_CALLER =
+      task -> {
+        if (!VirtualThreads.startIfCallerIsVirtual(task)) {
+          WORKERS.execute(task);
+        }
+      };
+
   /**
    * Schedules tasks in a thread that does nothing else; the tasks run in a worker. Code that
    * depends on a time-out may block, and must not delay other time-outs.

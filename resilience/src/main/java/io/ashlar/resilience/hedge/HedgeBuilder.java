@@ -33,7 +33,7 @@ public final class HedgeBuilder {
 
   private final ScheduledExecutorService scheduler;
   private String name = "hedge";
-  private Executor executor = SharedThreads.WORKERS;
+  private Executor executor = SharedThreads.LIKE_THE_CALLER;
   private @Nullable Consumer<? super HedgeEvent> listener;
   private @Nullable Consumer<? super @Nullable Object> unclaimed;
   private int maxAttempts = 2;

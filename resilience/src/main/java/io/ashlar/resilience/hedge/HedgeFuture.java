@@ -7,6 +7,7 @@ import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.AttemptsFuture;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.Context;
+import io.ashlar.resilience.call.Tried;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +41,8 @@ final class HedgeFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
 
   HedgeFuture(Hedge hedge, Call<? extends CompletionStage<T>, ?> call) {
     this.hedge = hedge;
-    this.call = call;
+    Tried tried = new Tried();
+    this.call = () -> tried.call(call);
     this.begin = hedge.ticker().getAsLong();
   }
 

@@ -62,12 +62,20 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
   private static final class WaitingThread extends Waiter {
     private final Thread thread = Thread.currentThread();
 
+    /**
+     * Whether the thread was woken since its last try began. The permit of {@link LockSupport} is
+     * not enough: before it parks, the thread wakes other callers and may run their calls, and any
+     * lock that it waits for there consumes the permit.
+     */
+    private volatile boolean woken;
+
     WaitingThread(Limiter limiter, long number, long permits) {
       super(limiter, number, permits);
     }
 
     @Override
     void wake() {
+      woken = true;
       LockSupport.unpark(thread);
     }
   }
@@ -80,13 +88,16 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
     try {
       long begin = ticker.getAsLong();
       for (long now = begin; ; now = ticker.getAsLong()) {
+        waiter.woken = false;
         long wait = limiter.take(waiter, now);
         long left = maxWaitNanos - (now - begin);
         taken = wait == 0;
         if (taken || isHopeless(waiter, wait, left)) {
           return wait;
         }
-        park.accept(Math.min(waiter.sleepNanos, left));
+        if (!waiter.woken) {
+          park.accept(Math.min(waiter.sleepNanos, left));
+        }
         if (Thread.interrupted()) {
           throw Calls.interrupted(new InterruptedException());
         }

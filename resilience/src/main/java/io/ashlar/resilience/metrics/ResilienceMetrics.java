@@ -25,7 +25,9 @@ import io.ashlar.resilience.shedding.ShedReason;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -87,7 +89,7 @@ import org.jspecify.annotations.Nullable;
  * guard that a {@code Registry} creates again replaces the old one. Requires {@code
  * io.micrometer:micrometer-core}, an optional dependency. Thread-safe.
  */
-public final class ResilienceMetrics implements MeterBinder {
+public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   private static final String PREFIX = "ashlar.resilience.";
 
   private final List<Consumer<? super MeterRegistry>> bindings = new CopyOnWriteArrayList<>();
@@ -99,8 +101,36 @@ public final class ResilienceMetrics implements MeterBinder {
 
   private record Rejections(String name, String exception, LongAdder count) {}
 
+  private final Tags commonTags;
+  private final List<Runnable> removals = new CopyOnWriteArrayList<>();
+
   /** Creates an object without meters. */
-  public ResilienceMetrics() {}
+  public ResilienceMetrics() {
+    this(Tags.empty());
+  }
+
+  /**
+   * Creates an object without meters.
+   *
+   * @param tags further tags of all meters
+   */
+  public ResilienceMetrics(Iterable<Tag> tags) {
+    commonTags = Tags.of(tags);
+  }
+
+  /** Removes the meters from their registries, so that new guards can take their names. */
+  @Override
+  public void close() {
+    for (Runnable removal : removals) {
+      if (removals.remove(removal)) {
+        removal.run();
+      }
+    }
+  }
+
+  private void own(MeterRegistry registry, Meter meter) {
+    removals.add(() -> registry.remove(meter));
+  }
 
   @Override
   public void bindTo(MeterRegistry registry) {
@@ -176,7 +206,7 @@ public final class ResilienceMetrics implements MeterBinder {
     }
   }
 
-  private static <S> void bind(
+  private <S> void bind(
       String name,
       S source,
       Function<S, @Nullable CircuitBreaker> breakerOf,
@@ -251,14 +281,16 @@ public final class ResilienceMetrics implements MeterBinder {
   public ResilienceMetrics rateLimiter(RateLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
     bindings.add(registry ->
-        TimeGauge.builder(
-                PREFIX + "ratelimiter.wait",
-                limiter,
-                TimeUnit.NANOSECONDS,
-                l -> l.estimate(1, l.now()))
-            .tag("name", limiter.name())
-            .description("Time until one permit is free")
-            .register(registry));
+        own(
+            registry,
+            TimeGauge.builder(
+                    PREFIX + "ratelimiter.wait",
+                    limiter,
+                    TimeUnit.NANOSECONDS,
+                    l -> l.estimate(1, l.now()))
+                .tags(commonTags.and("name", limiter.name()))
+                .description("Time until one permit is free")
+                .register(registry)));
     return this;
   }
 
@@ -533,10 +565,22 @@ public final class ResilienceMetrics implements MeterBinder {
   }
 
   /** Registers the meters of one guard. */
-  private record Meters<M>(String kind, String name, M mechanism, MeterRegistry registry) {
+  private final class Meters<M> {
+    private final String kind;
+    private final String name;
+    private final M mechanism;
+    private final MeterRegistry registry;
+
+    Meters(String kind, String name, M mechanism, MeterRegistry registry) {
+      this.kind = kind;
+      this.name = name;
+      this.mechanism = mechanism;
+      this.registry = registry;
+    }
+
     /** Micrometer would ignore a second meter with the same name and tags silently. */
     private Tags unused(String what, Tags tags) {
-      Tags all = tags.and("name", name);
+      Tags all = commonTags.and(tags).and("name", name);
       if (registry.find(PREFIX + kind + what).tags(all).meter() != null) {
         throw new IllegalStateException(
             "meter " + PREFIX + kind + what + " with " + all + " exists: choose another name");
@@ -545,17 +589,21 @@ public final class ResilienceMetrics implements MeterBinder {
     }
 
     void gauge(String what, Tags tags, String description, ToDoubleFunction<M> value) {
-      Gauge.builder(PREFIX + kind + what, mechanism, value)
-          .tags(unused(what, tags))
-          .description(description)
-          .register(registry);
+      own(
+          registry,
+          Gauge.builder(PREFIX + kind + what, mechanism, value)
+              .tags(unused(what, tags))
+              .description(description)
+              .register(registry));
     }
 
     void counter(String what, Tags tags, String description, ToDoubleFunction<M> value) {
-      FunctionCounter.builder(PREFIX + kind + what, mechanism, value)
-          .tags(unused(what, tags))
-          .description(description)
-          .register(registry);
+      own(
+          registry,
+          FunctionCounter.builder(PREFIX + kind + what, mechanism, value)
+              .tags(unused(what, tags))
+              .description(description)
+              .register(registry));
     }
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.call.Tried;
 import io.ashlar.resilience.call.Unclaimed;
 import java.time.Duration;
 import java.util.Objects;
@@ -34,6 +35,10 @@ import org.slf4j.LoggerFactory;
  * interrupted and cancelled ones, and refusals by limiters, breakers and bulkheads, which exist to
  * prevent an immediate repetition. No predicate changes that. To wait for a permit, use the option
  * {@code maxWait} of the guard that refuses.
+ *
+ * <p><b>Not repeated by default</b> are calls whose exception says that this could do harm, such as
+ * a remote call that timed out and is not idempotent: see {@link io.ashlar.resilience.FailureKind}.
+ * A load balancer inside sends each retry to an endpoint that the call has not tried yet.
  *
  * <p><b>Waiting.</b> A wait that would end after {@link RetryBuilder#maxElapsed} or after the
  * caller's {@link Deadline} is not begun. An interrupt ends a wait: the caller gets the outcome of
@@ -172,6 +177,7 @@ public final class Retry implements Guard {
       throws X {
     Objects.requireNonNull(call, "call");
     Repeating outer = REPEATING.get();
+    Tried tried = Tried.afterFirstAttempt();
     Ending<T> last = new Ending<>(firstResult, firstFailure);
     long delay = 0;
     for (int attempt = 1; ; attempt++) {
@@ -181,7 +187,7 @@ public final class Retry implements Guard {
       }
       discard(last);
       noteNesting(outer);
-      last = again(call, outer);
+      last = again(() -> tried.call(call), outer);
       if (isFinal(last.result(), last.failure(), true)) {
         return last.<X>get();
       }

@@ -1,6 +1,7 @@
 package io.ashlar.resilience.retry;
 
 import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.call.SharedThreads;
 import java.time.Duration;
@@ -47,7 +48,8 @@ public final class RetryBuilder {
   private long maxElapsedNanos;
   private @Nullable RetryBudget budget;
   private boolean withoutBudget;
-  private Predicate<? super Throwable> retryIf = failure -> failure instanceof Exception;
+  private Predicate<? super Throwable> retryIf =
+      failure -> failure instanceof Exception && FailureKind.of(failure).retryable();
   private @Nullable Predicate<? super @Nullable Object> retryIfResult;
   private Function<? super Throwable, ? extends @Nullable Duration> retryAfter =
       RetryBuilder::ofRefusal;
@@ -153,7 +155,9 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets which exceptions are worth another attempt. Default: all except errors.
+   * Sets which exceptions are worth another attempt. Default: those that are {@linkplain
+   * FailureKind#retryable retryable}, which are all except errors and exceptions that know that
+   * their call must not be repeated.
    *
    * <p>The predicate is not asked about exceptions with the outcome {@link Outcome#NONE}: refused,
    * cancelled and interrupted calls are never repeated.

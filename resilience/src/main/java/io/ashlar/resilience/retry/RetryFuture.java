@@ -6,6 +6,7 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.call.AttemptsFuture;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.Context;
+import io.ashlar.resilience.call.Tried;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,6 +24,7 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
   private final ScheduledExecutorService scheduler;
   private final long begin;
   private final Context context = new Context();
+  private final Tried tried = Tried.afterFirstAttempt();
   private final @Nullable Deadline deadline = Deadline.current();
 
   private volatile boolean unwanted;
@@ -76,7 +78,7 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
     try {
       timer =
           scheduler.schedule(
-              () -> follow(number, delay, Calls.begin(() -> context.call(call))),
+              () -> follow(number, delay, Calls.begin(() -> context.call(() -> tried.call(call)))),
               delay,
               TimeUnit.NANOSECONDS);
     } catch (RuntimeException rejected) {

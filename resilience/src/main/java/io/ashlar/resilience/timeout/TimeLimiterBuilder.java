@@ -16,7 +16,7 @@ public final class TimeLimiterBuilder {
 
   final Duration limit;
   String name = "timeout";
-  @Nullable Executor executor = SharedThreads.WORKERS;
+  @Nullable Executor executor = SharedThreads.LIKE_THE_CALLER;
   ScheduledExecutorService scheduler = SharedThreads.TIMER;
   @Nullable Consumer<? super @Nullable Object> unclaimed;
   LongSupplier ticker = System::nanoTime;
@@ -46,8 +46,9 @@ public final class TimeLimiterBuilder {
   }
 
   /**
-   * Sets the executor that makes the calls, for example one with virtual threads. Default: daemon
-   * threads that all limiters share, created on demand. The executor is never shut down here.
+   * Sets the executor that makes the calls. Default: a virtual thread if the caller is one, and
+   * otherwise daemon threads that all limiters share, created on demand. The executor is never shut
+   * down here.
    *
    * @param executor runs tasks in other threads; if it rejects a task, the caller gets a {@link
    *     io.ashlar.resilience.CallRejectedException}

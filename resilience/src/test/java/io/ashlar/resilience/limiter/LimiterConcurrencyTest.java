@@ -13,9 +13,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -140,6 +143,34 @@ class LimiterConcurrencyTest {
         });
 
     assertThat(served).isEqualTo(200 * THREADS);
+  }
+
+  /**
+   * A thread serves an earlier asynchronous caller before it parks, and is woken meanwhile. Red
+   * when only the permit of LockSupport carries the wake-up: a lock in that call consumes it.
+   */
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void keepsAWakeUpThatArrivesWhileTheThreadServesAnotherCaller() {
+    AtomicLong now = new AtomicLong();
+    HierarchicalLimiter limiter =
+        RateLimiter.builder()
+            .limit(Limit.tokenBucket(Rate.of(1, Duration.ofHours(1)), 1))
+            .maxWait(Duration.ofDays(1))
+            .ticker(now::get)
+            .buildHierarchical();
+    limiter.tryAcquire();
+    CompletableFuture<Thread> earlier =
+        limiter.callAsync(() -> {
+          limiter.refund(1);
+          LockSupport.parkNanos(1);
+          return CompletableFuture.completedFuture(Thread.currentThread());
+        });
+    now.set(Duration.ofHours(1).toNanos());
+
+    limiter.acquire(1, Duration.ofDays(1));
+
+    assertThat(earlier).isCompletedWithValue(Thread.currentThread());
   }
 
   /** Red when a request boxes anything or allocates a state. */

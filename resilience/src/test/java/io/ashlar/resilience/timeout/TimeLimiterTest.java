@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 /** What a time limiter promises, and the mistakes that time-outs are known for. */
 @Tag("jdk")
@@ -451,5 +453,16 @@ class TimeLimiterTest {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Test
+  @EnabledForJreRange(minVersion = 21)
+  void createsNoPlatformThreadForAVirtualCaller() throws Exception {
+    TimeLimiter shared = TimeLimiter.of(Duration.ofMinutes(1));
+    FutureTask<Thread> caller = new FutureTask<>(() -> shared.call(Thread::currentThread));
+
+    Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, caller);
+
+    assertThat(Thread.class.getMethod("isVirtual").invoke(caller.get())).isEqualTo(true);
   }
 }

@@ -6,12 +6,14 @@ import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.ResilienceException;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.wire.StatusCodes;
 import java.lang.reflect.Type;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,16 +83,25 @@ public record Failure(
       if (cause instanceof CallAbandonedException) {
         return failed(StatusCode.CANCELLED, method + " was interrupted", thrown);
       }
-      if (cause instanceof CallRejectedException) {
-        return failed(StatusCode.RESOURCE_EXHAUSTED, method + " rejected the call", thrown);
+      if (cause instanceof DeadlineExceededException) {
+        return failed(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
       }
-      if (!(cause instanceof CompletionException)) {
+      if (cause instanceof ResilienceException) {
         break;
       }
       cause = cause.getCause();
     }
-    return Outcome.of(thrown) == Outcome.TIMEOUT
-        ? failed(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown)
+    FailureKind kind = FailureKind.of(thrown);
+    if (kind.outcome() == Outcome.TIMEOUT) {
+      return failed(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
+    }
+    // Other exceptions of Ashlar have the same kind if the request itself was wrong.
+    boolean isLackOfCapacity = cause == null || cause instanceof CallRejectedException;
+    if (kind.equals(FailureKind.REJECTED) && isLackOfCapacity) {
+      return failed(StatusCode.RESOURCE_EXHAUSTED, method + " rejected the call", thrown);
+    }
+    return kind.equals(FailureKind.UNAVAILABLE)
+        ? failed(StatusCode.UNAVAILABLE, method + " is unavailable; try again later", thrown)
         : failed(StatusCode.UNKNOWN, method + " failed; the server's log has the cause", thrown);
   }
 

@@ -48,6 +48,7 @@ final class ServiceProxy implements InvocationHandler {
 
   private static MethodHandle handleOf(Method method) {
     Class<?> owner = method.getDeclaringClass();
+    ServiceProxy.class.getModule().addReads(owner.getModule());
     try {
       return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
           .unreflectSpecial(method, owner);

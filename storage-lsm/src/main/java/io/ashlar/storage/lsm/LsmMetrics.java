@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -43,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  *       read-only</td></tr>
  * </table>
  *
- * <p>The registry does not prevent the store from being garbage-collected. After the store is
- * closed, its meters return NaN. Requires {@code io.micrometer:micrometer-core}, which is not a
- * transitive dependency of this module.
+ * <p>The registry does not prevent the store from being garbage-collected. Closing the store
+ * removes its meters. Requires {@code io.micrometer:micrometer-core}, which is not a transitive
+ * dependency of this module.
  */
 public final class LsmMetrics implements MeterBinder {
   /** The description of each meter, by name. */
@@ -69,77 +70,153 @@ public final class LsmMetrics implements MeterBinder {
   private final Tags tags;
 
   /**
-   * Creates the meters of one store. Two stores with the same name in one registry would share
-   * their meters.
+   * Creates the meters of one store. They replace those of an earlier store with the same name.
    *
    * @param store the store to measure
    */
   public LsmMetrics(LsmStore store) {
+    this(store, Tags.empty());
+  }
+
+  /**
+   * Creates the meters of one store. They replace those of an earlier store with the same name and
+   * tags.
+   *
+   * @param store the store to measure
+   * @param tags further tags of all meters
+   */
+  public LsmMetrics(LsmStore store, Iterable<Tag> tags) {
     this.store = store;
-    tags = Tags.of("name", store.name());
+    this.tags = Tags.of(tags).and("name", store.name());
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    gauge(registry, "memory", tags.and("part", "memtables"), "bytes", LsmStats::memTableBytes);
-    gauge(registry, "memory", tags.and("part", "index"), "bytes", LsmStats::indexBytes);
-    gauge(registry, "memory", tags.and("part", "iterators"), "bytes", LsmStats::iteratorBytes);
-    gauge(registry, "memory", tags.and("part", "cache"), "bytes", LsmStats::cacheBytes);
-    gauge(registry, "tables", tags, "bytes", LsmStats::tableBytes);
+    MeterSet meters = new MeterSet(registry);
+    gauge(
+        registry,
+        meters,
+        "memory",
+        tags.and("part", "memtables"),
+        "bytes",
+        LsmStats::memTableBytes);
+    gauge(registry, meters, "memory", tags.and("part", "index"), "bytes", LsmStats::indexBytes);
+    gauge(
+        registry,
+        meters,
+        "memory",
+        tags.and("part", "iterators"),
+        "bytes",
+        LsmStats::iteratorBytes);
+    gauge(registry, meters, "memory", tags.and("part", "cache"), "bytes", LsmStats::cacheBytes);
+    gauge(registry, meters, "tables", tags, "bytes", LsmStats::tableBytes);
     for (int i = 0; i < store.stats().levels().size(); i++) {
       int level = i;
       Tags levelTags = tags.and("level", Integer.toString(level));
-      gauge(registry, "level", levelTags, "bytes", stats -> stats.levels().get(level).bytes());
+      gauge(
+          registry,
+          meters,
+          "level",
+          levelTags,
+          "bytes",
+          stats -> stats.levels().get(level).bytes());
     }
-    gauge(registry, "amplification", tags.and("of", "write"), null, LsmStats::writeAmplification);
-    gauge(registry, "amplification", tags.and("of", "read"), null, LsmStats::readAmplification);
-    gauge(registry, "amplification", tags.and("of", "space"), null, LsmStats::spaceAmplification);
-    gauge(registry, "debt", tags, "bytes", LsmStats::debtBytes);
-    gauge(registry, "background", tags, "tasks", LsmStats::backgroundTasks);
-    gauge(registry, "corrupted", tags, "tables", stats -> stats.corruption().size());
-    gauge(registry, "writable", tags, null, stats -> stats.isWritable() ? 1 : 0);
-    count(registry, "written", tags.and("to", "store"), "bytes", LsmStats::writtenBytes);
-    count(registry, "written", tags.and("to", "tables"), "bytes", LsmStats::tableBytesWritten);
-    count(registry, "cache", tags.and("result", "hit"), "blocks", LsmStats::cacheHits);
-    count(registry, "cache", tags.and("result", "miss"), "blocks", LsmStats::cacheMisses);
-    count(registry, "filter", tags.and("result", "spared"), "tables", LsmStats::filterNegatives);
+    gauge(
+        registry,
+        meters,
+        "amplification",
+        tags.and("of", "write"),
+        null,
+        LsmStats::writeAmplification);
+    gauge(
+        registry,
+        meters,
+        "amplification",
+        tags.and("of", "read"),
+        null,
+        LsmStats::readAmplification);
+    gauge(
+        registry,
+        meters,
+        "amplification",
+        tags.and("of", "space"),
+        null,
+        LsmStats::spaceAmplification);
+    gauge(registry, meters, "debt", tags, "bytes", LsmStats::debtBytes);
+    gauge(registry, meters, "background", tags, "tasks", LsmStats::backgroundTasks);
+    gauge(registry, meters, "corrupted", tags, "tables", stats -> stats.corruption().size());
+    gauge(registry, meters, "writable", tags, null, stats -> stats.isWritable() ? 1 : 0);
+    count(registry, meters, "written", tags.and("to", "store"), "bytes", LsmStats::writtenBytes);
     count(
         registry,
+        meters,
+        "written",
+        tags.and("to", "tables"),
+        "bytes",
+        LsmStats::tableBytesWritten);
+    count(registry, meters, "cache", tags.and("result", "hit"), "blocks", LsmStats::cacheHits);
+    count(registry, meters, "cache", tags.and("result", "miss"), "blocks", LsmStats::cacheMisses);
+    count(
+        registry,
+        meters,
+        "filter",
+        tags.and("result", "spared"),
+        "tables",
+        LsmStats::filterNegatives);
+    count(
+        registry,
+        meters,
         "filter",
         tags.and("result", "in_vain"),
         "tables",
         LsmStats::filterFalsePositives);
-    count(registry, "delayed", tags, "writes", LsmStats::delayedWrites);
-    TimeGauge.builder("ashlar.lsm.delay", store, TimeUnit.NANOSECONDS, of(LsmStats::delayedNanos))
-        .description(DESCRIPTIONS.get("delay"))
-        .tags(tags)
-        .register(registry);
+    count(registry, meters, "delayed", tags, "writes", LsmStats::delayedWrites);
+    meters.add(
+        "ashlar.lsm.delay",
+        tags,
+        () ->
+            TimeGauge.builder(
+                    "ashlar.lsm.delay", store, TimeUnit.NANOSECONDS, of(LsmStats::delayedNanos))
+                .description(DESCRIPTIONS.get("delay"))
+                .tags(tags)
+                .register(registry));
+    store.onClose(meters::remove);
   }
 
   private void gauge(
       MeterRegistry registry,
+      MeterSet meters,
       String name,
       Tags all,
       @Nullable String unit,
       ToDoubleFunction<LsmStats> value) {
-    Gauge.builder("ashlar.lsm." + name, store, of(value))
-        .description(DESCRIPTIONS.get(name))
-        .tags(all)
-        .baseUnit(unit)
-        .register(registry);
+    meters.add(
+        "ashlar.lsm." + name,
+        all,
+        () ->
+            Gauge.builder("ashlar.lsm." + name, store, of(value))
+                .description(DESCRIPTIONS.get(name))
+                .tags(all)
+                .baseUnit(unit)
+                .register(registry));
   }
 
   private void count(
       MeterRegistry registry,
+      MeterSet meters,
       String name,
       Tags all,
       String unit,
       ToDoubleFunction<LsmStats> value) {
-    FunctionCounter.builder("ashlar.lsm." + name, store, of(value))
-        .description(DESCRIPTIONS.get(name))
-        .tags(all)
-        .baseUnit(unit)
-        .register(registry);
+    meters.add(
+        "ashlar.lsm." + name,
+        all,
+        () ->
+            FunctionCounter.builder("ashlar.lsm." + name, store, of(value))
+                .description(DESCRIPTIONS.get(name))
+                .tags(all)
+                .baseUnit(unit)
+                .register(registry));
   }
 
   private static ToDoubleFunction<LsmStore> of(ToDoubleFunction<LsmStats> value) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   private static final int SPARE_BATCH_BYTES = 4096;
 
   private final Engine engine;
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private final WriteOptions writeOptions;
   private final Spares<WriteBatch> batches = new Spares<>();
 
@@ -480,7 +482,16 @@ public final class LsmStore implements LsmView, AutoCloseable {
    */
   @Override
   public void close() {
-    engine.close();
+    try {
+      engine.close();
+    } finally {
+      closed.complete(true);
+    }
+  }
+
+  /** Runs an action when this store has been closed. */
+  void onClose(Runnable action) {
+    CompletableFuture<?> unused = closed.thenRun(action);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.StorageException;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Thrown when a write would have to wait longer than its {@link StallPolicy} allows. Nothing was
@@ -14,7 +15,10 @@ public final class WriteStallException extends StorageException {
   private final Duration retryAfter;
 
   WriteStallException(String reason, Duration retryAfter) {
-    super("write not made: " + reason + "; try again after " + retryAfter, null);
+    // The cause tells retries and circuit breakers that this is a rejection.
+    super(
+        "write not made: " + reason + "; try again after " + retryAfter,
+        new RejectedExecutionException(reason));
     this.retryAfter = retryAfter;
   }
 

@@ -87,6 +87,6 @@ class LsmMetricsTest {
         .allSatisfy(meter -> assertThat(meter.getId().getDescription()).isNotBlank());
 
     store.close();
-    assertThat(registry.get("ashlar.lsm.tables").gauge().value()).isNaN();
+    assertThat(registry.getMeters()).isEmpty();
   }
 }

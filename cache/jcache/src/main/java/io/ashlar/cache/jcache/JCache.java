@@ -3,6 +3,7 @@ package io.ashlar.cache.jcache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.jcache.ProcessedEntry.Change;
+import io.ashlar.cache.task.DefaultExecutor;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -157,29 +157,27 @@ final class JCache<K, V> implements Cache<K, V> {
       Set<? extends K> keys, boolean replaceExisting, @Nullable CompletionListener listener) {
     beginAll(keys);
     Set<K> wanted = new HashSet<>(keys);
-    new CompletableFuture<Void>()
-        .defaultExecutor()
-        .execute(() -> {
-          try {
-            if (!replaceExisting) {
-              wanted.removeIf(this::containsKey);
-            }
-            loadAll(wanted, replaceExisting);
-          } catch (RuntimeException e) {
-            if (listener != null) {
-              listener.onException(e);
-            }
-            return;
-          } catch (Error e) {
-            if (listener != null) {
-              listener.onException(new CacheLoaderException("the loader failed", e)); // who waits
-            }
-            throw e;
-          }
-          if (listener != null) {
-            listener.onCompletion();
-          }
-        });
+    DefaultExecutor.INSTANCE.execute(() -> {
+      try {
+        if (!replaceExisting) {
+          wanted.removeIf(this::containsKey);
+        }
+        loadAll(wanted, replaceExisting);
+      } catch (RuntimeException e) {
+        if (listener != null) {
+          listener.onException(e);
+        }
+        return;
+      } catch (Error e) {
+        if (listener != null) {
+          listener.onException(new CacheLoaderException("the loader failed", e)); // who waits
+        }
+        throw e;
+      }
+      if (listener != null) {
+        listener.onCompletion();
+      }
+    });
   }
 
   /** Loads several values with one call and returns them. */

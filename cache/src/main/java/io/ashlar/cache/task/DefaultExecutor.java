@@ -1,0 +1,30 @@
+package io.ashlar.cache.task;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * The executor of {@link CompletableFuture}, with the context class loader of the thread that
+ * submits a task. Threads of the common pool have the system class loader, which does not see the
+ * application in an executable jar or a servlet container.
+ */
+public enum DefaultExecutor implements Executor {
+  INSTANCE;
+
+  @Override
+  public void execute(Runnable task) {
+    ClassLoader application = Thread.currentThread().getContextClassLoader();
+    new CompletableFuture<Void>()
+        .defaultExecutor()
+        .execute(() -> {
+          Thread thread = Thread.currentThread();
+          ClassLoader before = thread.getContextClassLoader();
+          thread.setContextClassLoader(application);
+          try {
+            task.run();
+          } finally {
+            thread.setContextClassLoader(before);
+          }
+        });
+  }
+}

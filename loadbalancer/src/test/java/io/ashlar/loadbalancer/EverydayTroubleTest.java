@@ -1,0 +1,132 @@
+package io.ashlar.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.hedge.Hedge;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.timeout.TimeLimiter;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A balancer among guards, other listeners and large fleets. */
+class EverydayTroubleTest {
+  private final List<String> called = new CopyOnWriteArrayList<>();
+
+  private static List<Endpoint> endpoints(int count) {
+    return IntStream.range(0, count).mapToObj(i -> Endpoint.of("n" + i, "host" + i, 80)).toList();
+  }
+
+  private static LoadBalancer balancer(String policy, List<Endpoint> endpoints) {
+    return LoadBalancer.builder()
+        .policy(Policies.named(policy))
+        .source(EndpointSource.fixed(endpoints))
+        .build();
+  }
+
+  private static Retry retry(int attempts) {
+    return Retry.builder().maxAttempts(attempts).backoff(Backoff.fixed(Duration.ZERO)).build();
+  }
+
+  private String refuse(Endpoint endpoint) throws ConnectException {
+    called.add(endpoint.id());
+    throw new ConnectException();
+  }
+
+  static Iterable<String> policies() {
+    return Policies.names();
+  }
+
+  @ParameterizedTest
+  @MethodSource("policies")
+  void retryAvoidsTheEndpointsThatItHasTried(String policy) {
+    for (Guard inner : List.of(Guard.none(), TimeLimiter.of(Duration.ofMinutes(1)))) {
+      called.clear();
+      try (LoadBalancer balancer = balancer(policy, endpoints(5))) {
+        assertThatThrownBy(() -> retry(6).around(inner).call(() -> balancer.call(this::refuse)))
+            .isInstanceOf(ConnectException.class);
+      }
+
+      assertThat(called).hasSize(6);
+      assertThat(called.subList(0, 5)).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void asynchronousRetryAvoidsTheEndpointsThatItHasTried() {
+    try (LoadBalancer balancer = balancer("random", endpoints(8))) {
+      CompletableFuture<String> result =
+          retry(8)
+              .callAsync(
+                  () -> balancer.callAsync(to -> CompletableFuture.completedFuture(refuse(to))));
+
+      assertThatThrownBy(result::join).hasCauseInstanceOf(ConnectException.class);
+    }
+    assertThat(called).hasSize(8).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void hedgeGoesToAnotherEndpoint() {
+    ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+    Hedge hedge = Hedge.builder(scheduler).after(Duration.ofNanos(1)).maxExtra(1, 10).build();
+    try (LoadBalancer balancer = balancer("random", endpoints(2))) {
+      for (int i = 0; i < 20; i++) {
+        called.clear();
+        CompletableFuture<String> second = new CompletableFuture<>();
+        hedge
+            .callAsync(() ->
+                balancer.callAsync(endpoint -> {
+                  called.add(endpoint.id());
+                  return called.size() == 1 ? second : second.completeAsync(() -> "ok");
+                }))
+            .join();
+
+        assertThat(called).containsExactlyInAnyOrder("n0", "n1");
+      }
+    } finally {
+      scheduler.shutdownNow();
+    }
+  }
+
+  @Test
+  void feedNotifiesAllListenersAlthoughOneThrows() {
+    EndpointFeed feed = new EndpointFeed(endpoints(1));
+    for (String message : List.of("first", "second")) {
+      feed.subscribe(list -> assertThat(list).withFailMessage(message).hasSize(1));
+    }
+    try (LoadBalancer balancer = LoadBalancer.builder().source(feed).build()) {
+      assertThatThrownBy(() -> feed.publish(endpoints(2))).hasMessage("first");
+
+      assertThat(balancer.snapshot().availableCount()).isEqualTo(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"smooth-weighted-round-robin", "interleaved-weighted-round-robin"})
+  void weightsHoldInALargeFleet(String policy) {
+    List<Endpoint> fleet =
+        endpoints(2_000).stream().map(e -> e.withWeight(e.id().equals("n0") ? 1 : 100)).toList();
+    try (LoadBalancer balancer = balancer(policy, fleet)) {
+      long canary =
+          IntStream.range(0, 10 * 199_901)
+              .filter(call -> balancer.pick().endpoint().id().equals("n0"))
+              .count();
+
+      assertThat(canary).isBetween(7L, 13L);
+      assertThat(balancer.lease(e -> e.id().equals("n0")).endpoint().id()).isEqualTo("n0");
+    }
+  }
+}

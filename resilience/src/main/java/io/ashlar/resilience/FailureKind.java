@@ -1,0 +1,204 @@
+package io.ashlar.resilience;
+
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What an exception says about the call that threw it. All guards, the load balancer and the rpc
+ * server use this one classification.
+ *
+ * <p>For the exceptions of other libraries it is a guess. {@link #register} corrects it:
+ *
+ * <pre>{@code
+ * FailureKind.register(
+ *     HttpStatusException.class, e -> e.status() < 500 ? FailureKind.APPLICATION_ERROR : null);
+ * }</pre>
+ *
+ * @param outcome whether it counts against the service; never {@link Outcome#SUCCESS}
+ * @param retryable whether a retry repeats the call by default. Calls with the outcome {@link
+ *     Outcome#NONE} are never retried
+ * @param maybeExecuted whether the operation may have had its effect
+ */
+public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecuted) {
+  /** The service failed. The kind of all exceptions about which nothing else is known. */
+  public static final FailureKind FAILED = new FailureKind(Outcome.FAILURE, true, true);
+
+  /** The service did not respond in time. */
+  public static final FailureKind TIMED_OUT = new FailureKind(Outcome.TIMEOUT, true, true);
+
+  /** The service could not take the call, and has not executed it. */
+  public static final FailureKind UNAVAILABLE = new FailureKind(Outcome.FAILURE, true, false);
+
+  /** The service failed, may have executed the call, and must not get it again. */
+  public static final FailureKind UNCERTAIN = new FailureKind(Outcome.FAILURE, false, true);
+
+  /** The call was not made, for a reason on the caller's side. */
+  public static final FailureKind REJECTED = new FailureKind(Outcome.NONE, false, false);
+
+  /** The caller stopped waiting. */
+  public static final FailureKind ABANDONED = new FailureKind(Outcome.NONE, false, true);
+
+  /** The service works and has responded with an error, such as "not found". */
+  public static final FailureKind APPLICATION_ERROR = ABANDONED;
+
+  private static final int MAX_CAUSES = 32;
+
+  /** The latest first. */
+  private static final List<Rule<?>> RULES = new CopyOnWriteArrayList<>();
+
+  /**
+   * Checks the kind.
+   *
+   * @param outcome whether it counts against the service
+   * @param retryable whether a retry repeats the call by default
+   * @param maybeExecuted whether the operation may have had its effect
+   * @throws IllegalArgumentException if the outcome is a success, or {@link Outcome#NONE} and
+   *     retryable
+   */
+  public FailureKind {
+    if (!outcome.isFailure() && (retryable || outcome == Outcome.SUCCESS)) {
+      throw new IllegalArgumentException(
+          "outcome=" + outcome + ", retryable=" + retryable + ", must be FAILURE or TIMEOUT");
+    }
+  }
+
+  /**
+   * Classifies an exception. It and its causes are examined from the outside to the inside, and the
+   * first one with a known meaning decides:
+   *
+   * <ul>
+   *   <li>a {@link ResilienceException} classifies itself;
+   *   <li>then the {@linkplain #register registered} rules apply;
+   *   <li>{@link #TIMED_OUT} if the name of its class or a superclass ends with {@code
+   *       TimeoutException}, as in the JDK and most drivers, or is Kotlin's {@code
+   *       TimeoutCancellationException}; also an {@link InterruptedIOException}, unless the thread
+   *       is interrupted;
+   *   <li>{@link #REJECTED} for a {@link RejectedExecutionException};
+   *   <li>{@link #ABANDONED} for an {@link InterruptedException}, a {@link
+   *       ClosedByInterruptException}, a {@link CancellationException} and an error of the virtual
+   *       machine.
+   * </ul>
+   *
+   * <p>All other exceptions are {@link #FAILED}, except in a thread whose interrupt flag is set.
+   * There they are {@link #ABANDONED}, because many drivers turn an interrupt into an exception of
+   * their own.
+   *
+   * @param failure the exception
+   * @return its kind
+   */
+  public static FailureKind of(Throwable failure) {
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
+      FailureKind known = known(cause);
+      if (known != null) {
+        return known;
+      }
+      cause = cause.getCause();
+    }
+    return Thread.currentThread().isInterrupted() ? ABANDONED : FAILED;
+  }
+
+  private static @Nullable FailureKind known(Throwable failure) {
+    if (failure instanceof ResilienceException own) {
+      Outcome outcome = own.outcome();
+      return new FailureKind(
+          outcome.isFailure() ? outcome : Outcome.NONE,
+          outcome.isFailure() && own.isRetryable(),
+          own.maybeExecuted());
+    }
+    for (Rule<?> rule : RULES) {
+      FailureKind kind = rule.apply(failure);
+      if (kind != null) {
+        return kind;
+      }
+    }
+    return guess(failure);
+  }
+
+  private static @Nullable FailureKind guess(Throwable failure) {
+    if (isTimeout(failure.getClass())) {
+      return TIMED_OUT;
+    }
+    if (failure instanceof RejectedExecutionException) {
+      return REJECTED;
+    }
+    if (failure instanceof InterruptedException
+        || failure instanceof CancellationException
+        || failure instanceof ClosedByInterruptException
+        || failure instanceof VirtualMachineError) {
+      return ABANDONED;
+    }
+    if (failure instanceof InterruptedIOException) {
+      return Thread.currentThread().isInterrupted() ? ABANDONED : TIMED_OUT;
+    }
+    return null;
+  }
+
+  /** Time-outs of drivers have no common supertype, but a common name. */
+  private static boolean isTimeout(Class<?> type) {
+    for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+      String name = each.getName();
+      if (name.endsWith("TimeoutException") || name.endsWith("TimeoutCancellationException")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Classifies the exceptions of a class and its subclasses, for all guards of this JVM. Later
+   * rules precede earlier ones. No rule applies to a {@link ResilienceException}, so a guard's own
+   * rejections never count against a service.
+   *
+   * @param type the class
+   * @param rule returns the kind, or null to leave the exception to other rules; if it throws, that
+   *     is logged and counts as null
+   * @param <E> the class
+   * @return the registration, which lasts until it is closed
+   */
+  public static <E extends Throwable> Registration register(
+      Class<E> type, Function<? super E, @Nullable FailureKind> rule) {
+    Rule<E> added = new Rule<>(Objects.requireNonNull(type), Objects.requireNonNull(rule));
+    RULES.add(0, added);
+    return added;
+  }
+
+  /** A rule that is in effect. */
+  public sealed interface Registration extends AutoCloseable {
+    /** Removes the rule. Idempotent. */
+    @Override
+    void close();
+  }
+
+  private static final class Rule<E extends Throwable> implements Registration {
+    private final Class<E> type;
+    private final Function<? super E, @Nullable FailureKind> function;
+
+    Rule(Class<E> type, Function<? super E, @Nullable FailureKind> function) {
+      this.type = type;
+      this.function = function;
+    }
+
+    @Nullable FailureKind apply(Throwable failure) {
+      try {
+        return type.isInstance(failure) ? function.apply(type.cast(failure)) : null;
+      } catch (Throwable broken) {
+        LoggerFactory.getLogger(FailureKind.class).warn("the rule for {} failed", type, broken);
+        return null;
+      }
+    }
+
+    @Override
+    public void close() {
+      RULES.remove(this);
+    }
+  }
+}

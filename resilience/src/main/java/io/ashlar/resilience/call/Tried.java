@@ -1,0 +1,79 @@
+package io.ashlar.resilience.call;
+
+import io.ashlar.resilience.Call;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The endpoints that the attempts of one call have used, so that a load balancer inside a retry or
+ * a hedge can avoid them.
+ *
+ * <p>Most calls have one attempt, which must allocate nothing. So outside of a retry each thread
+ * only remembers the endpoint that it used last, and a retry begins its set with that one. If the
+ * first attempt used no endpoint, the retry avoids one without need, which does no harm.
+ */
+public final class Tried {
+  /**
+   * Holds the id of the last endpoint, or a {@code Tried} while an attempt runs. Between calls it
+   * refers to JDK classes only, so that a pooled thread keeps no class loader alive.
+   */
+  private static final ThreadLocal<AtomicReference<@Nullable Object>> CURRENT =
+      ThreadLocal.withInitial(AtomicReference::new);
+
+  private final Set<String> ids = ConcurrentHashMap.newKeySet(4);
+
+  /** Creates the set of a call that has made no attempt yet. */
+  public Tried() {}
+
+  /** Returns the set of a call whose first attempt the current thread has just made. */
+  public static Tried afterFirstAttempt() {
+    Object last = CURRENT.get().get();
+    if (last instanceof Tried outer) {
+      return outer;
+    }
+    Tried tried = new Tried();
+    if (last instanceof String id) {
+      tried.ids.add(id);
+    }
+    return tried;
+  }
+
+  /** Returns where the current thread notes endpoints. */
+  public static AtomicReference<@Nullable Object> notes() {
+    return CURRENT.get();
+  }
+
+  /** Returns the endpoints to avoid, according to a thread's notes. */
+  public static Set<String> toAvoid(AtomicReference<@Nullable Object> notes) {
+    return notes.get() instanceof Tried tried ? Set.copyOf(tried.ids) : Set.of();
+  }
+
+  /** Notes that an attempt uses an endpoint. */
+  public static void add(AtomicReference<@Nullable Object> notes, String id) {
+    if (notes.get() instanceof Tried tried) {
+      tried.ids.add(id);
+    } else {
+      notes.lazySet(id);
+    }
+  }
+
+  /** Makes an attempt of the call that this set belongs to. */
+  public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call)
+      throws X, InterruptedException {
+    return with(new AtomicReference<>(this), call);
+  }
+
+  /** Makes a call with the notes of another thread. */
+  static <T extends @Nullable Object, X extends Exception> T with(
+      AtomicReference<@Nullable Object> notes, Call<T, X> call) throws X, InterruptedException {
+    AtomicReference<@Nullable Object> before = CURRENT.get();
+    CURRENT.set(notes);
+    try {
+      return call.call();
+    } finally {
+      CURRENT.set(before);
+    }
+  }
+}
