@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
  * application in an executable jar or a servlet container.
  */
 public enum DefaultExecutor implements Executor {
+  /** The only instance. */
   INSTANCE;
 
   @Override

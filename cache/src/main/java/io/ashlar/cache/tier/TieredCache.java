@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
+  private static final int REMOVALS_IN_FLIGHT = 256;
   private static final Duration LONGEST = Duration.ofNanos(DurationOptions.LONGEST_NANOS);
 
   private final LocalCache<K, Copy<V>> local;
@@ -353,6 +354,29 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   @Override
   public void invalidate(K key) {
     await(Objects.requireNonNull(key, "key"), remove(key));
+  }
+
+  /**
+   * Removes all values from both levels: every key of the remote store, which for Redis means every
+   * key with its {@linkplain RedisStoreBuilder#prefix prefix}. Values that are put meanwhile may
+   * stay.
+   *
+   * @throws RemoteStoreException if the remote level fails; some values may have been removed
+   */
+  public void invalidateAll() {
+    requireOpen();
+    try {
+      List<byte[]> keys = await("keys", remote.keys(Integer.MAX_VALUE).toCompletableFuture());
+      for (int from = 0; from < keys.size(); from += REMOVALS_IN_FLIGHT) {
+        CompletableFuture<?>[] removals =
+            keys.subList(from, Math.min(keys.size(), from + REMOVALS_IN_FLIGHT)).stream()
+                .map(key -> remote.remove(key).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        await("keys", CompletableFuture.allOf(removals));
+      }
+    } finally {
+      forgetAll();
+    }
   }
 
   private void requireOpen() {

@@ -124,14 +124,14 @@ class RotationPolicyTest {
   }
 
   @Test
-  void roundsWeightsWhoseCycleWouldBeTooLong() {
+  void keepsWeightsWhoseCycleWouldBeTooLong() {
     LoadBalancer balancer = Picks.balancer("smooth-weighted-round-robin", 65_521, 32_749, 1);
 
-    String word = Picks.word(balancer, RotationPolicy.LONGEST);
+    String word = Picks.word(balancer, 30 * RotationPolicy.LONGEST);
 
     assertThat(word.chars().filter(id -> id == 'a').count() / (double) word.length())
         .isBetween(0.66, 0.67);
-    assertThat(word).contains("c");
+    assertThat(word.chars().filter(id -> id == 'c').count()).isBetween(8L, 12L);
   }
 
   /** The definition: ngx_http_upstream_get_peer, without failures. */

@@ -36,7 +36,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -102,7 +104,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   private record Rejections(String name, String exception, LongAdder count) {}
 
   private final Tags commonTags;
-  private final List<Runnable> removals = new CopyOnWriteArrayList<>();
+  private final Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
 
   /** Creates an object without meters. */
   public ResilienceMetrics() {
@@ -121,10 +123,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   /** Removes the meters from their registries, so that new guards can take their names. */
   @Override
   public void close() {
-    for (Runnable removal : removals) {
-      if (removals.remove(removal)) {
-        removal.run();
-      }
+    for (Runnable removal = removals.poll(); removal != null; removal = removals.poll()) {
+      removal.run();
     }
   }
 
