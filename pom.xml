@@ -38,6 +38,7 @@
     <module>raft</module>
     <module>distributed-kv</module>
     <module>capacity</module>
+    <module>spring-boot</module>
     <module>benchmarks</module>
     <module>examples/shop</module>
     <module>examples/course</module>
@@ -552,8 +553,8 @@
             <id>default-cli</id>
             <inherited>false</inherited>
             <configuration>
-              <!-- Applications, which are no modules. -->
-              <skippedModules>ashlar-benchmarks,ashlar-examples-.*</skippedModules>
+              <!-- Applications and the starter, which are no modules. -->
+              <skippedModules>ashlar-benchmarks,ashlar-spring-boot-starter,ashlar-examples-.*</skippedModules>
               <!-- Exported to other modules of Ashlar alone. -->
               <excludePackageNames>io.ashlar.cache.task,io.ashlar.resilience.call,io.ashlar.storage.log.file,io.ashlar.storage.log.record</excludePackageNames>
             </configuration>

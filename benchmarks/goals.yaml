@@ -328,6 +328,15 @@ btree-map:
   long-bytes:
     bytes-per-entry:
       - {kind: absolute, floor: 23, target: 17}
+spring:
+  # Spring's interceptor takes most of the time on both sides.
+  cacheable-hit:
+    time:
+      - {kind: ratio, peer: caffeine, floor: 0.95, target: 1.1}
+  guarded:
+    time:
+      - {kind: ratio, peer: resilience4j, floor: 2, target: 5}
+
 log:
   append:
     time:

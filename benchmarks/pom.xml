@@ -34,6 +34,7 @@
     <resilience4j.version>2.4.0</resilience4j.version>
     <failsafe.version>3.3.2</failsafe.version>
     <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
     <ribbon.version>2.7.18</ribbon.version>
     <finagle.version>24.2.0</finagle.version>
     <grpc.version>1.84.1</grpc.version>
@@ -180,6 +181,25 @@
       <artifactId>resilience4j-all</artifactId>
       <version>${resilience4j.version}</version>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-annotations</artifactId>
+      <version>${resilience4j.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Spring Cloud chooses the version of Boot on this class path. -->
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.failsafe</groupId>
@@ -396,6 +416,8 @@
             <exclude>io/ashlar/benchmarks/kv/NodeMain.class</exclude>
             <!-- Peers that run in forks only, where each has a class path of its own. -->
             <exclude>io/ashlar/benchmarks/log/ArtemisLog*.class</exclude>
+            <exclude>io/ashlar/benchmarks/spring/SpringSubject*.class</exclude>
+            <exclude>io/ashlar/benchmarks/spring/SpringConformance.class</exclude>
             <exclude>io/ashlar/benchmarks/raft/JraftCluster*.class</exclude>
             <exclude>io/ashlar/benchmarks/raft/RatisCluster*.class</exclude>
           </excludes>

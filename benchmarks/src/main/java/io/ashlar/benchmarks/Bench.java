@@ -26,6 +26,7 @@ import io.ashlar.benchmarks.raft.RaftSuite;
 import io.ashlar.benchmarks.resilience.ResilienceSuite;
 import io.ashlar.benchmarks.rpc.RpcSuite;
 import io.ashlar.benchmarks.simulation.CacheSimulator;
+import io.ashlar.benchmarks.spring.SpringSuite;
 import io.ashlar.benchmarks.testkit.RecordedVerdicts;
 import io.ashlar.benchmarks.testkit.TestkitSuite;
 import java.lang.ProcessBuilder.Redirect;
@@ -79,6 +80,7 @@ public final class Bench {
         LoadBalancerSuite.suite(versions),
         ProxySuite.suite(versions),
         CapacitySuite.suite(versions),
+        SpringSuite.suite(versions),
         RpcSuite.suite(versions),
         RaftSuite.suite(versions),
         KvSuite.suite(versions),

@@ -30,6 +30,7 @@ import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.search.RequiredSearch;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -287,5 +288,20 @@ class ResilienceMetricsTest {
     assertThatThrownBy(() -> metrics.timeLimiter(null)).hasMessage("limiter");
     assertThatThrownBy(() -> metrics.fallback("a", null)).hasMessage("fallback");
     assertThatThrownBy(() -> metrics.bindTo(null)).hasMessage("registry");
+  }
+
+  @Test
+  void addsTagsAndFreesTheNamesWhenItIsClosed() {
+    SimpleMeterRegistry own = new SimpleMeterRegistry();
+    for (int i = 0; i < 2; i++) {
+      try (ResilienceMetrics tagged = new ResilienceMetrics(Tags.of("zone", "a"))) {
+        tagged.retry(Retry.ofDefaults("stock")).bindTo(own);
+
+        assertThat(own.getMeters())
+            .isNotEmpty()
+            .allMatch(meter -> "a".equals(meter.getId().getTag("zone")));
+      }
+      assertThat(own.getMeters()).isEmpty();
+    }
   }
 }

@@ -1,3 +1,0 @@
-module scratch {
-  requires io.ashlar.cache;
-}

@@ -1,0 +1,19 @@
+package io.ashlar.benchmarks.spring;
+
+import io.ashlar.storage.lsm.state.Lookup;
+import java.util.List;
+
+/** The cache manager that Spring Boot configures for Caffeine. Unlike ours, it counts no hits. */
+public final class CaffeineManager extends SpringSubject {
+  @Override
+  Class<? extends Lookup> bean() {
+    return Cached.class;
+  }
+
+  @Override
+  List<String> properties() {
+    return List.of(
+        "spring.cache.type=caffeine",
+        "spring.cache.caffeine.spec=maximumSize=10000,expireAfterWrite=10m");
+  }
+}

@@ -1,0 +1,21 @@
+ashlar:
+  cache.caches.prices:
+    maximum-size: 1000
+    expire-after-write: 1m
+  guards:
+    quotes:
+      deadline: 30s
+      breaker.enabled: true
+      bulkhead.max-calls: 100
+    coupons:
+      rate-limit: {permits: 1, period: 1m, per-key: true}
+  rpc:
+    server: {port: 9090, drain-time: 20s}
+    clients.remote:
+      services: com.example.prices.Prices
+      addresses: localhost:9090
+      timeout: 30s
+
+management:
+  endpoints.web.exposure.include: health, metrics
+  endpoint.health.show-details: always

@@ -1,0 +1,45 @@
+package io.ashlar.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method inside the pipeline that {@code ashlar.guards.NAME} configures. On a class, it
+ * applies to all public methods.
+ *
+ * <pre>{@code
+ * @Guarded(value = "stock", fallback = "unknown")
+ * public int left(String item) { ... }
+ * }</pre>
+ *
+ * <p>The method runs in the caller's thread, and the guard is outside of {@code @Transactional}, so
+ * each retry has a transaction of its own. If the method returns a {@code CompletionStage}, the
+ * guard follows that stage. As with all of Spring's proxies, a call from within the same object is
+ * not guarded.
+ */
+@Documented
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.TYPE})
+public @interface Guarded {
+  /** {@return the name of the guard} Methods with the same name share its state. */
+  String value();
+
+  /**
+   * {@return a Spring expression for the key of the rate limit, such as <code>#user.id</code>} It
+   * is required if and only if the guard has {@code rate-limit.per-key}.
+   */
+  String key() default "";
+
+  /**
+   * {@return the name of a method of the same class that supplies the result instead} It has the
+   * same parameters, optionally followed by an exception; the most specific overload is called. It
+   * handles rejections, time-outs and failures, but not the guard's {@code ignore-exceptions} or a
+   * 4xx.
+   */
+  String fallback() default "";
+}

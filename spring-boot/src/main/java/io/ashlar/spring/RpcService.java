@@ -1,0 +1,24 @@
+package io.ashlar.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.stereotype.Component;
+
+/**
+ * Marks a component whose interfaces the application's rpc server offers. It can also mark a {@code
+ * Bean} method. The server is configured by {@code ashlar.rpc.server}.
+ */
+@Component
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+public @interface RpcService {
+  /**
+   * {@return the interfaces to offer} They must be named if the class has several, not counting
+   * those of the JDK and of Spring.
+   */
+  Class<?>[] interfaces() default {};
+}

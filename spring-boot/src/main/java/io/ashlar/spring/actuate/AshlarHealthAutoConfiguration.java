@@ -1,0 +1,51 @@
+package io.ashlar.spring.actuate;
+
+import io.ashlar.spring.HealthCheck;
+import io.ashlar.spring.config.MovedType;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.type.AnnotationMetadata;
+
+/** Publishes all {@link HealthCheck} beans as one health indicator, if the Actuator is present. */
+@AutoConfiguration
+@ConditionalOnProperty(name = "management.health.ashlar.enabled", matchIfMissing = true)
+@Import(AshlarHealthAutoConfiguration.Registrar.class)
+class AshlarHealthAutoConfiguration {
+  record Registrar(BeanFactory beans) implements ImportBeanDefinitionRegistrar {
+    @Override
+    public void registerBeanDefinitions(
+        AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+      MovedType.find(
+              "org.springframework.boot.actuate.health.HealthIndicator",
+              "org.springframework.boot.health.contributor.HealthIndicator")
+          .map(indicator -> indicator.implementedBy(none -> health(indicator.type())))
+          .ifPresent(bean -> registry.registerBeanDefinition("ashlarHealthIndicator", bean));
+    }
+
+    private Object health(Class<?> indicator) {
+      Map<String, Object> details = new TreeMap<>();
+      boolean isUp = true;
+      for (HealthCheck check : beans.getBeanProvider(HealthCheck.class)) {
+        isUp &= check.isUp();
+        Map<String, ?> own = check.healthDetails();
+        if (!own.isEmpty()) {
+          details.put(check.name(), own);
+        }
+      }
+      try {
+        Class<?> health = indicator.getMethod("health").getReturnType();
+        Object builder = health.getMethod(isUp ? "up" : "down").invoke(null);
+        builder.getClass().getMethod("withDetails", Map.class).invoke(builder, details);
+        return builder.getClass().getMethod("build").invoke(builder);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("this version of the Actuator is not supported", e);
+      }
+    }
+  }
+}

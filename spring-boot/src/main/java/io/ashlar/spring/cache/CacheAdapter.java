@@ -1,0 +1,66 @@
+package io.ashlar.spring.cache;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheLoadException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.support.AbstractValueAdaptingCache;
+
+/** What the adapters of local and shared caches have in common: nulls, and failed loads. */
+abstract class CacheAdapter extends AbstractValueAdaptingCache {
+  CacheAdapter(CacheOptions options) {
+    super(options.get(CacheProperties.Settings::cacheNulls, true));
+  }
+
+  @Override
+  public abstract Cache<?, Object> getNativeCache();
+
+  @Override
+  public final String getName() {
+    return getNativeCache().name();
+  }
+
+  /** Returns what is stored for a value, or null if nothing is. */
+  final @Nullable Object stored(@Nullable Object value) {
+    return value == null && !isAllowNullValues() ? null : toStoreValue(value);
+  }
+
+  abstract void store(Object key, Object stored);
+
+  /** Returns what is stored for a key, and loads it once for all concurrent callers. */
+  abstract @Nullable Object load(Object key, Callable<@Nullable Object> loader);
+
+  @Override
+  public final void put(Object key, @Nullable Object value) {
+    Object stored = stored(value);
+    if (stored == null) {
+      evict(key);
+    } else {
+      store(key, stored);
+    }
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
+  public final <T> @Nullable T get(Object key, Callable<T> loader) {
+    try {
+      return (T) fromStoreValue(load(key, () -> stored(loader.call())));
+    } catch (CacheLoadException e) {
+      throw new ValueRetrievalException(key, loader, e.getCause());
+    }
+  }
+
+  @Override
+  public final @Nullable CompletableFuture<?> retrieve(Object key) {
+    ValueWrapper found = get(key);
+    return found == null ? null : completedFuture(isAllowNullValues() ? found : found.get());
+  }
+
+  @Override
+  public final String toString() {
+    return getNativeCache().toString();
+  }
+}

@@ -1,0 +1,48 @@
+package io.ashlar.spring.cache;
+
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.spring.cache.CacheProperties.Settings;
+import io.ashlar.spring.config.Section;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of one cache: its own ones, or else the defaults. */
+record CacheOptions(String name, CacheProperties properties) {
+  static final Section ROOT = new Section("ashlar.cache");
+  private static final long DEFAULT_SIZE = 10_000;
+
+  /** Passes a setting to a builder, unless it is not set. */
+  <T> void apply(String property, Function<Settings, @Nullable T> setting, Consumer<T> option) {
+    Settings own = properties.caches().get(name);
+    T value = own == null ? null : setting.apply(own);
+    if (value != null) {
+      section().set(property, value, option);
+    } else {
+      ROOT.child("defaults").set(property, setting.apply(properties.defaults()), option);
+    }
+  }
+
+  <T> T get(Function<Settings, @Nullable T> setting, T otherwise) {
+    T value = setting.apply(properties.caches().getOrDefault(name, properties.defaults()));
+    return value != null
+        ? value
+        : Objects.requireNonNullElse(setting.apply(properties.defaults()), otherwise);
+  }
+
+  Section section() {
+    return ROOT.child("caches").child(name);
+  }
+
+  /** Returns a builder of the level in this process, with its name and its bound. */
+  CacheBuilder<Object, Object> builder() {
+    CacheBuilder<Object, Object> builder = io.ashlar.cache.Cache.builder().name(name);
+    if (get(settings -> settings.maximumSize() == null ? null : true, false)) {
+      apply("maximum-size", Settings::maximumSize, builder::maximumSize);
+    } else {
+      builder.maximumSize(DEFAULT_SIZE);
+    }
+    return builder;
+  }
+}

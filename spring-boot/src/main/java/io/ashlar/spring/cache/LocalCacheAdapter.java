@@ -1,0 +1,96 @@
+package io.ashlar.spring.cache;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.spring.cache.CacheProperties.Settings;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A cache in this process. Concurrent callers share a load, whether it blocks or not. */
+@SuppressWarnings("NullAway") // loaders may return null
+final class LocalCacheAdapter extends CacheAdapter {
+  private final LocalCache<Object, Object> cache;
+
+  LocalCacheAdapter(CacheOptions options) {
+    super(options);
+    CacheBuilder<Object, Object> builder = options.builder();
+    options.apply("expire-after-write", Settings::expireAfterWrite, builder::expireAfterWrite);
+    options.apply("expire-after-access", Settings::expireAfterAccess, builder::expireAfterAccess);
+    if (options.get(settings -> settings.expireAfterWrite() == null ? null : true, false)) {
+      options.apply("jitter", Settings::jitter, builder::jitter);
+    }
+    cache = options.section().build(builder::build);
+  }
+
+  @Override
+  public LocalCache<Object, Object> getNativeCache() {
+    return cache;
+  }
+
+  @Override
+  protected @Nullable Object lookup(Object key) {
+    return cache.getIfPresent(key);
+  }
+
+  @Override
+  @Nullable Object load(Object key, Callable<@Nullable Object> loader) {
+    return cache.get(key, any -> loader.call());
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
+  public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+    return cache
+        .async()
+        .get(key, any -> loader.get().thenApply(this::stored))
+        .exceptionallyCompose(failure -> failedFuture(withoutWrappers(failure)))
+        .thenApply(stored -> (T) fromStoreValue(stored));
+  }
+
+  private static Throwable withoutWrappers(Throwable failure) {
+    return failure instanceof CompletionException || failure instanceof CacheLoadException
+        ? withoutWrappers(failure.getCause())
+        : failure;
+  }
+
+  @Override
+  void store(Object key, Object stored) {
+    cache.put(key, stored);
+  }
+
+  @Override
+  public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+    Object stored = stored(value);
+    return stored == null ? get(key) : toValueWrapper(cache.asMap().putIfAbsent(key, stored));
+  }
+
+  @Override
+  public void evict(Object key) {
+    cache.invalidate(key);
+  }
+
+  @Override
+  public boolean evictIfPresent(Object key) {
+    boolean wasPresent = cache.asMap().containsKey(key);
+    cache.invalidate(key);
+    return wasPresent;
+  }
+
+  @Override
+  public void clear() {
+    cache.invalidateAll();
+  }
+
+  @Override
+  public boolean invalidate() {
+    boolean hadEntries = cache.size() > 0;
+    cache.invalidateAll();
+    return hadEntries;
+  }
+}

@@ -1,0 +1,185 @@
+package io.ashlar.spring.cache;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.SnapshotCodec;
+import io.ashlar.cache.tier.RedisStore;
+import io.ashlar.cache.tier.RedisStoreBuilder;
+import io.ashlar.cache.tier.RemoteStoreException;
+import io.ashlar.cache.tier.TieredCache;
+import io.ashlar.cache.tier.TieredCacheBuilder;
+import io.ashlar.spring.cache.CacheProperties.Settings;
+import io.ashlar.spring.config.Section;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.cache.support.NullValue;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A cache in Redis with copies in this process. While Redis fails, reads are misses and the method
+ * runs. A failed eviction throws, because the old value would come back.
+ */
+@SuppressWarnings("NullAway") // loaders may return null
+final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedCacheAdapter.class);
+
+  private static final ClassValue<Boolean> HAS_TO_STRING =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class;
+        }
+      };
+
+  private final TieredCache<String, Object> cache;
+  private final AtomicLong failures = new AtomicLong();
+
+  SharedCacheAdapter(CacheOptions options, CacheSerializer serializer) {
+    super(options);
+    Settings own = options.properties().caches().get(options.name());
+    if (own != null && own.expireAfterAccess() != null) {
+      throw options
+          .section()
+          .invalid(
+              "expire-after-access", own.expireAfterAccess(), "not possible for a shared cache");
+    }
+    CacheBuilder<Object, Object> local = options.builder();
+    RedisStore store = connect(options.name(), options.properties().redis());
+    try {
+      TieredCacheBuilder<String, Object> builder =
+          TieredCache.builder(local, store, new Codec(options.name(), serializer));
+      builder.remoteTimeToLive(Duration.ofHours(1));
+      options.apply("expire-after-write", Settings::expireAfterWrite, builder::remoteTimeToLive);
+      options.apply("jitter", Settings::jitter, builder::jitter);
+      cache = builder.build();
+    } catch (RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private static RedisStore connect(String name, CacheProperties.Redis redis) {
+    Section section = CacheOptions.ROOT.child("redis");
+    if (redis.uris().isEmpty()) {
+      throw section.invalid("uris", null, "must be set, because cache " + name + " is shared");
+    }
+    RedisStoreBuilder builder =
+        section.child("uris").build(() -> RedisStore.builder(redis.uris().toArray(String[]::new)));
+    section.set("timeout", redis.timeout(), builder::timeout);
+    if (redis.cluster()) {
+      builder.cluster();
+    }
+    return builder.prefix(redis.keyPrefix() + name + "::").connect();
+  }
+
+  /** A cached null has no bytes. */
+  private record Codec(String name, CacheSerializer serializer)
+      implements SnapshotCodec<String, Object> {
+    @Override
+    public byte[] encodeKey(String key) {
+      return key.getBytes(UTF_8);
+    }
+
+    @Override
+    public String decodeKey(byte[] bytes) {
+      return new String(bytes, UTF_8);
+    }
+
+    @Override
+    public byte[] encodeValue(Object value) {
+      return value instanceof NullValue ? new byte[0] : serializer.serialize(name, value);
+    }
+
+    @Override
+    public Object decodeValue(byte[] bytes) {
+      return bytes.length == 0 ? NullValue.INSTANCE : serializer.deserialize(name, bytes);
+    }
+  }
+
+  private String text(Object key) {
+    if (!HAS_TO_STRING.get(key.getClass())) {
+      throw new IllegalArgumentException(
+          "cache "
+              + getName()
+              + " is shared, so its key "
+              + key.getClass().getName()
+              + " needs a toString()");
+    }
+    return key.toString();
+  }
+
+  @Override
+  public TieredCache<String, Object> getNativeCache() {
+    return cache;
+  }
+
+  @Override
+  protected @Nullable Object lookup(Object key) {
+    try {
+      return cache.get(text(key));
+    } catch (RemoteStoreException e) {
+      complain(e);
+      return null;
+    }
+  }
+
+  @Override
+  @Nullable Object load(Object key, Callable<@Nullable Object> loader) {
+    return cache.get(text(key), any -> loader.call());
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
+  public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+    ValueWrapper found = get(key);
+    if (found != null) {
+      return completedFuture((T) found.get());
+    }
+    return loader
+        .get()
+        .thenApply(value -> {
+          put(key, value);
+          return value;
+        });
+  }
+
+  @Override
+  void store(Object key, Object stored) {
+    try {
+      cache.put(text(key), stored);
+    } catch (RemoteStoreException e) {
+      complain(e);
+    }
+  }
+
+  /** Logs the 1st, 2nd, 4th, 8th... failure, so that an outage does not flood the log. */
+  private void complain(RemoteStoreException failure) {
+    long count = failures.incrementAndGet();
+    if (Long.bitCount(count) == 1) {
+      LOG.warn("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());
+    }
+  }
+
+  @Override
+  public void evict(Object key) {
+    cache.invalidate(text(key));
+  }
+
+  @Override
+  public void clear() {
+    cache.invalidateAll();
+  }
+
+  @Override
+  public void close() {
+    cache.close();
+  }
+}

@@ -1,0 +1,66 @@
+package io.ashlar.spring.config;
+
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointSource;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/** Turns addresses into sources of endpoints, and owns the thread that polls the DNS. */
+public final class Endpoints implements AutoCloseable {
+  private static final Duration DNS_INTERVAL = Duration.ofSeconds(10);
+
+  private final ScheduledExecutorService scheduler;
+
+  /** Creates an object whose thread starts when it is first needed. */
+  public Endpoints() {
+    CustomizableThreadFactory threads = new CustomizableThreadFactory("ashlar-dns-");
+    threads.setDaemon(true);
+    scheduler = Executors.newSingleThreadScheduledExecutor(threads);
+  }
+
+  /**
+   * {@return the source that exactly one of two properties describes}
+   *
+   * @param section where the properties are
+   * @param addresses the property {@code addresses}: each as {@code host:port}
+   * @param dns the property {@code dns}: a {@code host:port} whose addresses are the endpoints
+   */
+  public EndpointSource source(Section section, List<String> addresses, @Nullable String dns) {
+    if (addresses.isEmpty() == (dns == null)) {
+      throw section.invalid("addresses", addresses, "set either addresses or dns");
+    }
+    if (dns != null) {
+      InetSocketAddress name = parse(section, "dns", dns);
+      return EndpointSource.dns(name.getHostString(), name.getPort(), DNS_INTERVAL, scheduler);
+    }
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (String text : addresses) {
+      InetSocketAddress address = parse(section, "addresses", text);
+      endpoints.add(Endpoint.of(text, address.getHostString(), address.getPort()));
+    }
+    return EndpointSource.fixed(endpoints);
+  }
+
+  private static InetSocketAddress parse(Section section, String name, String text) {
+    if (text.matches("(\\[[^\\]]+]|[^:/\\s]+):\\d{1,5}")) {
+      int colon = text.lastIndexOf(':');
+      int port = Integer.parseInt(text.substring(colon + 1));
+      if (port >= 1 && port <= 65_535) {
+        return InetSocketAddress.createUnresolved(
+            text.substring(0, colon).replaceAll("[\\[\\]]", ""), port);
+      }
+    }
+    throw section.invalid(name, text, "must be host:port, without a scheme");
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * What the parts of the starter share to turn properties into objects. Not meant for applications.
+ */
+@NullMarked
+package io.ashlar.spring.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,108 @@
+package io.ashlar.spring.guard;
+
+import io.ashlar.resilience.FailureKind;
+import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.metrics.ResilienceMetrics;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Optional;
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.web.ErrorResponse;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.client.RestClientResponseException;
+import org.springframework.web.servlet.HandlerExceptionResolver;
+
+/** Builds the guards, and connects them to proxies, meters and Spring's web modules. */
+@AutoConfiguration
+@ConditionalOnClass(Guard.class)
+@EnableConfigurationProperties(GuardProperties.ByName.class)
+@Import(AshlarGuardAutoConfiguration.Proxies.class)
+class AshlarGuardAutoConfiguration {
+  /** Eager, so that a wrong value stops the start of a lazy application, too. */
+  @Bean
+  @Lazy(false)
+  Guards ashlarGuards(GuardProperties.ByName properties) {
+    return new Guards(properties);
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static GuardedAdvisor ashlarGuardedAdvisor(ConfigurableListableBeanFactory beans) {
+    return new GuardedAdvisor(beans);
+  }
+
+  static final class Proxies implements ImportBeanDefinitionRegistrar {
+    @Override
+    public void registerBeanDefinitions(
+        AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+      AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
+    }
+  }
+
+  /** A 4xx is a response of a service that works, whether the method received or threw it. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(RestClientResponseException.class)
+  static class StatusCodes {
+    @Bean
+    @Lazy(false)
+    FailureKind.Registration ashlarClientErrors() {
+      return FailureKind.register(
+          Exception.class, e -> isClientError(e) ? FailureKind.APPLICATION_ERROR : null);
+    }
+
+    private static boolean isClientError(Exception failure) {
+      if (failure instanceof RestClientResponseException received) {
+        return received.getStatusCode().is4xxClientError();
+      }
+      if (failure instanceof ErrorResponse thrown) {
+        return thrown.getStatusCode().is4xxClientError();
+      }
+      ResponseStatus declared =
+          AnnotatedElementUtils.findMergedAnnotation(failure.getClass(), ResponseStatus.class);
+      return declared != null && declared.code().is4xxClientError();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(HandlerExceptionResolver.class)
+  @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+  static class Responses {
+    @Bean
+    RejectionResolver ashlarRejectionResolver() {
+      return new RejectionResolver();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class Meters {
+    @Bean
+    ResilienceMetrics ashlarGuardMetrics(Guards guards) {
+      ResilienceMetrics metrics = new ResilienceMetrics();
+      guards.addListener(metrics.rejections());
+      for (NamedGuard guard : guards.all()) {
+        Optional.ofNullable(guard.retry).ifPresent(metrics::retry);
+        Optional.ofNullable(guard.breaker).ifPresent(metrics::breaker);
+        Optional.ofNullable(guard.rateLimiter).ifPresent(metrics::rateLimiter);
+        Optional.ofNullable(guard.keyedLimiter).ifPresent(metrics::keyedLimiter);
+        Optional.ofNullable(guard.timeLimiter).ifPresent(metrics::timeLimiter);
+        Optional.ofNullable(guard.bulkhead).ifPresent(metrics::bulkhead);
+      }
+      return metrics;
+    }
+  }
+}

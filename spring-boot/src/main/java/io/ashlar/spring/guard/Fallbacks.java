@@ -1,0 +1,66 @@
+package io.ashlar.spring.guard;
+
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** The overloads of the fallback method of one guarded method. */
+final class Fallbacks {
+  private final int parameters;
+
+  /** By the exception that each handles; {@link Object} if it has no such parameter. */
+  private final Map<Class<?>, Method> overloads = new HashMap<>();
+
+  Fallbacks(Method guarded, Class<?> owner, String name) {
+    parameters = guarded.getParameterCount();
+    ReflectionUtils.doWithMethods(
+        owner,
+        candidate -> {
+          ReflectionUtils.makeAccessible(candidate);
+          Class<?>[] types = candidate.getParameterTypes();
+          overloads.putIfAbsent(
+              types.length == parameters ? Object.class : types[parameters], candidate);
+        },
+        candidate ->
+            candidate.getName().equals(name)
+                && !candidate.equals(guarded)
+                && fits(candidate, guarded));
+    if (overloads.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the fallback "
+              + name
+              + " must be a method of the same class with the same return type and"
+              + " parameters, optionally followed by an exception");
+    }
+  }
+
+  private boolean fits(Method candidate, Method guarded) {
+    Class<?>[] types = candidate.getParameterTypes();
+    boolean hasException =
+        types.length == parameters + 1 && Throwable.class.isAssignableFrom(types[parameters]);
+    return (types.length == parameters || hasException)
+        && Arrays.equals(Arrays.copyOf(types, parameters), guarded.getParameterTypes())
+        && ClassUtils.isAssignable(guarded.getReturnType(), candidate.getReturnType());
+  }
+
+  /** Returns the result of the most specific overload, or throws the exception if there is none. */
+  @Nullable Object handle(MethodInvocation invocation, Throwable failure) throws Throwable {
+    for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
+      Method fallback = overloads.get(type);
+      if (fallback != null) {
+        Object[] arguments = Arrays.copyOf(invocation.getArguments(), fallback.getParameterCount());
+        if (arguments.length > parameters) {
+          arguments[parameters] = failure;
+        }
+        return AopUtils.invokeJoinpointUsingReflection(invocation.getThis(), fallback, arguments);
+      }
+    }
+    throw failure;
+  }
+}

@@ -1,0 +1,187 @@
+package io.ashlar.spring.guard;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.FailureKind;
+import io.ashlar.resilience.Guard;
+import io.ashlar.spring.Guarded;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.expression.BeanResolver;
+import org.springframework.expression.Expression;
+import org.springframework.expression.ExpressionException;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.expression.spel.standard.SpelExpression;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.ClassUtils;
+
+/** One method with its annotation, checked and ready to be invoked. */
+@SuppressWarnings("NullAway") // methods may return null
+final class GuardedMethod {
+  private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
+
+  private final Method method;
+  private final NamedGuard guard;
+  private final boolean isAsync;
+  private final @Nullable Expression key;
+  private final @Nullable Fallbacks fallbacks;
+  private final BeanResolver beans;
+
+  GuardedMethod(
+      Method method, Class<?> owner, Guarded annotation, Guards guards, BeanFactory beans) {
+    this.method = method;
+    this.beans = new BeanFactoryResolver(beans);
+    isAsync =
+        method.getReturnType() == CompletableFuture.class
+            || method.getReturnType() == CompletionStage.class;
+    try {
+      requireGuardable();
+      guard = guards.named(annotation.value());
+      key = annotation.key().isEmpty() ? null : parse(annotation.key());
+      Guard unused =
+          key == null ? guards.get(annotation.value()) : guards.get(annotation.value(), "");
+      fallbacks =
+          annotation.fallback().isEmpty()
+              ? null
+              : new Fallbacks(method, owner, annotation.fallback());
+    } catch (IllegalArgumentException | ExpressionException e) {
+      throw new IllegalArgumentException(
+          "@Guarded on " + ClassUtils.getQualifiedMethodName(method, owner) + ": " + e.getMessage(),
+          e);
+    }
+  }
+
+  private void requireGuardable() {
+    if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
+      throw new IllegalArgumentException(
+          "a proxy cannot intercept a private, static or final method");
+    }
+    Class<?> result = method.getReturnType();
+    if (!isAsync
+        && (Future.class.isAssignableFrom(result)
+            || KotlinDetector.isSuspendingFunction(method)
+            || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null)) {
+      throw new IllegalArgumentException(
+          "the guard would not see the failures of its asynchronous result; return a CompletableFuture");
+    }
+  }
+
+  /** An unknown variable would be null without an error, and all callers would share one key. */
+  private Expression parse(String text) {
+    SpelExpression expression = new SpelExpressionParser().parseRaw(text);
+    requireKnownVariables(
+        expression.getAST(),
+        Arrays.asList(Objects.requireNonNullElse(NAMES.getParameterNames(method), new String[0])));
+    return expression;
+  }
+
+  private static void requireKnownVariables(SpelNode node, List<String> parameters) {
+    if (node instanceof VariableReference) {
+      String name = node.toStringAST().substring(1);
+      if (!parameters.contains(name) && !name.matches("[ap]\\d+|root|this")) {
+        throw new IllegalArgumentException(
+            "the key uses #"
+                + name
+                + ", but the parameters are "
+                + parameters
+                + "; without the compiler option -parameters, write #p0");
+      }
+    }
+    for (int i = 0; i < node.getChildCount(); i++) {
+      requireKnownVariables(node.getChild(i), parameters);
+    }
+  }
+
+  @Nullable Object invoke(ProxyMethodInvocation invocation) throws Throwable {
+    if (isAsync) {
+      return invokeAsync(invocation);
+    }
+    Guard chosen = guardOf(invocation);
+    try {
+      return chosen.call(() -> proceed(invocation));
+    } catch (Exception failure) {
+      return recover(invocation, failure);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // the method's return type was checked
+  private CompletableFuture<Object> invokeAsync(ProxyMethodInvocation invocation) {
+    CompletableFuture<Object> guarded;
+    try {
+      guarded = guardOf(invocation).callAsync(() -> (CompletionStage<Object>) proceed(invocation));
+    } catch (ExpressionException brokenKey) {
+      return failedFuture(brokenKey);
+    }
+    if (fallbacks == null) {
+      return guarded;
+    }
+    CompletableFuture<Object> recovered =
+        guarded.exceptionallyCompose(failure -> {
+          try {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            return (CompletionStage<Object>) recover(invocation, cause);
+          } catch (Throwable unhandled) {
+            return failedFuture(unhandled);
+          }
+        });
+    // A caller that cancels stops the retries.
+    CompletableFuture<Boolean> unused =
+        recovered.handle((result, failure) -> guarded.cancel(false));
+    return recovered;
+  }
+
+  private Guard guardOf(MethodInvocation invocation) {
+    if (key == null) {
+      return guard.pipeline;
+    }
+    MethodBasedEvaluationContext context =
+        new MethodBasedEvaluationContext(
+            invocation.getThis(), method, invocation.getArguments(), NAMES);
+    context.setBeanResolver(beans);
+    return guard.keyedLimiter.forKey(String.valueOf(key.getValue(context))).around(guard.pipeline);
+  }
+
+  /** An invocation passes its interceptors only once, so each attempt needs a copy. */
+  @SuppressWarnings("unchecked") // rethrows whatever the method throws
+  private <X extends Throwable> @Nullable Object proceed(ProxyMethodInvocation invocation)
+      throws X {
+    try {
+      return (guard.retry == null ? invocation : invocation.invocableClone()).proceed();
+    } catch (Throwable failure) {
+      throw (X) failure;
+    }
+  }
+
+  private @Nullable Object recover(MethodInvocation invocation, Throwable failure)
+      throws Throwable {
+    if (fallbacks == null || failure instanceof Error || guard.ignores(failure)) {
+      throw failure;
+    }
+    FailureKind kind = FailureKind.of(failure);
+    if (kind.outcome().isFailure()
+        || !kind.maybeExecuted()
+        || failure instanceof CallAbandonedException) {
+      return fallbacks.handle(invocation, failure);
+    }
+    throw failure;
+  }
+}

@@ -1,0 +1,15 @@
+package io.ashlar.spring.http;
+
+import io.ashlar.loadbalancer.LoadBalancerBuilder;
+
+/** A bean that sets further options of balancers, such as health checks or another source. */
+@FunctionalInterface
+public interface BalancerCustomizer {
+  /**
+   * Changes a builder after the properties were applied.
+   *
+   * @param service the name below {@code ashlar.http.services}
+   * @param builder the builder of its balancer
+   */
+  void customize(String service, LoadBalancerBuilder builder);
+}

@@ -1,0 +1,138 @@
+package io.ashlar.spring.http;
+
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.LoadBalancerBuilder;
+import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.resilience.Guard;
+import io.ashlar.spring.HealthCheck;
+import io.ashlar.spring.config.Endpoints;
+import io.ashlar.spring.config.Section;
+import io.ashlar.spring.guard.Guards;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+
+/**
+ * Sends requests for {@code lb://NAME} to the endpoints of {@code ashlar.http.services.NAME},
+ * inside the guard of that service. Other requests pass unchanged. Spring Boot's {@code
+ * RestClient.Builder} has this bean already; add it to other builders and to a {@code RestTemplate}
+ * yourself.
+ *
+ * <p>A 4xx is a response and no failure. A 5xx counts against the service, and the caller gets it
+ * as a response, too. Only idempotent methods are retried: after an I/O error, a time-out, 502, 503
+ * or 504, and on another endpoint if there is one. Thread-safe.
+ */
+public final class BalancingInterceptor
+    implements ClientHttpRequestInterceptor, HealthCheck, AutoCloseable {
+  private static final Set<String> IDEMPOTENT =
+      Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE", "TRACE");
+
+  private record Route(
+      HttpProperties.Service service, Guard guard, Guard withoutRetry, LoadBalancer balancer) {}
+
+  private final Map<String, Route> routes = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Endpoints endpoints = new Endpoints();
+
+  BalancingInterceptor(
+      HttpProperties properties, Guards guards, List<BalancerCustomizer> customizers) {
+    try {
+      properties
+          .services()
+          .forEach((name, service) -> routes.put(name, route(name, service, guards, customizers)));
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private Route route(
+      String name,
+      HttpProperties.Service service,
+      Guards guards,
+      List<BalancerCustomizer> customizers) {
+    Section section = new Section("ashlar.http.services." + name);
+    if (!service.scheme().matches("https?")) {
+      throw section.invalid("scheme", service.scheme(), "must be http or https");
+    }
+    if (service.scheme().equals("https") && service.dns() != null) {
+      throw section.invalid(
+          "dns",
+          service.dns(),
+          "not possible with https, whose certificates name hosts; use addresses");
+    }
+    String guardName = service.guard();
+    Guard guard =
+        guardName == null
+            ? Guard.none()
+            : section.child("guard").build(() -> guards.get(guardName));
+    Guard withoutRetry = guardName == null ? Guard.none() : guards.withoutRetry(guardName);
+    LoadBalancerBuilder builder =
+        LoadBalancer.builder()
+            .name(name)
+            .source(endpoints.source(section, service.addresses(), service.dns()));
+    section.set("policy", service.policy(), policy -> builder.policy(Policies.named(policy)));
+    customizers.forEach(customizer -> customizer.customize(name, builder));
+    return new Route(service, guard, withoutRetry, section.build(builder::build));
+  }
+
+  @Override
+  public ClientHttpResponse intercept(
+      HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
+    // Without services, lb:// is left to others, such as Spring Cloud.
+    if (routes.isEmpty() || !"lb".equals(request.getURI().getScheme())) {
+      return execution.execute(request, body);
+    }
+    String name = String.valueOf(request.getURI().getAuthority());
+    Route route = routes.get(name);
+    if (route == null) {
+      throw new IllegalArgumentException(
+          "ashlar.http.services."
+              + name
+              + " is not configured; the services are "
+              + routes.keySet());
+    }
+    Guard guard =
+        IDEMPOTENT.contains(request.getMethod().name()) ? route.guard : route.withoutRetry;
+    return new Exchange(request, body, execution, route.service).run(guard, route.balancer);
+  }
+
+  List<LoadBalancer> balancers() {
+    return routes.values().stream().map(Route::balancer).toList();
+  }
+
+  @Override
+  public String name() {
+    return "httpServices";
+  }
+
+  @Override
+  public Map<String, ?> healthDetails() {
+    Map<String, Map<String, String>> details = new TreeMap<>();
+    for (LoadBalancer balancer : balancers()) {
+      Map<String, String> states = details.computeIfAbsent(balancer.name(), any -> new TreeMap<>());
+      balancer
+          .snapshot()
+          .members()
+          .forEach(member -> states.put(member.endpoint().id(), member.health().name()));
+    }
+    return details;
+  }
+
+  /** Closes the balancers. */
+  @Override
+  public void close() {
+    balancers().forEach(LoadBalancer::close);
+    endpoints.close();
+  }
+
+  @Override
+  public String toString() {
+    return "BalancingInterceptor" + routes.keySet();
+  }
+}

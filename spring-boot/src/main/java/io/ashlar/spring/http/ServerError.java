@@ -1,0 +1,44 @@
+package io.ashlar.spring.http;
+
+import io.ashlar.resilience.ResilienceException;
+import io.ashlar.spring.guard.RetryHint;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Carries a 5xx through guards and the balancer, which count it as a failure. */
+final class ServerError extends ResilienceException implements RetryHint {
+  private static final long serialVersionUID = 1L;
+
+  /** A caller rather gets the response than waits longer. */
+  private static final Duration MAX_RETRY_AFTER = Duration.ofSeconds(5);
+
+  private final int status;
+  private final @Nullable Duration retryAfter;
+
+  ServerError(int status, @Nullable String retryAfter) {
+    super("status " + status, null, false);
+    this.status = status;
+    if (retryAfter == null) {
+      this.retryAfter = null;
+    } else {
+      // The other form is a date, which servers use for long outages.
+      this.retryAfter =
+          retryAfter.matches("\\d{1,9}")
+              ? Duration.ofSeconds(Long.parseLong(retryAfter))
+              : Duration.ofDays(1);
+    }
+  }
+
+  /** Other codes, such as 500, would come again. */
+  @Override
+  public boolean isRetryable() {
+    return status >= 502
+        && status <= 504
+        && (retryAfter == null || retryAfter.compareTo(MAX_RETRY_AFTER) <= 0);
+  }
+
+  @Override
+  public @Nullable Duration retryAfter() {
+    return retryAfter;
+  }
+}

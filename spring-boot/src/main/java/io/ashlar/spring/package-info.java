@@ -1,0 +1,8 @@
+/**
+ * The annotations and extension points of the starter. Each subpackage configures one part, which
+ * is active only if the application has its module.
+ */
+@NullMarked
+package io.ashlar.spring;
+
+import org.jspecify.annotations.NullMarked;

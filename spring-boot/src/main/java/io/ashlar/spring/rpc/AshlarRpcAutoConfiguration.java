@@ -1,0 +1,85 @@
+package io.ashlar.spring.rpc;
+
+import io.ashlar.rpc.RpcMetrics;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.spring.config.Section;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
+
+/** Supplies the server, the clients, and a bean for each service of a client. */
+@AutoConfiguration
+@ConditionalOnClass(RpcServer.class)
+@EnableConfigurationProperties(RpcProperties.class)
+@Import(AshlarRpcAutoConfiguration.Registrar.class)
+class AshlarRpcAutoConfiguration {
+  private static final String CLIENTS = "ashlarRpcClients";
+
+  @Bean
+  RpcServerLifecycle ashlarRpcServer(
+      RpcProperties properties, ConfigurableApplicationContext context) {
+    return new RpcServerLifecycle(properties.server(), context);
+  }
+
+  @Bean(CLIENTS)
+  @Lazy(false)
+  RpcClients ashlarRpcClients(RpcProperties properties, ObjectProvider<RpcCustomizer> customizers) {
+    return new RpcClients(properties, customizers.orderedStream().toList());
+  }
+
+  record Registrar(Environment environment, BeanFactory beans)
+      implements ImportBeanDefinitionRegistrar {
+    @Override
+    public void registerBeanDefinitions(
+        AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+      Binder.get(environment)
+          .bindOrCreate("ashlar.rpc", RpcProperties.class)
+          .clients()
+          .forEach((name, client) -> {
+            for (Class<?> type : client.services()) {
+              registry.registerBeanDefinition(name + ":" + type.getName(), service(name, type));
+            }
+          });
+    }
+
+    private RootBeanDefinition service(String client, Class<?> type) {
+      Section section = new Section("ashlar.rpc.clients." + client + ".services");
+      RootBeanDefinition definition = new RootBeanDefinition(type);
+      definition.setInstanceSupplier(
+          () -> section.build(() -> beans.getBean(RpcClients.class).get(client).service(type)));
+      definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, client));
+      definition.setDependsOn(CLIENTS); // So the client is closed after the beans that use it.
+      definition.setDestroyMethodName(
+          ""); // A method close() of the service would be a remote call.
+      return definition;
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class Meters {
+    @Bean
+    MeterBinder ashlarRpcMetrics(RpcServerLifecycle server, RpcClients clients) {
+      return registry -> {
+        server.follow(started -> new RpcMetrics(started).bindTo(registry));
+        clients.all().forEach(client -> new RpcMetrics(client).bindTo(registry));
+      };
+    }
+  }
+}

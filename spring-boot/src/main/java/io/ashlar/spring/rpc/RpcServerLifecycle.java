@@ -1,0 +1,176 @@
+package io.ashlar.spring.rpc;
+
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.RpcServerBuilder;
+import io.ashlar.spring.HealthCheck;
+import io.ashlar.spring.RpcService;
+import io.ashlar.spring.config.Section;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Runs the server. It listens once all beans exist, and drains in the same phase as the web server,
+ * so that both drain at the same time and before any bean is destroyed.
+ */
+final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(RpcServerLifecycle.class);
+  private static final Section SECTION = new Section("ashlar.rpc.server");
+
+  /** That of Boot's WebServerGracefulShutdownLifecycle, which version 4 has moved. */
+  private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 1024;
+
+  private final RpcProperties.Server properties;
+  private final ConfigurableApplicationContext context;
+  private final List<Consumer<RpcServer>> listeners = new CopyOnWriteArrayList<>();
+
+  /** Written by the thread that starts or stops the context. */
+  private volatile @Nullable RpcServer server;
+
+  RpcServerLifecycle(RpcProperties.Server properties, ConfigurableApplicationContext context) {
+    this.properties = properties;
+    this.context = context;
+  }
+
+  /** Passes the present server and each later one to a listener. */
+  void follow(Consumer<RpcServer> listener) {
+    listeners.add(listener);
+    Optional.ofNullable(server).ifPresent(listener);
+  }
+
+  private boolean isWanted() {
+    return properties.enabled() && context.getBeanNamesForAnnotation(RpcService.class).length > 0;
+  }
+
+  @Override
+  public void start() {
+    if (!isWanted()) {
+      return;
+    }
+    RpcServerBuilder builder = RpcServer.builder();
+    SECTION.set(
+        "port",
+        properties.port(),
+        port -> builder.listenAddress(new InetSocketAddress(properties.address(), port)));
+    SECTION.set("drain-time", properties.drainTime(), builder::drainTime);
+    SECTION.set("max-calls", properties.maxCalls(), builder::maxCalls);
+    SECTION.set(
+        "max-message-size",
+        properties.maxMessageSize(),
+        size -> builder.maxMessageBytes(Math.toIntExact(size.toBytes())));
+    context
+        .getBeansWithAnnotation(RpcService.class)
+        .forEach((name, bean) -> {
+          for (Class<?> type : interfacesOf(name, bean)) {
+            add(builder, type, bean);
+          }
+        });
+    context
+        .getBeanProvider(RpcCustomizer.class)
+        .orderedStream()
+        .forEach(customizer -> customizer.customize(builder));
+    RpcServer started = listen(builder);
+    server = started;
+    context
+        .getEnvironment()
+        .getPropertySources()
+        .addFirst(new MapPropertySource("ashlarRpcPort", Map.of("local.rpc.port", started.port())));
+    listeners.forEach(listener -> listener.accept(started));
+    LOG.info("rpc server listens on {}", started.address());
+  }
+
+  private RpcServer listen(RpcServerBuilder builder) {
+    try {
+      return builder.build();
+    } catch (UncheckedIOException e) {
+      throw SECTION.invalid("port", properties.port(), "cannot listen there: " + e.getCause());
+    }
+  }
+
+  /** Never guesses among several: an interface that is offered by accident is open to anyone. */
+  private List<Class<?>> interfacesOf(String name, Object bean) {
+    RpcService annotation =
+        Objects.requireNonNull(context.findAnnotationOnBean(name, RpcService.class));
+    if (annotation.interfaces().length > 0) {
+      return List.of(annotation.interfaces());
+    }
+    List<Class<?>> own =
+        ClassUtils.getAllInterfacesForClassAsSet(AopUtils.getTargetClass(bean)).stream()
+            .filter(type -> !type.getName().matches("(java|org\\.springframework)\\..*"))
+            .toList();
+    if (own.size() != 1) {
+      throw new IllegalArgumentException(
+          "@RpcService "
+              + name
+              + " implements "
+              + own
+              + ": implement one interface, or name those to offer in interfaces");
+    }
+    return own;
+  }
+
+  private static <T> void add(RpcServerBuilder builder, Class<T> type, Object bean) {
+    builder.service(type, type.cast(bean));
+  }
+
+  @Override
+  public void stop() {
+    RpcServer running = server;
+    server = null;
+    if (running != null) {
+      running.close();
+    }
+  }
+
+  @Override
+  public void stop(Runnable stopped) {
+    Runnable drain =
+        () -> {
+          try {
+            stop();
+          } finally {
+            stopped.run();
+          }
+        };
+    new Thread(drain, "rpc-server-drain").start();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return server != null;
+  }
+
+  @Override
+  public int getPhase() {
+    return PHASE;
+  }
+
+  @Override
+  public String name() {
+    return "rpcServer";
+  }
+
+  @Override
+  public boolean isUp() {
+    return isRunning() || !isWanted();
+  }
+
+  @Override
+  public Map<String, ?> healthDetails() {
+    RpcServer running = server;
+    return running == null ? Map.of() : Map.of("port", running.port());
+  }
+}

@@ -1,0 +1,64 @@
+package io.ashlar.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.util.ClassUtils;
+
+/** Starts applications with all auto-configurations, as a user's main class does. */
+final class Applications {
+  private Applications() {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class Base {}
+
+  /** Returns a builder for an application with the given YAML and no web server. */
+  static SpringApplicationBuilder builder(String yaml, Class<?>... beans) {
+    StandardEnvironment environment = new StandardEnvironment();
+    try {
+      new YamlPropertySourceLoader()
+          .load("test", new ByteArrayResource(yaml.getBytes(UTF_8)))
+          .forEach(environment.getPropertySources()::addLast);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new SpringApplicationBuilder(Base.class)
+        .sources(beans)
+        .environment(environment)
+        .web(WebApplicationType.NONE)
+        .bannerMode(Banner.Mode.OFF)
+        .registerShutdownHook(false);
+  }
+
+  /** Returns a runner with the starter's auto-configurations alone, which starts much faster. */
+  static ApplicationContextRunner runner(Class<?>... beans) {
+    ClassLoader loader = Applications.class.getClassLoader();
+    Class<?>[] own =
+        ImportCandidates.load(AutoConfiguration.class, loader).getCandidates().stream()
+            .filter(name -> name.startsWith("io.ashlar."))
+            .map(name -> ClassUtils.resolveClassName(name, loader))
+            .toArray(Class<?>[]::new);
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(own))
+        .withUserConfiguration(beans);
+  }
+
+  /** Returns the messages of an exception and all its causes. */
+  static String messages(Throwable failure) {
+    return failure == null ? "" : failure.getMessage() + "\n" + messages(failure.getCause());
+  }
+}

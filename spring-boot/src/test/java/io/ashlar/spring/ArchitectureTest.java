@@ -1,0 +1,23 @@
+package io.ashlar.spring;
+
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.conventions.ModuleArchitecture;
+import org.junit.jupiter.api.Test;
+
+class ArchitectureTest extends ModuleArchitecture {
+  ArchitectureTest() {
+    super(
+        "io.ashlar.spring",
+        "io.ashlar..",
+        "io.micrometer.core..",
+        "jakarta.servlet..",
+        "org.aopalliance..",
+        "org.slf4j..",
+        "org.springframework..");
+  }
+
+  @Test
+  void javaInTheReadmeIsTested() {
+    MarkdownSnippets.assertTested("README.md", "src/test/java");
+  }
+}

@@ -1,0 +1,220 @@
+package io.ashlar.spring;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.tier.RemoteStoreException;
+import io.ashlar.spring.cache.AshlarCacheManager;
+import io.ashlar.testkit.redis.RedisServer;
+import java.io.IOException;
+import java.io.Serializable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.annotation.Configuration;
+
+class CacheTest {
+  record Item(String id) implements Serializable {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableCaching
+  static class Caching {}
+
+  static class Items {
+    private final AtomicInteger loads = new AtomicInteger();
+    private final CompletableFuture<String> later = new CompletableFuture<>();
+
+    public int loads() {
+      return loads.get();
+    }
+
+    public CompletableFuture<String> later() {
+      return later;
+    }
+
+    private Item load(String id) throws IOException {
+      loads.incrementAndGet();
+      if (id.equals("broken")) {
+        throw new IOException("broken");
+      }
+      return id.equals("none") ? null : new Item(id);
+    }
+
+    @Cacheable("items")
+    public Item find(String id) throws IOException {
+      return load(id);
+    }
+
+    @Cacheable(cacheNames = "items", sync = true)
+    public Item findOnce(String id) throws IOException {
+      return load(id);
+    }
+
+    @Cacheable("futures")
+    public CompletableFuture<String> ask(String id) {
+      loads.incrementAndGet();
+      return completedFuture(id.equals("none") ? null : id);
+    }
+
+    @Cacheable(cacheNames = "futures", sync = true)
+    public CompletableFuture<String> askOnce(String id) {
+      loads.incrementAndGet();
+      return later;
+    }
+
+    @CacheEvict("items")
+    public void evict(String id) {}
+
+    @CacheEvict(cacheNames = "items", allEntries = true)
+    public void evictAll() {}
+  }
+
+  private final ApplicationContextRunner runner = Applications.runner(Caching.class, Items.class);
+
+  private static void keepsValuesAndNullsButNoFailures(Items items) throws IOException {
+    for (int i = 0; i < 2; i++) {
+      assertThat(items.find("tea")).isEqualTo(new Item("tea"));
+      assertThat(items.findOnce("rum")).isEqualTo(new Item("rum"));
+      assertThat(items.findOnce("none")).isNull();
+      assertThat(items.find("none")).isNull();
+      assertThat(items.ask("tea").join()).isEqualTo("tea");
+      assertThat(items.ask("none").join()).isNull();
+      assertThatThrownBy(() -> items.findOnce("broken")).isExactlyInstanceOf(IOException.class);
+    }
+    assertThat(items.loads()).isEqualTo(7);
+
+    items.evict("tea");
+    items.find("tea");
+    items.evictAll();
+    items.find("rum");
+    assertThat(items.loads()).isEqualTo(9);
+  }
+
+  @Test
+  void cachesValuesNullsAndFutures() {
+    runner.run(context -> keepsValuesAndNullsButNoFailures(context.getBean(Items.class)));
+  }
+
+  @Test
+  void eachCacheHasItsOwnSettings() {
+    runner
+        .withPropertyValues(
+            "ashlar.cache.defaults.maximum-size=50",
+            "ashlar.cache.defaults.jitter=0.1",
+            "ashlar.cache.caches.userNames.maximum-size=7",
+            "ashlar.cache.caches.items.expire-after-write=1ns")
+        .run(context -> {
+          CacheManager manager = context.getBean(CacheManager.class);
+          assertThat(manager.getCacheNames()).containsExactlyInAnyOrder("userNames", "items");
+          assertThat(((LocalCache<?, ?>) manager.getCache("userNames").getNativeCache()).maximum())
+              .isEqualTo(7);
+          assertThat(((LocalCache<?, ?>) manager.getCache("other").getNativeCache()).maximum())
+              .isEqualTo(50);
+          Items items = context.getBean(Items.class);
+          await().until(() -> items.find("tea") != null && items.loads() > 1);
+        });
+  }
+
+  @Test
+  void nullsAreNotCachedOnRequest() {
+    runner
+        .withPropertyValues("ashlar.cache.defaults.cache-nulls=false")
+        .run(context -> {
+          Items items = context.getBean(Items.class);
+          for (int i = 0; i < 2; i++) {
+            assertThat(items.find("none")).isNull();
+            assertThat(items.findOnce("none")).isNull();
+            assertThat(items.ask("tea").join()).isEqualTo("tea");
+          }
+          assertThat(items.loads()).isEqualTo(5);
+        });
+  }
+
+  @Test
+  void callersShareAFutureButCannotCancelItAndAFailureIsNotCached() {
+    runner.run(context -> {
+      Items items = context.getBean(Items.class);
+      items.askOnce("tea").cancel(true);
+      CompletableFuture<String> second = items.askOnce("tea");
+      assertThat(items.loads()).isOne();
+
+      items.later().completeExceptionally(new IOException());
+
+      assertThatThrownBy(second::join).hasCauseExactlyInstanceOf(IOException.class);
+      items.askOnce("tea");
+      assertThat(items.loads()).isEqualTo(2);
+    });
+  }
+
+  @Test
+  void conditionalOperationsReportWhatTheyFound() {
+    runner.run(context -> {
+      Cache cache = context.getBean(CacheManager.class).getCache("items");
+
+      assertThat(cache.putIfAbsent("a", null)).isNull();
+      assertThat(cache.putIfAbsent("a", 1).get()).isNull();
+      assertThat(cache.evictIfPresent("a")).isTrue();
+      assertThat(cache.invalidate()).isFalse();
+      cache.put("b", 2);
+      assertThat(cache.invalidate()).isTrue();
+    });
+  }
+
+  @Test
+  void yieldsToTheChoiceOfTheApplication() {
+    runner
+        .withBean(CacheManager.class, ConcurrentMapCacheManager::new)
+        .run(context -> assertThat(context).doesNotHaveBean(AshlarCacheManager.class));
+    try (var context = Applications.builder("spring.cache.type: none", Caching.class).run()) {
+      assertThat(context.getBean(CacheManager.class)).isInstanceOf(NoOpCacheManager.class);
+    }
+  }
+
+  @Test
+  void instancesShareValuesInRedisAndWorkWithoutIt() {
+    try (RedisServer redis = RedisServer.startOrSkip()) {
+      ApplicationContextRunner shared =
+          runner.withPropertyValues(
+              "ashlar.cache.defaults.shared=true",
+              "ashlar.cache.redis.timeout=20s",
+              "ashlar.cache.redis.uris=" + redis.uri());
+      shared.run(first ->
+          shared.run(second -> {
+            Items ada = first.getBean(Items.class);
+            Items bob = second.getBean(Items.class);
+            keepsValuesAndNullsButNoFailures(ada);
+            ada.later().complete("ale");
+            assertThat(ada.askOnce("ale").join()).isEqualTo(bob.askOnce("ale").join());
+            assertThat(bob.find("rum")).isEqualTo(new Item("rum"));
+            assertThat(bob.loads()).isZero();
+
+            ada.evict("rum");
+            await().until(() -> bob.find("rum") != null && bob.loads() == 1);
+
+            AshlarCacheManager manager = first.getBean(AshlarCacheManager.class);
+            Cache cache = manager.getCache("items");
+            assertThatThrownBy(() -> cache.get(new Object()))
+                .hasMessageContaining("needs a toString()");
+            assertThatThrownBy(() -> cache.put("a", new Object()))
+                .hasMessageContaining("make it Serializable");
+            assertThat(manager.healthDetails().get("items")).isEqualTo("connected to Redis");
+
+            redis.kill();
+            assertThat(ada.find("gin")).isEqualTo(ada.findOnce("gin"));
+            assertThatThrownBy(() -> ada.evict("gin")).isInstanceOf(RemoteStoreException.class);
+            assertThat(manager.healthDetails().get("items")).asString().startsWith("without Redis");
+          }));
+    }
+  }
+}

@@ -1,0 +1,240 @@
+package io.ashlar.spring;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.bulkhead.BulkheadFullException;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.timeout.TimeLimitExceededException;
+import io.ashlar.spring.guard.Guards;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.Advised;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.client.HttpClientErrorException;
+import org.springframework.web.server.ResponseStatusException;
+
+class GuardedTest {
+  static class Stock {
+    private final AtomicInteger calls = new AtomicInteger();
+
+    public int calls() {
+      return calls.getAndSet(0);
+    }
+
+    @Guarded("stock")
+    public Object run(Callable<?> body) throws Exception {
+      calls.incrementAndGet();
+      return body.call();
+    }
+
+    @Guarded(value = "stock", fallback = "instead")
+    public String fail(Exception failure) throws Exception {
+      calls.incrementAndGet();
+      throw failure;
+    }
+
+    private String instead(Exception failure) {
+      return "any";
+    }
+
+    private String instead(Exception failure, IOException cause) {
+      return "io";
+    }
+
+    @Guarded(value = "stock", fallback = "insteadLater")
+    public CompletionStage<String> failLater(Exception failure) {
+      calls.incrementAndGet();
+      return failedFuture(failure);
+    }
+
+    CompletableFuture<String> insteadLater(Exception failure, IOException cause) {
+      return completedFuture("later");
+    }
+
+    @Guarded("stock")
+    public CompletableFuture<String> throwEarly() {
+      throw new IllegalStateException();
+    }
+  }
+
+  @ResponseStatus(HttpStatus.NOT_FOUND)
+  @SuppressWarnings("serial")
+  static class NoSuchItem extends RuntimeException {}
+
+  private static ApplicationContextRunner stock(String... properties) {
+    return Applications.runner(Stock.class)
+        .withPropertyValues(
+            Stream.of(properties).map(p -> "ashlar.guards.stock." + p).toArray(String[]::new));
+  }
+
+  @Test
+  void retriesInTheCallersThreadAndThrowsTheMethodsOwnException() {
+    stock("retry.initial-backoff=0", "retry.max-attempts=4", "deadline=1m", "time-limit=1m")
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+          IOException failure = new IOException();
+
+          assertThatThrownBy(() ->
+                  stock.run(() -> {
+                    throw failure;
+                  }))
+              .isSameAs(failure);
+          assertThat(stock.calls()).isEqualTo(4);
+          assertThat(stock.run(Thread::currentThread)).isSameAs(Thread.currentThread());
+          assertThat(stock.run(Deadline::current)).isNotNull();
+        });
+  }
+
+  @Test
+  void mostSpecificFallbackHandlesFailuresAndRejections() {
+    stock("breaker.window=2", "breaker.minimum-calls=2", "retry.enabled=false")
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+
+          assertThat(stock.fail(new ConnectException())).isEqualTo("io");
+          assertThat(stock.fail(new IllegalStateException())).isEqualTo("any");
+          assertThat(stock.fail(new ConnectException())).as("the circuit is open").isEqualTo("any");
+
+          assertThat(stock.calls()).isEqualTo(2);
+          assertThat(context.getBean(Guards.class).healthDetails().get("stock")).isEqualTo("OPEN");
+        });
+  }
+
+  @Test
+  void ignoredExceptionsAndClientErrorsAreNeitherRetriedNorCountedNorReplaced() {
+    stock(
+            "breaker.window=1",
+            "retry.enabled=true",
+            "ignore-exceptions=java.lang.IllegalArgumentException")
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+          for (Exception failure :
+              List.of(
+                  new NumberFormatException(),
+                  new NoSuchItem(),
+                  new ResponseStatusException(HttpStatus.CONFLICT),
+                  new HttpClientErrorException(HttpStatus.NOT_FOUND))) {
+            assertThatThrownBy(() -> stock.fail(failure)).isSameAs(failure);
+            assertThat(stock.calls()).isOne();
+          }
+          assertThat(stock.fail(new ResponseStatusException(HttpStatus.BAD_GATEWAY)))
+              .isEqualTo("any");
+        });
+  }
+
+  @Test
+  void followsAStage() {
+    stock("retry.initial-backoff=1ms", "retry.budget=false")
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+
+          assertThat(stock.failLater(new IOException()).toCompletableFuture().join())
+              .isEqualTo("later");
+          assertThat(stock.calls()).isEqualTo(3);
+          assertThatThrownBy(
+                  stock.failLater(new IllegalStateException()).toCompletableFuture()::join)
+              .hasCauseInstanceOf(IllegalStateException.class);
+          assertThatThrownBy(stock.throwEarly()::join)
+              .hasCauseInstanceOf(IllegalStateException.class);
+        });
+  }
+
+  @Test
+  void timeLimitInterruptsTheMethodAndLeavesNoInterruptBehind() {
+    stock("time-limit=10ms", "breaker.slow-call-duration=1m", "breaker.slow-call-rate=0.9")
+        .run(context -> {
+          assertThatThrownBy(() ->
+                  context
+                      .getBean(Stock.class)
+                      .run(() -> new CountDownLatch(1).await(1, TimeUnit.MINUTES)))
+              .isInstanceOf(TimeLimitExceededException.class);
+          assertThat(Thread.interrupted()).isFalse();
+        });
+  }
+
+  @Test
+  void bulkheadAndRateLimitReject() {
+    stock("bulkhead.max-calls=1", "rate-limit.permits=2", "rate-limit.period=1h")
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+
+          assertThatThrownBy(() -> stock.run(() -> stock.run(() -> 1)))
+              .isInstanceOf(BulkheadFullException.class);
+          assertThatThrownBy(() -> stock.run(() -> 1)).isInstanceOf(RateLimitedException.class);
+        });
+  }
+
+  interface Search {
+    String find(String user);
+
+    CompletableFuture<String> findLater(String user);
+  }
+
+  @Guarded(value = "search", key = "#user.toLowerCase()")
+  static class Index implements Search {
+    @Override
+    public String find(String user) {
+      return user;
+    }
+
+    @Override
+    public CompletableFuture<String> findLater(String user) {
+      return completedFuture(user);
+    }
+  }
+
+  @Test
+  void eachKeyHasItsOwnRateLimitAlsoBehindAnInterface() {
+    Applications.runner(Index.class)
+        .withPropertyValues(
+            "ashlar.guards.search.rate-limit.permits=1",
+            "ashlar.guards.search.rate-limit.period=1h",
+            "ashlar.guards.search.rate-limit.per-key=true")
+        .run(context -> {
+          Search search = context.getBean(Search.class);
+          search.find("ada");
+          search.find("bob");
+
+          assertThatThrownBy(() -> search.find("ADA")).isInstanceOf(RateLimitedException.class);
+          assertThat(search.findLater("bob")).isCompletedExceptionally();
+          assertThat(search.findLater(null)).isCompletedExceptionally();
+          assertThatThrownBy(() -> context.getBean(Guards.class).get("search"))
+              .hasMessageContaining("needs a key");
+        });
+  }
+
+  @Test
+  void eachAttemptPassesTheInnerInterceptorsAgain() {
+    AtomicInteger transactions = new AtomicInteger();
+    MethodInterceptor transaction =
+        invocation -> {
+          transactions.incrementAndGet();
+          return invocation.proceed();
+        };
+    stock("retry.initial-backoff=0")
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+          ((Advised) stock).addAdvice(transaction);
+
+          stock.fail(new IOException());
+
+          assertThat(transactions).hasValue(3);
+        });
+  }
+}
