@@ -47,6 +47,7 @@ class MistakesTest {
         "cache.redis.uris= cache.caches.items.shared=true",
         "http.services.a.addresses=http://host:80",
         "http.services.a.addresses=host:70000",
+        "http.services.a.addresses=host:0",
         "http.services.a.addresses=host:1 http.services.a.dns=host:1",
         "http.services.a.dns=localhost:1 http.services.a.scheme=https",
         "http.services.a.scheme=ftp",

@@ -80,7 +80,7 @@ public record Failure(
       if (cause instanceof RpcException exception) {
         return exception.attempts() > 0 ? nested(exception, method) : ofHandler(exception, cause);
       }
-      if (cause instanceof CallAbandonedException) {
+      if (cause instanceof CallAbandonedException || cause instanceof InterruptedException) {
         return failed(StatusCode.CANCELLED, method + " was interrupted", thrown);
       }
       if (cause instanceof DeadlineExceededException) {

@@ -111,6 +111,7 @@ final class GuardedMethod {
     }
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the caller
   @Nullable Object invoke(ProxyMethodInvocation invocation) throws Throwable {
     if (isAsync) {
       return invokeAsync(invocation);
