@@ -1,29 +1,16 @@
 package io.ashlar.cache;
 
-import io.ashlar.cache.tier.RemoteStoreException;
-import io.ashlar.cache.update.DirtyLimitException;
-import io.ashlar.cache.update.StoreWriteException;
-import io.ashlar.cache.update.UnwrittenChangesException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The superclass of the exceptions that this module defines. Invalid options of a builder are
  * reported with standard exceptions instead.
  */
-public abstract sealed class CacheException extends RuntimeException
-    permits CacheLoadException,
-        DirtyLimitException,
-        LoadInterruptedException,
-        LoadTimeoutException,
-        RecursiveLoadException,
-        RemoteStoreException,
-        SnapshotException,
-        StoreWriteException,
-        UnwrittenChangesException {
+public abstract class CacheException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Creates an exception. Only the permitted subclasses in this module can call this.
+   * Creates an exception.
    *
    * @param message the message, with the relevant values
    * @param cause the cause, or null
