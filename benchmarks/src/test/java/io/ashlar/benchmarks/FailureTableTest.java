@@ -62,7 +62,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
-import org.springframework.expression.ExpressionException;
 
 /** Runs the table of {@code docs/failures.md}. It is here because this module sees all others. */
 class FailureTableTest {
