@@ -11,7 +11,7 @@ module io.ashlar.kv {
   requires transitive io.ashlar.network;
   requires io.ashlar.storage.lsm;
   requires org.slf4j;
-  requires static transitive micrometer.core;
+  requires static micrometer.core;
   requires static org.jspecify;
 
   exports io.ashlar.kv;

@@ -9,8 +9,8 @@ module io.ashlar.raft {
   requires transitive io.ashlar.network;
   requires io.ashlar.storage.log;
   requires org.slf4j;
-  requires static transitive io.ashlar.testkit;
-  requires static transitive micrometer.core;
+  requires static io.ashlar.testkit;
+  requires static micrometer.core;
   requires static org.jspecify;
 
   exports io.ashlar.raft;

@@ -2,7 +2,7 @@
 module io.ashlar.testkit {
   requires jdk.management;
   requires static org.jspecify;
-  requires static transitive org.junit.jupiter.api;
+  requires static org.junit.jupiter.api;
 
   exports io.ashlar.testkit;
   exports io.ashlar.testkit.files;
