@@ -24,8 +24,8 @@ class PriceController {
 
   @GetMapping("/quotes/{item}")
   @Guarded("quotes")
-  public int quote(@PathVariable String item, @RequestParam(defaultValue = "0") int millis) {
-    return prices.cents(item, millis);
+  public String quote(@PathVariable String item, @RequestParam(defaultValue = "0") int millis) {
+    return Integer.toString(prices.cents(item, millis));
   }
 
   @GetMapping("/coupons/{user}")
