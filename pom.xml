@@ -64,7 +64,6 @@
     <ashlar.tests>**/*Test.java</ashlar.tests>
     <!-- What tests print goes to target/surefire-reports, unless -Dtest selects some. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <surefire.printSummary>false</surefire.printSummary>
     <!-- Applications have no API to document. -->
     <ashlar.skipJavadoc>false</ashlar.skipJavadoc>
     <skipTests>false</skipTests>
@@ -441,6 +440,10 @@
             <argLine>@{argLine} ${ashlar.test.argLine} ${ashlar.tier.argLine}</argLine>
             <excludedGroups>${ashlar.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Prints failures and one total for each module, but no line for each class. -->
+            <statelessTestsetInfoReporter>
+              <disable>${maven.test.redirectTestOutputToFile}</disable>
+            </statelessTestsetInfoReporter>
             <includes>
               <include>${ashlar.tests}</include>
             </includes>
@@ -804,7 +807,6 @@
       </activation>
       <properties>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
 
