@@ -71,6 +71,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The example in which both modules share a port. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-raft</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-conventions</artifactId>
       <version>${project.version}</version>

@@ -7,7 +7,7 @@
  */
 module io.ashlar.kv {
   requires transitive io.ashlar.loadbalancer;
-  requires io.ashlar.resilience;
+  requires transitive io.ashlar.resilience;
   requires transitive io.ashlar.network;
   requires io.ashlar.storage.lsm;
   requires org.slf4j;

@@ -7,6 +7,7 @@
  */
 module io.ashlar.raft {
   requires transitive io.ashlar.network;
+  requires transitive io.ashlar.resilience;
   requires io.ashlar.storage.log;
   requires org.slf4j;
   requires static io.ashlar.testkit;
@@ -15,6 +16,6 @@ module io.ashlar.raft {
 
   exports io.ashlar.raft;
   exports io.ashlar.raft.core;
-  exports io.ashlar.raft.kv;
+  exports io.ashlar.raft.map;
   exports io.ashlar.raft.simulation;
 }

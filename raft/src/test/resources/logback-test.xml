@@ -7,6 +7,9 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{36} - %msg%n</pattern>
     </encoder>
   </appender>
+  <logger name="io.ashlar.network.peer" level="ERROR"/>
+  <!-- Simulated disks fail on purpose. -->
+  <logger name="io.ashlar.raft.engine" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

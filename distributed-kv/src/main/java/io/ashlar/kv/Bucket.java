@@ -1,6 +1,5 @@
 package io.ashlar.kv;
 
-import io.ashlar.kv.version.LastWriteWins;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -9,41 +8,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Of two writes that take place at the same time, both succeed and one is lost. If that matters,
  * use a {@link SiblingBucket}. A write that begins after another one has succeeded always wins over
- * it, provided that more than half of the replicas confirm each write. That holds even if the
+ * it, provided that more than half of the replicas acknowledge each write. That holds even if the
  * second writer has the slower clock.
  *
  * <p>Keys are compared by their encoded bytes, not by {@code equals}. A key must not contain a set
  * or a map, whose order can vary.
  *
- * <p>The blocking methods wait for at most three seconds, or until the caller's {@link
- * io.ashlar.resilience.Deadline}. The asynchronous ones fail their future with the same exceptions.
- * Thread-safe.
+ * <p>The blocking methods wait for at most the node's {@linkplain KvNodeBuilder#timeout timeout},
+ * or until the caller's {@link io.ashlar.resilience.Deadline}. The asynchronous ones fail their
+ * future with the same exceptions. Thread-safe.
+ *
+ * <p>A fake for tests needs only the abstract methods.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-public final class Bucket<K, V> {
-  private final BucketAccess<K, V> access;
-  private final int readQuorum;
-  private final int writeQuorum;
-  private final long timeToLiveMillis;
-
-  Bucket(BucketAccess<K, V> access, BucketOptions options) {
-    this(
-        access,
-        options.readQuorumOf(access.space().spec.copies()),
-        access.space().spec.writeQuorum(),
-        options.timeToLiveMillis());
-  }
-
-  private Bucket(
-      BucketAccess<K, V> access, int readQuorum, int writeQuorum, long timeToLiveMillis) {
-    this.access = access;
-    this.readQuorum = readQuorum;
-    this.writeQuorum = writeQuorum;
-    this.timeToLiveMillis = timeToLiveMillis;
-  }
-
+public interface Bucket<K, V> {
   /**
    * Returns the same bucket with other quorums for the calls made through it.
    *
@@ -51,19 +31,15 @@ public final class Bucket<K, V> {
    * prices.withQuorums(1, 2).get("tea"); // fast, but perhaps an old value
    * }</pre>
    *
-   * <p>If fewer copies confirm a write than the bucket demands, reads can miss it after a node has
-   * lost its data.
+   * <p>If fewer replicas acknowledge a write than the bucket demands, reads can miss it after a
+   * node has lost its data.
    *
-   * @param read how many copies a read compares, from 1 to the number of copies
-   * @param write how many copies must confirm a write, from 1 to the number of copies
+   * @param read how many replicas a read compares, from 1 to the number of replicas
+   * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
    * @return a view of this bucket
    */
-  public Bucket<K, V> withQuorums(int read, int write) {
-    return new Bucket<>(
-        access,
-        access.requireQuorum("read", read),
-        access.requireQuorum("write", write),
-        timeToLiveMillis);
+  default Bucket<K, V> withQuorums(int read, int write) {
+    return this;
   }
 
   /**
@@ -74,9 +50,7 @@ public final class Bucket<K, V> {
    * @throws NotEnoughReplicasException if too few replicas answer
    * @throws OverloadedException if the node has too many calls
    */
-  public @Nullable V get(K key) {
-    return access.node().await(() -> getAsync(key));
-  }
+  @Nullable V get(K key);
 
   /**
    * Returns the value of a key without waiting for it.
@@ -84,18 +58,8 @@ public final class Bucket<K, V> {
    * @param key the key
    * @return a future of what {@link #get} returns
    */
-  public CompletableFuture<@Nullable V> getAsync(K key) {
-    return BucketAccess.begin(() -> read(key));
-  }
-
-  private CompletableFuture<@Nullable V> read(K key) {
-    return access.read(access.key(key), readQuorum).thenApply(this::valueOf);
-  }
-
-  private @Nullable V valueOf(byte @Nullable [] cell) {
-    byte[] value =
-        cell == null ? null : LastWriteWins.valueOf(cell, access.node().settings().clock.millis());
-    return value == null ? null : access.decode(value);
+  default CompletableFuture<@Nullable V> getAsync(K key) {
+    return CompletableFuture.supplyAsync(() -> get(key), Runnable::run);
   }
 
   /**
@@ -104,14 +68,12 @@ public final class Bucket<K, V> {
    * @param key the key
    * @param value the value
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
-   * @throws WriteUncertainException if too few replicas confirm; the write may exist
+   * @throws UnknownWriteOutcomeException if too few replicas acknowledge; the write may exist
    * @throws OverloadedException if the node has too many calls, or no replica can write to its
    *     disk; nothing was written
    * @throws ClockSkewException if the node's clock is wrong; nothing was written
    */
-  public void put(K key, V value) {
-    access.node().await(() -> putAsync(key, value));
-  }
+  void put(K key, V value);
 
   /**
    * Sets the value of a key without waiting for it.
@@ -120,13 +82,8 @@ public final class Bucket<K, V> {
    * @param value the value
    * @return a future that is completed when the write has succeeded
    */
-  public CompletableFuture<@Nullable Void> putAsync(K key, V value) {
-    return BucketAccess.begin(() -> write(key, access.value(value), timeToLiveMillis));
-  }
-
-  private CompletableFuture<@Nullable Void> write(
-      K key, byte @Nullable [] value, long millisToLive) {
-    return access.write(new WriteRequest(access.key(key), value, null, millisToLive, writeQuorum));
+  default CompletableFuture<@Nullable Void> putAsync(K key, V value) {
+    return CompletableFuture.runAsync(() -> put(key, value), Runnable::run);
   }
 
   /**
@@ -135,9 +92,7 @@ public final class Bucket<K, V> {
    * @param key the key; need not exist
    * @throws KvException as {@link #put} does
    */
-  public void delete(K key) {
-    access.node().await(() -> deleteAsync(key));
-  }
+  void delete(K key);
 
   /**
    * Deletes a key without waiting for it.
@@ -145,8 +100,8 @@ public final class Bucket<K, V> {
    * @param key the key; need not exist
    * @return a future that is completed when the deletion has succeeded
    */
-  public CompletableFuture<@Nullable Void> deleteAsync(K key) {
-    return BucketAccess.begin(() -> write(key, null, Long.MAX_VALUE));
+  default CompletableFuture<@Nullable Void> deleteAsync(K key) {
+    return CompletableFuture.runAsync(() -> delete(key), Runnable::run);
   }
 
   /**
@@ -155,18 +110,7 @@ public final class Bucket<K, V> {
    * @param key the key
    * @return the versions of all replicas
    */
-  public Explanation explain(K key) {
-    return access.explain(key, readQuorum);
-  }
-
-  @Override
-  public String toString() {
-    return "Bucket["
-        + access.space().spec.name()
-        + ", R="
-        + readQuorum
-        + ", W="
-        + writeQuorum
-        + "]";
+  default Explanation explain(K key) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no replicas");
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.protocol.BucketSpec;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -8,32 +9,32 @@ import org.jspecify.annotations.Nullable;
  * The options of a bucket. Immutable: each method returns changed options.
  *
  * <pre>{@code
- * BucketOptions.ofDefaults().copies(5).readQuorum(3).writeQuorum(3).storage(Storage.SYNC)
+ * BucketOptions.ofDefaults().withReplicas(5).withReadQuorum(3).withWriteQuorum(3).withStorage(BucketStorage.SYNC)
  * }</pre>
  *
  * <p>All nodes must use the same options for a bucket, except for the read quorum and the time to
- * live. A node refuses calls of another node that defines the bucket differently.
+ * live. A node rejects calls of another node that defines the bucket differently.
  */
 public final class BucketOptions {
   private static final BucketOptions DEFAULTS = new BucketOptions(0, 0, 0, null, null);
-  private static final int MOST_COPIES = 16;
-  private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
+  private static final int MAX_REPLICAS = 16;
+  private static final Duration MAX_DURATION = Duration.ofMillis(Long.MAX_VALUE);
 
   /** Zero for the default, in the next two fields as well. */
-  private final int copies;
+  private final int replicas;
 
   private final int readQuorum;
   private final int writeQuorum;
-  private final @Nullable Storage storage;
+  private final @Nullable BucketStorage storage;
   private final @Nullable Duration timeToLive;
 
   private BucketOptions(
-      int copies,
+      int replicas,
       int readQuorum,
       int writeQuorum,
-      @Nullable Storage storage,
+      @Nullable BucketStorage storage,
       @Nullable Duration timeToLive) {
-    this.copies = copies;
+    this.replicas = replicas;
     this.readQuorum = readQuorum;
     this.writeQuorum = writeQuorum;
     this.storage = storage;
@@ -41,8 +42,8 @@ public final class BucketOptions {
   }
 
   /**
-   * Returns the default options: three copies, of which two take part in each read and each write;
-   * on disk if the node has a directory, otherwise in memory; values do not expire.
+   * Returns the default options: three replicas, of which two take part in each read and each
+   * write; on disk if the node has a directory, otherwise in memory; values do not expire.
    *
    * @return the options
    */
@@ -56,48 +57,50 @@ public final class BucketOptions {
    * @param count from 1 to 16
    * @return changed options
    */
-  public BucketOptions copies(int count) {
-    requireCount("copies", count);
+  public BucketOptions withReplicas(int count) {
+    requireCount("replicas", count);
     return new BucketOptions(count, readQuorum, writeQuorum, storage, timeToLive);
   }
 
   /**
-   * Sets how many copies each read compares, known as R. Default: a majority of the copies.
+   * Sets how many replicas each read compares, known as R. Default: a majority of the replicas.
    *
-   * @param count from 1 to the number of copies
+   * @param count from 1 to the number of replicas
    * @return changed options
    */
-  public BucketOptions readQuorum(int count) {
+  public BucketOptions withReadQuorum(int count) {
     requireCount("readQuorum", count);
-    return new BucketOptions(copies, count, writeQuorum, storage, timeToLive);
+    return new BucketOptions(replicas, count, writeQuorum, storage, timeToLive);
   }
 
   /**
-   * Sets how many copies must confirm each write, known as W. Default: a majority of the copies.
+   * Sets how many replicas must acknowledge each write, known as W. Default: a majority of the
+   * replicas.
    *
-   * @param count from 1 to the number of copies
+   * @param count from 1 to the number of replicas
    * @return changed options
    */
-  public BucketOptions writeQuorum(int count) {
+  public BucketOptions withWriteQuorum(int count) {
     requireCount("writeQuorum", count);
-    return new BucketOptions(copies, readQuorum, count, storage, timeToLive);
+    return new BucketOptions(replicas, readQuorum, count, storage, timeToLive);
   }
 
   private static void requireCount(String name, int count) {
-    if (count < 1 || count > MOST_COPIES) {
-      throw new IllegalArgumentException(name + "=" + count + ", must be from 1 to " + MOST_COPIES);
+    if (count < 1 || count > MAX_REPLICAS) {
+      throw new IllegalArgumentException(
+          name + "=" + count + ", must be from 1 to " + MAX_REPLICAS);
     }
   }
 
   /**
-   * Sets where the copies are kept.
+   * Sets where the replicas are kept.
    *
    * @param where on disk only if the nodes have a directory
    * @return changed options
    */
-  public BucketOptions storage(Storage where) {
+  public BucketOptions withStorage(BucketStorage where) {
     Objects.requireNonNull(where, "where");
-    return new BucketOptions(copies, readQuorum, writeQuorum, where, timeToLive);
+    return new BucketOptions(replicas, readQuorum, writeQuorum, where, timeToLive);
   }
 
   /**
@@ -107,23 +110,23 @@ public final class BucketOptions {
    * @param duration at least a millisecond
    * @return changed options
    */
-  public BucketOptions timeToLive(Duration duration) {
+  public BucketOptions withTimeToLive(Duration duration) {
     if (duration.compareTo(Duration.ofMillis(1)) < 0) {
       throw new IllegalArgumentException("timeToLive=" + duration + ", must be >= PT0.001S");
     }
-    return new BucketOptions(copies, readQuorum, writeQuorum, storage, duration);
+    return new BucketOptions(replicas, readQuorum, writeQuorum, storage, duration);
   }
 
   /** Returns what all nodes must agree on. */
   BucketSpec spec(String name, boolean siblings, int nodes, boolean hasDirectory) {
-    int actualCopies = copies == 0 ? Math.min(3, nodes) : copies;
-    if (actualCopies > nodes) {
+    int actualReplicas = replicas == 0 ? Math.min(3, nodes) : replicas;
+    if (actualReplicas > nodes) {
       throw new IllegalArgumentException(
-          "copies=" + copies + " of bucket " + name + ", but there are " + nodes + " nodes");
+          "replicas=" + replicas + " of bucket " + name + ", but there are " + nodes + " nodes");
     }
-    Storage actual =
-        storage != null ? storage : hasDirectory ? Storage.OS_BUFFERED : Storage.MEMORY;
-    if (actual != Storage.MEMORY && !hasDirectory) {
+    BucketStorage actual =
+        storage != null ? storage : hasDirectory ? BucketStorage.OS_BUFFERED : BucketStorage.MEMORY;
+    if (actual != BucketStorage.MEMORY && !hasDirectory) {
       throw new IllegalArgumentException(
           "storage=" + actual + " of bucket " + name + " needs a node with a directory");
     }
@@ -131,33 +134,33 @@ public final class BucketOptions {
       throw new IllegalArgumentException(
           "timeToLive=" + timeToLive + " of bucket " + name + ", but siblings do not expire");
     }
-    int unused = readQuorumOf(actualCopies); // throws before the bucket exists
+    int unused = readQuorumOf(actualReplicas); // throws before the bucket exists
     return new BucketSpec(
-        name, siblings, actual, actualCopies, quorum("writeQuorum", writeQuorum, actualCopies));
+        name, siblings, actual, actualReplicas, quorum("writeQuorum", writeQuorum, actualReplicas));
   }
 
-  int readQuorumOf(int actualCopies) {
-    return quorum("readQuorum", readQuorum, actualCopies);
+  int readQuorumOf(int actualReplicas) {
+    return quorum("readQuorum", readQuorum, actualReplicas);
   }
 
-  private static int quorum(String name, int quorum, int copies) {
-    if (quorum > copies) {
+  private static int quorum(String name, int quorum, int replicas) {
+    if (quorum > replicas) {
       throw new IllegalArgumentException(
-          name + "=" + quorum + ", but there are " + copies + " copies");
+          name + "=" + quorum + ", but there are " + replicas + " replicas");
     }
-    return quorum == 0 ? copies / 2 + 1 : quorum;
+    return quorum == 0 ? replicas / 2 + 1 : quorum;
   }
 
   long timeToLiveMillis() {
-    return timeToLive == null || timeToLive.compareTo(LONGEST) > 0
+    return timeToLive == null || timeToLive.compareTo(MAX_DURATION) > 0
         ? Long.MAX_VALUE
         : timeToLive.toMillis();
   }
 
   @Override
   public String toString() {
-    return "BucketOptions[copies="
-        + (copies == 0 ? "default" : copies)
+    return "BucketOptions[replicas="
+        + (replicas == 0 ? "default" : replicas)
         + ", readQuorum="
         + (readQuorum == 0 ? "majority" : readQuorum)
         + ", writeQuorum="

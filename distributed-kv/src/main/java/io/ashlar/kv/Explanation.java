@@ -10,12 +10,17 @@ import java.util.List;
  * @param key the key as text; a {@code byte[]} in hexadecimal
  * @param partition the partition of the key
  * @param readQuorum how many replicas a read compares
- * @param copies the replicas, in the order in which they are asked
+ * @param replicas the replicas, in the order in which they are asked
  * @param reason what a read that includes the newest copy returns, and why; empty if no replica has
  *     a version
  */
 public record Explanation(
-    String bucket, String key, int partition, int readQuorum, List<Copy> copies, String reason) {
+    String bucket,
+    String key,
+    int partition,
+    int readQuorum,
+    List<ReplicaState> replicas,
+    String reason) {
   /**
    * Copies the list.
    *
@@ -23,11 +28,11 @@ public record Explanation(
    * @param key see the record
    * @param partition see the record
    * @param readQuorum see the record
-   * @param copies see the record
+   * @param replicas see the record
    * @param reason see the record
    */
   public Explanation {
-    copies = List.copyOf(copies);
+    replicas = List.copyOf(replicas);
   }
 
   /**
@@ -37,17 +42,17 @@ public record Explanation(
    * @param state how it compares with the others, or why it has not answered
    * @param version the version it holds
    */
-  public record Copy(String node, String state, String version) {}
+  public record ReplicaState(String node, String state, String version) {}
 
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
     text.append(bucket).append('[').append(key).append("] in partition ").append(partition);
-    for (Copy copy : copies) {
+    for (ReplicaState copy : replicas) {
       text.append("\n  ").append(copy.node()).append(' ').append(copy.state());
       text.append(": ").append(copy.version());
     }
-    text.append("\nA read compares ").append(readQuorum).append(" of ").append(copies.size());
+    text.append("\nA read compares ").append(readQuorum).append(" of ").append(replicas.size());
     text.append(" replicas and returns ").append(reason.isEmpty() ? "no value" : reason);
     return text.toString();
   }

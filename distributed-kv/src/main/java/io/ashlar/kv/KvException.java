@@ -1,22 +1,35 @@
 package io.ashlar.kv;
 
-import org.jspecify.annotations.Nullable;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.ResilienceException;
 
 /**
  * A call that did not succeed. The message says what is known about its effect and what to do next.
  *
  * <p>The subclasses are the outcomes that programs treat differently. An exception of this class
  * itself means that the call cannot succeed as it is, for example because two nodes define a bucket
- * differently.
+ * differently. An overloaded node rejects calls as a guard does, with an {@link
+ * OverloadedException}.
  */
-public class KvException extends RuntimeException {
+public class KvException extends ResilienceException {
   private static final long serialVersionUID = 1L;
 
-  KvException(String message) {
-    this(message, null);
+  /**
+   * Creates an exception.
+   *
+   * @param message says what happened and what to do
+   */
+  public KvException(String message) {
+    super(message, null, true);
   }
 
-  KvException(String message, @Nullable Throwable cause) {
-    super(message, cause);
+  @Override
+  public Outcome outcome() {
+    return Outcome.NONE;
+  }
+
+  @Override
+  public boolean maybeExecuted() {
+    return false;
   }
 }

@@ -1,11 +1,15 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.coordinator.KvStats;
+import io.ashlar.kv.coordinator.OperationKind;
+import io.ashlar.kv.node.NodeRuntime;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.search.Search;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  *
  * <table>
- *   <caption>Meters; the names begin with {@code ashlar.kv.}, and all have the tag {@code name}, the
- *   name of the node</caption>
+ *   <caption>Meters; the names begin with {@code ashlar.kv.}, and all have the tags {@code name}, the
+ *   node, and {@code cluster}. They are removed when the node is closed</caption>
  *   <tr><th>name</th><th>tags</th><th>what it is</th></tr>
  *   <tr><td>{@code calls}</td><td>{@code call}: {@code read} or {@code write}; {@code
  *   outcome}</td><td>calls that have ended; the outcome is {@code success} or the name of the
@@ -55,15 +59,17 @@ public final class KvMetrics implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    Tags tags = Tags.of("name", node.name());
+    NodeRuntime runtime = node.runtime();
+    Tags tags = Tags.of("name", node.name(), "cluster", runtime.settings().cluster().name());
+    runtime.onClose(() -> remove(registry, tags));
     for (OperationKind kind : OperationKind.values()) {
       bindCalls(registry, tags.and("call", lowerCase(kind)), kind);
     }
-    Gauge.builder(PREFIX + "inflight", node, n -> n.loop().admission.inFlight())
+    Gauge.builder(PREFIX + "inflight", runtime, NodeRuntime::inFlight)
         .tags(tags)
         .description("Calls in progress")
         .register(registry);
-    Gauge.builder(PREFIX + "connected", node, n -> n.loop().status.connected())
+    Gauge.builder(PREFIX + "connected", runtime, n -> n.status().connected())
         .tags(tags)
         .description("Other nodes with a connection")
         .register(registry);
@@ -71,10 +77,19 @@ public final class KvMetrics implements MeterBinder {
         .tags(tags)
         .description("Whether the node has all its data")
         .register(registry);
-    FunctionCounter.builder(PREFIX + "repairs", node, n -> n.loop().status.repairs())
+    FunctionCounter.builder(PREFIX + "repairs", runtime, n -> n.status().repairs())
         .tags(tags)
         .description("Cells that reads have sent to replicas without them")
         .register(registry);
+  }
+
+  /** A registry ignores a second meter of the same name, such as that of a restarted node. */
+  private static void remove(MeterRegistry registry, Tags tags) {
+    Search.in(registry)
+        .name(name -> name.startsWith(PREFIX))
+        .tags(tags)
+        .meters()
+        .forEach(registry::remove);
   }
 
   private static String lowerCase(Enum<?> constant) {
@@ -82,7 +97,7 @@ public final class KvMetrics implements MeterBinder {
   }
 
   private void bindCalls(MeterRegistry registry, Tags tags, OperationKind kind) {
-    KvStats stats = node.loop().stats;
+    KvStats stats = node.runtime().stats();
     for (KvStats.Outcome outcome : KvStats.Outcome.values()) {
       FunctionCounter.builder(PREFIX + "calls", stats, s -> s.count(kind, outcome))
           .tags(tags.and("outcome", lowerCase(outcome)))

@@ -1,27 +1,19 @@
 package io.ashlar.kv;
 
-import io.ashlar.network.Listener;
-import io.ashlar.network.TcpTransport;
-import io.ashlar.network.Transport;
-import io.ashlar.network.codec.Format;
-import java.net.InetSocketAddress;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.ashlar.kv.node.KvSettings;
+import io.ashlar.kv.node.NodeRuntime;
+import io.ashlar.kv.node.QuorumBucket;
+import io.ashlar.kv.node.QuorumSiblingBucket;
+import io.ashlar.kv.protocol.BucketSpec;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.peer.Peers;
+import java.util.Objects;
 
 /**
  * A node of a replicated key-value store without a leader, embedded in the process that uses it.
  *
  * <pre>{@code
- * KvNode ada = KvNode.builder("ada").members(members).build();
+ * KvNode ada = KvNode.builder(Cluster.of("ada", "ada=host1:7000,bob=host2:7000")).build();
  * Bucket<String, String> capitals = ada.bucket("capitals", String.class, String.class);
  * capitals.put("France", "Paris");
  * }</pre>
@@ -45,63 +37,41 @@ import org.slf4j.LoggerFactory;
  * All methods are thread-safe. One thread carries out all calls of the node. Futures are completed
  * by that thread, so dependent stages must not block: use {@code thenApplyAsync} and the like. The
  * thread is a daemon and does not keep the process running. While calls are in progress, the thread
- * of the default transport polls for answers for up to 30 microseconds before it sleeps.
+ * of the default transport polls for responses for up to 30 microseconds before it sleeps.
  */
 public final class KvNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
-  private static final long CLOSE_SECONDS = 5;
 
-  private final NodeLoop loop;
-  private final Listener listener;
-  private final AtomicBoolean closed = new AtomicBoolean();
+  private final NodeRuntime runtime;
 
-  private KvNode(NodeLoop loop, Listener listener) {
-    this.loop = loop;
-    this.listener = listener;
-    loop.execute(loop::start);
-  }
-
-  /** Starts a node, and leaves nothing open if that fails. */
-  static KvNode start(KvNodeBuilder settings) {
-    Transport given = settings.transport;
-    Admission admission = new Admission(settings);
-    Transport transport = given;
-    if (transport == null) {
-      String threads = "kv-" + settings.name;
-      transport =
-          TcpTransport.builder().name(threads).spinWhile(() -> admission.inFlight() > 0).build();
-    }
-    try {
-      NodeLoop loop = new NodeLoop(settings, transport, admission);
-      return new KvNode(loop, listen(loop));
-    } catch (RuntimeException e) {
-      if (given == null) {
-        transport.close();
-      }
-      throw e;
-    }
-  }
-
-  private static Listener listen(NodeLoop loop) {
-    InetSocketAddress address = loop.settings.listenAddress();
-    try {
-      return loop.transport.listen(
-          new InetSocketAddress(address.getHostString(), address.getPort()), loop::accept);
-    } catch (RuntimeException e) {
-      loop.release(false);
-      throw e;
-    }
+  KvNode(KvSettings settings) {
+    this.runtime = NodeRuntime.start(settings);
   }
 
   /**
-   * Returns a builder.
+   * Returns the builder of a node with connections of its own.
    *
-   * @param name the name of the node, which is one of the members. A node that returns under its
-   *     name is the same node, whatever its address
-   * @return a builder
+   * <p>The names of the members must be the same on all nodes. A node that returns under its name
+   * is the same node, whatever its address.
+   *
+   * <p>Without a directory, all buckets are in memory. Do not restore a directory from a backup:
+   * the node would treat the old data as complete. With an empty directory, it copies everything
+   * from the others.
+   *
+   * @param cluster the members and this node, whose data go into the subdirectory {@code kv}
+   * @return a builder whose options all have defaults
    */
-  public static KvNodeBuilder builder(String name) {
-    return new KvNodeBuilder(name);
+  public static KvNodeBuilder builder(Cluster cluster) {
+    return new KvNodeBuilder(Objects.requireNonNull(cluster, "cluster"), null);
+  }
+
+  /**
+   * Returns the builder of a node that shares its port and its event loop with other modules.
+   *
+   * @param peers their cluster is used as in {@link #builder(Cluster)}; they stay open
+   * @return a builder whose options all have defaults
+   */
+  public static KvNodeBuilder builder(Peers peers) {
+    return new KvNodeBuilder(peers.cluster(), peers);
   }
 
   /**
@@ -133,10 +103,11 @@ public final class KvNode implements AutoCloseable {
    */
   public <K, V> Bucket<K, V> bucket(
       String bucket, Class<K> keyType, Class<V> valueType, BucketOptions options) {
-    Format<K> keys = Formats.of(keyType);
-    Format<V> values = Formats.of(valueType);
-    Keyspace space = open(bucket, false, options);
-    return new Bucket<>(new BucketAccess<>(this, space, keys, values), options);
+    BucketSpec spec = spec(bucket, false, options);
+    return new QuorumBucket<>(
+        runtime.open(spec, keyType, valueType),
+        options.readQuorumOf(spec.replicas()),
+        options.timeToLiveMillis());
   }
 
   /**
@@ -170,80 +141,27 @@ public final class KvNode implements AutoCloseable {
    */
   public <K, V> SiblingBucket<K, V> siblingBucket(
       String bucket, Class<K> keyType, Class<V> valueType, BucketOptions options) {
-    Format<K> keys = Formats.of(keyType);
-    Format<V> values = Formats.of(valueType);
-    Keyspace space = open(bucket, true, options);
-    return new SiblingBucket<>(new BucketAccess<>(this, space, keys, values), options);
+    BucketSpec spec = spec(bucket, true, options);
+    return new QuorumSiblingBucket<>(
+        runtime.open(spec, keyType, valueType), options.readQuorumOf(spec.replicas()));
   }
 
-  /** Defines a bucket permanently and on all nodes, so other arguments are checked first. */
-  private Keyspace open(String bucket, boolean siblings, BucketOptions options) {
-    KvNodeBuilder settings = settings();
-    BucketSpec spec =
-        options.spec(bucket, siblings, settings.members.size(), settings.directory != null);
-    requireOpen();
-    if (loop.isCurrent()) {
-      return loop.open(spec);
-    }
-    return await(() -> CompletableFuture.supplyAsync(() -> loop.open(spec), loop::execute));
+  private BucketSpec spec(String bucket, boolean siblings, BucketOptions options) {
+    KvSettings settings = runtime.settings();
+    return options.spec(bucket, siblings, settings.hosts().size(), settings.hasDirectory());
   }
 
-  private IllegalStateException mustNotWait() {
-    return new IllegalStateException(
-        "a blocking call to "
-            + name()
-            + " in the thread of a node, which must not wait: use the asynchronous method");
-  }
-
-  private void requireOpen() {
-    if (closed.get()) {
-      throw loop.closed();
-    }
-  }
-
-  /** Begins an operation, whose future is completed by the node's thread, or fails now. */
-  void submit(Operation operation) {
-    if (closed.get()) {
-      operation.result.completeExceptionally(loop.closed());
-    } else {
-      loop.submit(operation);
-    }
-  }
-
-  /**
-   * Begins a call and waits for its result. A thread that must not wait does not begin it. The
-   * exception has the stack of the caller, which is what helps it.
-   */
-  <T extends @Nullable Object> T await(Supplier<CompletableFuture<T>> call) {
-    if (loop.transport.isTransportThread()) {
-      throw mustNotWait();
-    }
-    try {
-      return call.get().join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof RuntimeException failure) {
-        failure.setStackTrace(new Throwable().getStackTrace());
-        throw failure;
-      }
-      throw e;
-    }
-  }
-
-  NodeLoop loop() {
-    return loop;
-  }
-
-  KvNodeBuilder settings() {
-    return loop.settings;
+  NodeRuntime runtime() {
+    return runtime;
   }
 
   /**
    * Returns the name of the node.
    *
-   * @return the name given to the builder
+   * @return the name of this node in its cluster
    */
   public String name() {
-    return settings().name;
+    return runtime.settings().name();
   }
 
   /**
@@ -254,44 +172,31 @@ public final class KvNode implements AutoCloseable {
    * @return false while the node copies data after its start
    */
   public boolean isReadable() {
-    return loop.status.readable();
+    return runtime.status().readable();
   }
 
   /**
-   * Stops the node, which remains a member of the cluster. Calls in progress fail. All confirmed
+   * Explains the state of this node: whether it serves reads, and why another node is not
+   * connected.
+   *
+   * @return a few lines for people
+   */
+  public String describe() {
+    return runtime.describe();
+  }
+
+  /**
+   * Stops the node, which remains a member of the cluster. Calls in progress fail. All acknowledged
    * writes are synced to disk, except for those of buckets in memory. Takes a few seconds at most.
    * Idempotent.
    */
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
-    }
-    listener.close();
-    CompletableFuture<Boolean> written = new CompletableFuture<>();
-    try {
-      loop.executor.execute(() -> loop.close(written));
-    } catch (RejectedExecutionException e) {
-      loop.failCalls(); // The given transport was closed before its node.
-      written.complete(false);
-    }
-    if (loop.transport.isTransportThread()) {
-      CompletableFuture<?> unused = written.thenAcceptAsync(loop::release, loop.blocking());
-      return;
-    }
-    boolean clean = false;
-    try {
-      clean = written.get(CLOSE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (TimeoutException | ExecutionException e) {
-      LOG.warn("{} was closed before all its data was on disk", this, e);
-    }
-    loop.release(clean);
+    runtime.close();
   }
 
   @Override
   public String toString() {
-    return loop.toString();
+    return runtime.toString();
   }
 }

@@ -1,158 +1,97 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.node.KvSettings;
+import io.ashlar.kv.node.Machine;
 import io.ashlar.kv.placement.Host;
-import io.ashlar.loadbalancer.hash.Murmur3;
-import io.ashlar.network.TcpTransport;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
-import io.ashlar.storage.lsm.LsmOptionsBuilder;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.resilience.Deadline;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The options of a {@link KvNode}. Only the members are required, and they must be the same on all
- * nodes. Not thread-safe.
- */
+/** The options of a {@link KvNode}. All have defaults. Not thread-safe. */
 public final class KvNodeBuilder {
-  private static final int MOST_MEMBERS = 1_000;
-  private static final int LONGEST_NAME = 200;
+  private static final int MAX_MEMBERS = 1_000;
 
-  /** A member of the cluster. */
-  record Member(Host host, InetSocketAddress address) {}
+  private final Cluster cluster;
+  private final @Nullable Peers peers;
+  private final SortedMap<String, Host> hosts = new TreeMap<>();
+  private int partitions = 256;
+  private int maxCalls = 1 << 12;
+  private Duration timeout = Duration.ofSeconds(3);
+  private Duration startupWait = Duration.ofSeconds(3);
+  private Duration maxClockSkew = Duration.ofSeconds(5);
+  private long storeMemoryBytes = 128 << 20;
+  private InstantSource clock = InstantSource.system();
+  private LongSupplier ticker = System::nanoTime;
+  private RandomGenerator random = new SecureRandom();
+  private @Nullable Transport transport;
+  private Machine machine = Machine.LOCAL;
 
-  final String name;
-  final TreeMap<String, Member> members = new TreeMap<>();
-  String cluster = "kv";
-  int partitions = 256;
-  int maxCalls = 1 << 12;
-  Duration maxClockSkew = Duration.ofSeconds(5);
-  long storeMemory = 128 << 20;
-  InstantSource clock = InstantSource.system();
-  LongSupplier ticker = System::nanoTime;
-  RandomGenerator random = new SecureRandom();
-  @Nullable Path directory;
-  @Nullable Transport transport;
-  @Nullable InetSocketAddress listenAt;
-
-  // For tests, which also run nodes in a simulation.
-  Safeguards safeguards = new Safeguards();
-
-  /** Whether calls wait for the first seconds until the node is ready. */
-  boolean holdsEarlyCalls = true;
-
-  @Nullable Executor writer;
-  @Nullable String boot;
-  UnaryOperator<LsmOptionsBuilder> storeOptions = UnaryOperator.identity();
-
-  KvNodeBuilder(String name) {
-    if (name.isEmpty() || name.length() > LONGEST_NAME) {
+  KvNodeBuilder(Cluster cluster, @Nullable Peers peers) {
+    if (cluster.isClient() || cluster.members().size() > MAX_MEMBERS) {
       throw new IllegalArgumentException(
-          "name=" + name + ", must have from 1 to " + LONGEST_NAME + " characters");
+          cluster + " must describe one of at most " + MAX_MEMBERS + " members");
     }
-    this.name = name;
+    this.cluster = cluster;
+    this.peers = peers;
+    cluster.members().keySet().forEach(name -> hosts.put(name, Host.of(name)));
   }
 
   /**
-   * Adds a member of the cluster. This node is one of them.
+   * Sets the zone and the weight of a member. Default: those of {@link Host#of(String)}.
    *
-   * @param member the name of the node
-   * @param address its host and port, such as {@code "10.0.0.7:7000"}
+   * @param host has the name of a member; the same on all nodes
    * @return this builder
    */
-  public KvNodeBuilder member(String member, String address) {
-    return member(Host.of(member), address);
-  }
-
-  /**
-   * Adds a member of the cluster with a zone and a weight.
-   *
-   * @param host the node
-   * @param address its host and port, such as {@code "10.0.0.7:7000"}
-   * @return this builder
-   */
-  public KvNodeBuilder member(Host host, String address) {
-    InetSocketAddress parsed = parse(address, host.name());
-    for (Member other : members.values()) {
-      if (other.address().equals(parsed) && !other.host().name().equals(host.name())) {
-        throw new IllegalArgumentException(
-            "address=" + address + " of " + host.name() + " is that of " + other.host().name());
-      }
-    }
-    if (members.putIfAbsent(host.name(), new Member(host, parsed)) != null) {
-      throw new IllegalArgumentException("the member " + host.name() + " was added before");
-    }
-    return this;
-  }
-
-  private static InetSocketAddress parse(String address, String node) {
-    int colon = address.lastIndexOf(':');
-    if (colon < 1 || !address.substring(colon + 1).matches("[1-9]\\d{0,4}")) {
+  public KvNodeBuilder host(Host host) {
+    if (hosts.replace(host.name(), host) == null) {
       throw new IllegalArgumentException(
-          "address=" + address + " of " + node + ", must be like 10.0.0.7:7000");
+          "host=" + host.name() + ", must be one of the members " + hosts.keySet());
     }
-    int port = Integer.parseInt(address.substring(colon + 1));
-    return InetSocketAddress.createUnresolved(address.substring(0, colon), port);
-  }
-
-  /**
-   * Sets where this node accepts connections. Default: its address among the members. Set it in a
-   * container, or if the host name resolves to a loopback address.
-   *
-   * @param address a local address, such as {@code "0.0.0.0:7000"}
-   * @return this builder
-   */
-  public KvNodeBuilder listenAt(String address) {
-    this.listenAt = parse(address, name);
     return this;
   }
 
   /**
-   * Adds members of the cluster.
+   * Sets how long a call may take. A shorter {@link Deadline} of the caller takes precedence.
+   * Default: 3 seconds.
    *
-   * @param addresses the host and port of each node by its name
+   * @param timeout from 1 millisecond to a day
    * @return this builder
    */
-  public KvNodeBuilder members(Map<String, String> addresses) {
-    addresses.forEach(this::member);
+  public KvNodeBuilder timeout(Duration timeout) {
+    this.timeout = checked("timeout", timeout, Duration.ofMillis(1));
     return this;
   }
 
   /**
-   * Sets the name of the cluster. Nodes of other clusters are refused. Default: {@code kv}.
+   * Sets for how long after the start calls wait until enough other nodes are connected. The wait
+   * adds to their timeout, but ends at the caller's {@link Deadline}. Default: 3 seconds.
    *
-   * @param clusterName the same on all nodes
+   * @param wait from 0 to a day
    * @return this builder
    */
-  public KvNodeBuilder cluster(String clusterName) {
-    this.cluster = Objects.requireNonNull(clusterName, "clusterName");
+  public KvNodeBuilder startupWait(Duration wait) {
+    this.startupWait = checked("startupWait", wait, Duration.ZERO);
     return this;
   }
 
-  /**
-   * Sets the directory of this node's data. Default: none, and all buckets are in memory.
-   *
-   * <p>Do not restore it from a backup: the node would treat the old data as complete. With an
-   * empty directory, it copies everything from the others.
-   *
-   * @param path a directory that belongs to this node alone; created if it does not exist
-   * @return this builder
-   */
-  public KvNodeBuilder directory(Path path) {
-    this.directory = Objects.requireNonNull(path, "path");
-    return this;
+  private static Duration checked(String option, Duration time, Duration min) {
+    if (time.compareTo(min) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(
+          option + "=" + time + ", must be from " + min + " to PT24H");
+    }
+    return time;
   }
 
   /**
@@ -162,11 +101,11 @@ public final class KvNodeBuilder {
    * @param bytes at least 8 MiB
    * @return this builder
    */
-  public KvNodeBuilder storeMemory(long bytes) {
+  public KvNodeBuilder storeMemoryBytes(long bytes) {
     if (bytes < 8 << 20) {
-      throw new IllegalArgumentException("storeMemory=" + bytes + ", must be >= 8388608");
+      throw new IllegalArgumentException("storeMemoryBytes=" + bytes + ", must be >= 8388608");
     }
-    this.storeMemory = bytes;
+    this.storeMemoryBytes = bytes;
     return this;
   }
 
@@ -177,7 +116,7 @@ public final class KvNodeBuilder {
    * @return this builder
    */
   public KvNodeBuilder partitions(int count) {
-    if (count < 1 || count > KeyLayout.MOST_PARTITIONS) {
+    if (count < 1 || count > KeyLayout.MAX_PARTITIONS) {
       throw new IllegalArgumentException("partitions=" + count + ", must be from 1 to 65535");
     }
     this.partitions = count;
@@ -214,17 +153,17 @@ public final class KvNodeBuilder {
   }
 
   /**
-   * Sets the transport, for example one with mutual TLS. Default: TCP without encryption.
+   * Sets the transport, for example a simulated one. Default: TCP with the cluster's TLS.
    *
-   * @param connections a transport with one thread, which also runs the node; it is not closed
+   * @param transport has one thread, which also runs the node; stays open
    * @return this builder
+   * @throws IllegalStateException if the node shares its connections, which have a transport
    */
-  public KvNodeBuilder transport(Transport connections) {
-    if (connections instanceof TcpTransport tcp && tcp.threads() > 1) {
-      throw new IllegalArgumentException(
-          "threads=" + tcp.threads() + " of the transport, must be 1, which runs the node");
+  public KvNodeBuilder transport(Transport transport) {
+    if (peers != null) {
+      throw new IllegalStateException("a node on " + peers + " uses their transport");
     }
-    this.transport = Objects.requireNonNull(connections, "connections");
+    this.transport = Objects.requireNonNull(transport, "transport");
     return this;
   }
 
@@ -261,64 +200,36 @@ public final class KvNodeBuilder {
     return this;
   }
 
+  /** Replaces the machine by a simulated one. */
+  KvNodeBuilder machine(Machine simulated) {
+    this.machine = simulated;
+    return this;
+  }
+
   /**
-   * Starts the node. It accepts calls immediately. During the first three seconds, calls wait until
-   * enough other nodes are connected. This wait adds to their timeout, but ends at the caller's
-   * {@link io.ashlar.resilience.Deadline}.
+   * Starts the node. It accepts calls immediately, see {@link #startupWait}.
    *
    * @return the node, which must be closed
-   * @throws IllegalArgumentException if this node is not one of the members
+   * @throws IllegalArgumentException if the transport has several threads
    * @throws KvException if the directory belongs to another node or cluster
    * @throws java.io.UncheckedIOException if the node's address cannot be used
    */
   public KvNode build() {
-    if (!members.containsKey(name)) {
-      throw new IllegalArgumentException(
-          "name=" + name + ", must be one of the members " + members.keySet());
-    }
-    if (members.size() > MOST_MEMBERS) {
-      throw new IllegalArgumentException(
-          "members=" + members.size() + ", must be <= " + MOST_MEMBERS);
-    }
-    return KvNode.start(this);
-  }
-
-  List<Host> hosts() {
-    return members.values().stream().map(Member::host).toList();
-  }
-
-  List<InetSocketAddress> addresses() {
-    return members.values().stream().map(Member::address).toList();
-  }
-
-  InetSocketAddress listenAddress() {
-    return listenAt == null ? addresses().get(self()) : listenAt;
-  }
-
-  /** Returns the place of this node among the members. */
-  int self() {
-    return members.headMap(name).size();
-  }
-
-  /** Returns a number that is the same on all nodes with the same members. */
-  long clusterId() {
-    return Murmur3.hash64(cluster + '\0' + partitions + '\0' + hosts());
-  }
-
-  /** Returns an author of versions that no node has been before, and no life of this one. */
-  long newActor() {
-    return safeguards.actor(self(), random.nextLong());
-  }
-
-  /** Returns what identifies the time since the machine was started, or an empty text. */
-  String bootId() {
-    if (boot != null) {
-      return boot;
-    }
-    try {
-      return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
-    } catch (IOException e) {
-      return "";
-    }
+    return new KvNode(
+        new KvSettings(
+            cluster,
+            peers,
+            transport,
+            List.copyOf(hosts.values()),
+            partitions,
+            maxCalls,
+            timeout,
+            startupWait,
+            maxClockSkew,
+            storeMemoryBytes,
+            clock,
+            ticker,
+            random,
+            machine));
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.kv;
 
+import io.ashlar.resilience.Outcome;
+
 /**
  * Fewer replicas of the key can be reached than the call requires. Nothing was written, so the call
  * can be repeated.
@@ -13,7 +15,14 @@ public final class NotEnoughReplicasException extends KvException {
   /** The number of replicas that can be reached, or that have answered. */
   private final int available;
 
-  NotEnoughReplicasException(int required, int available, String message) {
+  /**
+   * Creates an exception.
+   *
+   * @param required the quorum of the call
+   * @param available how many replicas could be reached
+   * @param message says what happened and what to do
+   */
+  public NotEnoughReplicasException(int required, int available, String message) {
     super(message);
     this.required = required;
     this.available = available;
@@ -35,5 +44,10 @@ public final class NotEnoughReplicasException extends KvException {
    */
   public int available() {
     return available;
+  }
+
+  @Override
+  public Outcome outcome() {
+    return Outcome.FAILURE;
   }
 }

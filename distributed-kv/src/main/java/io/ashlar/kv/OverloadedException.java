@@ -1,28 +1,23 @@
 package io.ashlar.kv;
 
+import io.ashlar.resilience.CallRejectedException;
 import java.time.Duration;
 
 /**
  * The node has reached its limit of concurrent calls, or no replica can write to its disk now. The
  * call had no effect.
  */
-public final class OverloadedException extends KvException {
+public final class OverloadedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
-  /** The suggested delay before a retry. */
-  private final Duration retryAfter;
-
-  OverloadedException(Duration retryAfter, String message) {
-    super(message);
-    this.retryAfter = retryAfter;
-  }
-
   /**
-   * Returns when a retry is worthwhile.
+   * Creates an exception.
    *
-   * @return the delay, more than zero
+   * @param name the node that rejects the call
+   * @param retryAfter when a retry is worthwhile
+   * @param message says what happened and what to do
    */
-  public Duration retryAfter() {
-    return retryAfter;
+  public OverloadedException(String name, Duration retryAfter, String message) {
+    super(name, message, retryAfter.toNanos());
   }
 }

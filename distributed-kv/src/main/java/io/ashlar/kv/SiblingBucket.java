@@ -1,6 +1,5 @@
 package io.ashlar.kv;
 
-import io.ashlar.kv.version.SiblingSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -15,45 +14,29 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each write names what its author has read, as a {@link Context}, and replaces exactly that.
- * The blocking methods wait for at most three seconds, or until the caller's {@link
- * io.ashlar.resilience.Deadline}. Thread-safe.
+ * The blocking methods wait for at most the node's {@linkplain KvNodeBuilder#timeout timeout}, or
+ * until the caller's {@link io.ashlar.resilience.Deadline}. Thread-safe.
  *
  * <p>Keys are compared by their encoded bytes, as in a {@link Bucket}.
+ *
+ * <p>A fake for tests needs only the abstract methods.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-public final class SiblingBucket<K, V> {
-  private final BucketAccess<K, V> access;
-  private final int readQuorum;
-  private final int writeQuorum;
-
-  SiblingBucket(BucketAccess<K, V> access, BucketOptions options) {
-    this(
-        access,
-        options.readQuorumOf(access.space().spec.copies()),
-        access.space().spec.writeQuorum());
-  }
-
-  private SiblingBucket(BucketAccess<K, V> access, int readQuorum, int writeQuorum) {
-    this.access = access;
-    this.readQuorum = readQuorum;
-    this.writeQuorum = writeQuorum;
-  }
-
+public interface SiblingBucket<K, V> {
   /**
    * Returns the same bucket with other quorums for the calls made through it.
    *
-   * <p>If fewer copies confirm a write than the bucket demands, reads can miss it after a node has
-   * lost its data.
+   * <p>If fewer replicas acknowledge a write than the bucket demands, reads can miss it after a
+   * node has lost its data.
    *
-   * @param read how many copies a read compares, from 1 to the number of copies
-   * @param write how many copies must confirm a write, from 1 to the number of copies
+   * @param read how many replicas a read compares, from 1 to the number of replicas
+   * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
    * @return a view of this bucket
    */
-  public SiblingBucket<K, V> withQuorums(int read, int write) {
-    return new SiblingBucket<>(
-        access, access.requireQuorum("read", read), access.requireQuorum("write", write));
+  default SiblingBucket<K, V> withQuorums(int read, int write) {
+    return this;
   }
 
   /**
@@ -64,9 +47,7 @@ public final class SiblingBucket<K, V> {
    * @throws NotEnoughReplicasException if too few replicas answer
    * @throws OverloadedException if the node has too many calls
    */
-  public Versions<V> get(K key) {
-    return access.node().await(() -> getAsync(key));
-  }
+  Versions<V> get(K key);
 
   /**
    * Returns the values of a key without waiting for them.
@@ -74,23 +55,18 @@ public final class SiblingBucket<K, V> {
    * @param key the key
    * @return a future of what {@link #get} returns
    */
-  public CompletableFuture<Versions<V>> getAsync(K key) {
-    return BucketAccess.begin(() -> read(access.key(key)));
+  default CompletableFuture<Versions<V>> getAsync(K key) {
+    return CompletableFuture.supplyAsync(() -> get(key), Runnable::run);
   }
 
-  private CompletableFuture<Versions<V>> read(byte[] key) {
-    return access.read(key, readQuorum).thenApply(cell -> versions(key, cell));
-  }
-
-  private Versions<V> versions(byte[] key, byte @Nullable [] cell) {
-    SiblingSet set = cell == null ? SiblingSet.EMPTY : SiblingSet.decode(cell);
-    List<V> values = set.values().stream().map(access::decode).toList();
-    return new Versions<>(values, new Context(key, set.context().encode()));
-  }
-
-  /** Returns the context of a writer that has read nothing, so that its value replaces none. */
-  Context emptyContext(K key) {
-    return new Context(access.key(key), SiblingSet.EMPTY.encode());
+  /**
+   * Returns the context of a writer that has read nothing, so that its value replaces none.
+   *
+   * @param key the key
+   * @return a context for this key
+   */
+  default Context emptyContext(K key) {
+    return new Context() {};
   }
 
   /**
@@ -101,12 +77,10 @@ public final class SiblingBucket<K, V> {
    * @param context from a read of the same key
    * @throws IllegalArgumentException if the context belongs to another key
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
-   * @throws WriteUncertainException if too few replicas confirm; the write may exist
+   * @throws UnknownWriteOutcomeException if too few replicas acknowledge; the write may exist
    * @throws OverloadedException if the node has too many calls; nothing was written
    */
-  public void put(K key, V value, Context context) {
-    access.node().await(() -> putAsync(key, value, context));
-  }
+  void put(K key, V value, Context context);
 
   /**
    * Writes a value without waiting for it.
@@ -116,14 +90,8 @@ public final class SiblingBucket<K, V> {
    * @param context from a read of the same key
    * @return a future that is completed when the write has succeeded
    */
-  public CompletableFuture<@Nullable Void> putAsync(K key, V value, Context context) {
-    return BucketAccess.begin(() -> write(access.key(key), access.value(value), context));
-  }
-
-  private CompletableFuture<@Nullable Void> write(
-      byte[] key, byte @Nullable [] value, Context context) {
-    byte[] seen = context.seenOf(key, access.node().settings().safeguards);
-    return access.write(new WriteRequest(key, value, seen, Long.MAX_VALUE, writeQuorum));
+  default CompletableFuture<@Nullable Void> putAsync(K key, V value, Context context) {
+    return CompletableFuture.runAsync(() -> put(key, value, context), Runnable::run);
   }
 
   /**
@@ -133,9 +101,7 @@ public final class SiblingBucket<K, V> {
    * @param context from a read of the same key
    * @throws KvException as {@link #put} does
    */
-  public void delete(K key, Context context) {
-    access.node().await(() -> deleteAsync(key, context));
-  }
+  void delete(K key, Context context);
 
   /**
    * Deletes values without waiting for the result.
@@ -144,8 +110,8 @@ public final class SiblingBucket<K, V> {
    * @param context from a read of the same key
    * @return a future that is completed when the deletion has succeeded
    */
-  public CompletableFuture<@Nullable Void> deleteAsync(K key, Context context) {
-    return BucketAccess.begin(() -> write(access.key(key), null, context));
+  default CompletableFuture<@Nullable Void> deleteAsync(K key, Context context) {
+    return CompletableFuture.runAsync(() -> delete(key, context), Runnable::run);
   }
 
   /**
@@ -157,7 +123,7 @@ public final class SiblingBucket<K, V> {
    * @return the new value
    * @throws KvException as {@link #get} and {@link #put} do
    */
-  public V merge(K key, Function<? super List<V>, ? extends V> merger) {
+  default V merge(K key, Function<? super List<V>, ? extends V> merger) {
     Versions<V> present = get(key);
     V merged = merger.apply(present.values());
     put(key, merged, present.context());
@@ -170,18 +136,7 @@ public final class SiblingBucket<K, V> {
    * @param key the key
    * @return the versions of all replicas
    */
-  public Explanation explain(K key) {
-    return access.explain(key, readQuorum);
-  }
-
-  @Override
-  public String toString() {
-    return "SiblingBucket["
-        + access.space().spec.name()
-        + ", R="
-        + readQuorum
-        + ", W="
-        + writeQuorum
-        + "]";
+  default Explanation explain(K key) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no replicas");
   }
 }

@@ -4,10 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.kv.node.Machine;
+import io.ashlar.kv.node.Node;
+import io.ashlar.kv.node.NodeLoop;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Page;
+import io.ashlar.kv.protocol.WriteRequest;
+import io.ashlar.kv.replica.Keyspace;
+import io.ashlar.kv.replica.NodeRecord;
 import io.ashlar.kv.version.LastWriteWins;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.peer.Peers;
 import io.ashlar.storage.lsm.LsmStore;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -34,8 +45,8 @@ class AccidentsTest {
   }
 
   /**
-   * A batch with all of them was refused, and the connection ended, again and again. The nodes have
-   * a slow clock, so that no call times out on a busy machine.
+   * A batch with all of them was rejected, and the connection ended, again and again. The nodes
+   * have a slow clock, so that no call times out on a busy machine.
    */
   @Test
   void largeValuesThatAreWrittenTogetherEndNoConnection() {
@@ -44,7 +55,7 @@ class AccidentsTest {
       KvNode a = cluster.start("a");
       cluster.start("b");
       cluster.start("c");
-      Awaitility.await().until(() -> a.loop().status.connected() == 2);
+      Awaitility.await().until(() -> a.runtime().status().connected() == 2);
       Bucket<Integer, byte[]> bucket = a.bucket("large", Integer.class, byte[].class);
       byte[] value = new byte[1 << 20];
 
@@ -65,22 +76,21 @@ class AccidentsTest {
 
   /** The next write of the key had the same version, and one of the two values was lost. */
   @Test
-  void writeThatTheDiskRefusedSharesNoVersionWithTheNextOne() {
-    try (LocalCluster cluster =
-        new LocalCluster(builder -> builder.directory(directory.resolve("a")), "a")) {
+  void writeThatTheDiskRejectedSharesNoVersionWithTheNextOne() {
+    try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "a")) {
       KvNode a = cluster.start("a");
       a.siblingBucket("carts", String.class, String.class);
-      NodeLoop loop = a.loop();
+      NodeLoop loop = a.runtime().loop();
 
       List<byte[]> values =
           CompletableFuture.supplyAsync(
                   () -> {
                     Keyspace space = loop.node.replica.keyspaces().iterator().next();
                     byte[] key = KeyLayout.withoutPartition(space.id, new byte[] {1});
-                    byte[] refused = create(loop, space, key, 1);
-                    loop.lost(key, refused);
+                    byte[] rejected = create(loop, space, key, 1);
+                    loop.lost(key, rejected);
                     byte[] next = create(loop, space, key, 2);
-                    return SiblingSet.decode(refused).merge(SiblingSet.decode(next)).values();
+                    return SiblingSet.decode(rejected).merge(SiblingSet.decode(next)).values();
                   },
                   loop.executor)
               .join();
@@ -94,12 +104,9 @@ class AccidentsTest {
   void recordOfACompleteNodeWaitsForTheDiskBehindItsCells() {
     Queue<Runnable> writes = new ConcurrentLinkedQueue<>();
     UnaryOperator<KvNodeBuilder> options =
-        builder -> {
-          builder.writer = writes::add;
-          return builder.directory(directory.resolve("a"));
-        };
-    try (LocalCluster cluster = new LocalCluster(options, "a")) {
-      LsmStore store = cluster.start("a").loop().disk.store;
+        builder -> builder.machine(new Machine(writes::add, () -> "", UnaryOperator.identity()));
+    try (LocalCluster cluster = LocalCluster.onDisk(directory, options, "a")) {
+      LsmStore store = cluster.start("a").runtime().loop().disk.store;
       Awaitility.await().until(() -> !writes.isEmpty());
       assertThat(NodeRecord.read(store).syncedComplete()).isFalse();
 
@@ -134,7 +141,7 @@ class AccidentsTest {
     }
   }
 
-  /** The closed node greeted the other one later, and went on confirming writes. */
+  /** The closed node greeted the other one later, and went on acknowledging writes. */
   @Test
   void closedNodeLeavesNoConnectionToAGivenTransport() throws IOException {
     try (TcpTransport transport = TcpTransport.ofDefaults();
@@ -162,7 +169,7 @@ class AccidentsTest {
       KvNode a = cluster.start("a");
       a.bucket("last", String.class, String.class);
       cluster.start("b");
-      Awaitility.await().until(() -> a.loop().status.connected() == 1);
+      Awaitility.await().until(() -> a.runtime().status().connected() == 1);
       assertThat(a.isReadable()).isFalse();
 
       cluster.start("c");
@@ -173,19 +180,19 @@ class AccidentsTest {
 
   /** Both counted as one replica, so that neither had all writes. */
   @Test
-  void secondProcessWithTheNameOfANodeReplacesTheFirst() {
+  void secondProcessWithTheNameOfANodeIsRejected() {
     try (LocalCluster cluster = inMemory("a", "b");
-        LoggedLines log = new LoggedLines(Links.class)) {
+        LoggedLines log = new LoggedLines(Peers.class)) {
       KvNode b = cluster.start("b");
       KvNode first = cluster.start("a");
-      Awaitility.await().until(() -> first.loop().status.connected() == 1);
+      Awaitility.await().until(() -> first.runtime().status().connected() == 1);
 
       cluster.members.put("a", LocalCluster.freeAddress());
       KvNode second = cluster.start("a");
 
-      log.await("another process has started as a");
-      Awaitility.await().until(() -> second.loop().status.connected() == 1);
-      assertThat(b.loop().status.connected()).isEqualTo(1);
+      log.await("another process is running as a");
+      assertThat(second.runtime().status().connected()).isZero();
+      assertThat(b.runtime().status().connected()).isEqualTo(1);
     }
   }
 
@@ -193,19 +200,19 @@ class AccidentsTest {
   @Test
   void nodeWithABrokenDiskReadsFromTheOthersAndCanBeClosed() {
     try (LocalCluster cluster =
-        new LocalCluster(
-            builder -> builder.directory(directory.resolve(builder.name)), "a", "b", "c")) {
+        LocalCluster.onDisk(directory, UnaryOperator.identity(), "a", "b", "c")) {
       KvNode a = cluster.start("a");
       cluster.start("b");
       cluster.start("c");
-      Awaitility.await().until(() -> a.loop().status.connected() == 2);
+      Awaitility.await().until(() -> a.runtime().status().connected() == 2);
       Bucket<String, String> bucket = a.bucket("last", String.class, String.class);
       bucket.withQuorums(3, 3).put("k", "v");
-      a.loop().disk.store.close();
+      a.runtime().loop().disk.store.close();
 
       List<CompletableFuture<String>> reads =
           CompletableFuture.supplyAsync(
-                  () -> List.of(bucket.getAsync("k"), bucket.getAsync("k")), a.loop().executor)
+                  () -> List.of(bucket.getAsync("k"), bucket.getAsync("k")),
+                  a.runtime().loop().executor)
               .join();
 
       assertThat(reads)
@@ -219,11 +226,11 @@ class AccidentsTest {
   @Test
   void nodeWithABrokenDiskKeepsTheConnectionFromWhichItCopies() {
     try (LocalCluster cluster =
-        new LocalCluster(builder -> builder.directory(directory.resolve(builder.name)), "a", "b")) {
+        LocalCluster.onDisk(directory, UnaryOperator.identity(), "a", "b")) {
       KvNode a = cluster.start("a");
       a.bucket("last", String.class, String.class);
-      Node node = a.loop().node;
-      a.loop().disk.store.close();
+      Node node = a.runtime().loop().node;
+      a.runtime().loop().disk.store.close();
 
       CompletableFuture<Void> copying =
           CompletableFuture.runAsync(
@@ -235,9 +242,57 @@ class AccidentsTest {
                 node.differ(1, new int[] {0});
                 node.page(1, 0, new Page(List.of(new Page.Entry(key, cell)), Page.END));
               },
-              a.loop().executor);
+              a.runtime().loop().executor);
 
       assertThat(copying).succeedsWithin(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void directoryInTheEarlierLayoutIsRejected() {
+    LsmStore.open(directory.resolve("a")).close();
+
+    try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "a")) {
+      assertThatThrownBy(() -> cluster.start("a")).hasMessageContaining("an earlier version");
+    }
+  }
+
+  @Test
+  void describeNamesWhyAnotherNodeIsNotConnected() {
+    try (LocalCluster cluster = inMemory("a", "b", "c")) {
+      KvNode a = cluster.start("a");
+      cluster.add(cluster.builder("b").partitions(8).build());
+
+      Awaitility.await()
+          .until(() ->
+              a.describe().contains("b has 8 partitions")
+                  && a.describe().contains("cannot be reached"));
+      assertThat(a.describe()).startsWith("a is catching up").contains(cluster.members.get("c"));
+      a.close();
+      assertThat(a.describe()).isEqualTo("a is closed");
+    }
+  }
+
+  /** The meters of the closed node hid those of its successor. */
+  @Test
+  void nodeThatIsBuiltAgainIsMeasured() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    try (LocalCluster cluster = inMemory("a")) {
+      try (KvNode first = cluster.start("a")) {
+        new KvMetrics(first).bindTo(registry);
+      }
+      KvNode second = cluster.start("a");
+      new KvMetrics(second).bindTo(registry);
+
+      second.bucket("last", String.class, String.class).put("k", "v");
+
+      assertThat(
+              registry
+                  .get("ashlar.kv.calls")
+                  .tags("call", "write", "outcome", "success")
+                  .functionCounter()
+                  .count())
+          .isEqualTo(1);
     }
   }
 }

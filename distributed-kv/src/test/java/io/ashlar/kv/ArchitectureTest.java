@@ -1,6 +1,8 @@
 package io.ashlar.kv;
 
 import io.ashlar.conventions.ModuleArchitecture;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
@@ -13,5 +15,16 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.storage.lsm..",
         "io.ashlar.loadbalancer..",
         "io.ashlar.resilience..");
+  }
+
+  /** The engine uses the API's values and exceptions. */
+  @Override
+  protected Set<String> cyclesWithRoot() {
+    return Set.of("node", "coordinator", "replica", "protocol");
+  }
+
+  @Test
+  void hasNoCycleOfMoreThanFiveFiles() {
+    assertCyclesHaveAtMost(5);
   }
 }

@@ -32,7 +32,7 @@ final class Calls {
     long end = NEVER;
 
     /** Whether the client was told that the write has no effect. */
-    boolean refused;
+    boolean rejected;
 
     Call(int client, String key, boolean write, @Nullable String value, long start) {
       this.client = client;
@@ -48,7 +48,7 @@ final class Calls {
 
     @Override
     public String toString() {
-      String outcome = refused ? " refused" : end == NEVER ? " uncertain" : "";
+      String outcome = rejected ? " rejected" : end == NEVER ? " uncertain" : "";
       return String.format(
           "client %d %s %s=%s from %.3f s to %.3f s%s",
           client,
@@ -80,7 +80,7 @@ final class Calls {
   /** Returns the first read that breaks a rule, as text, or null. */
   @Nullable String violation() {
     for (List<Call> calls : byKey.values()) {
-      List<Call> writes = calls.stream().filter(call -> call.write && !call.refused).toList();
+      List<Call> writes = calls.stream().filter(call -> call.write && !call.rejected).toList();
       List<Call> reads = calls.stream().filter(call -> !call.write && call.end != NEVER).toList();
       for (Call read : reads) {
         String found = staleness(read, writes, calls);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the same guarantee, and that none breaks a weaker one.
  */
 class GuaranteesTest {
-  private static final int LONGEST = 5;
+  private static final int MAX_DURATION = 5;
   private static final int SEEDS = Integer.getInteger("ashlar.kv.histories", 400);
 
   private static final Combination MAJORITIES = new Combination(false, 2, 2);
@@ -68,7 +68,7 @@ class GuaranteesTest {
     private String start() {
       String kept =
           broken == Guarantee.DURABLE
-              ? "nodes agree in the end"
+              ? "eventual consistency"
               : Guarantee.values()[broken.ordinal() - 1].text;
       String next =
           combination.siblings() && broken == Guarantee.LINEARIZABLE
@@ -124,7 +124,7 @@ class GuaranteesTest {
     Row row = Row.of(MAJORITIES);
     assertThat(row.story).isEqualTo(NOT_FOUND);
     for (int seed = 0; seed < 100; seed++) {
-      Result result = ShortHistory.run(MAJORITIES, LONGEST, seed);
+      Result result = ShortHistory.run(MAJORITIES, MAX_DURATION, seed);
       assertThat(result.broken()).as(result.story()).isGreaterThanOrEqualTo(row.broken());
     }
   }
@@ -160,10 +160,10 @@ class GuaranteesTest {
   }
 
   private static Found shortest(Combination combination) {
-    Found best = new Found(combination, LONGEST, 0);
+    Found best = new Found(combination, MAX_DURATION, 0);
     Guarantee weakest = Guarantee.ALL;
     int length = Integer.MAX_VALUE;
-    for (int size = 1; size <= LONGEST; size++) {
+    for (int size = 1; size <= MAX_DURATION; size++) {
       for (long seed = 0; seed < (size < 4 ? 3 * SEEDS : SEEDS); seed++) {
         Result result = ShortHistory.run(combination, size, seed);
         int order = result.broken().compareTo(weakest);

@@ -2,6 +2,7 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.KillCycles;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes in three JVMs. Node a writes and is killed again and again; every third time its disk
- * is lost as well. Node b is stopped by a signal during every second life of node a, and continues
- * afterwards. Node c, in this JVM, must then find all that was confirmed.
+ * is lost as well. Node b is stopped by a signal during every second incarnation of node a, and
+ * continues afterwards. Node c, in this JVM, must then find all that was acknowledged.
  */
 class KillTest {
   private static final int CYCLES =
@@ -111,7 +112,12 @@ class KillTest {
     private Server() {}
 
     static KvNode start(String name, Path directory, Map<String, String> members) {
-      return KvNode.builder(name).members(members).directory(directory).build();
+      return KvNode.builder(
+              Cluster.of(
+                      name,
+                      members.entrySet().stream().map(Object::toString).toArray(String[]::new))
+                  .withDirectory(directory))
+          .build();
     }
 
     static KvNode start(String[] arguments) {
@@ -130,7 +136,7 @@ class KillTest {
     }
   }
 
-  /** Writes new keys without end, and prints each one that is confirmed. */
+  /** Writes new keys without end, and prints each one that is acknowledged. */
   static final class Writer {
     private Writer() {}
 
@@ -142,7 +148,7 @@ class KillTest {
         String key = life + "-" + number;
         try {
           bucket.put(key, key);
-        } catch (NotEnoughReplicasException | WriteUncertainException e) {
+        } catch (NotEnoughReplicasException | UnknownWriteOutcomeException e) {
           continue; // The others are stopped, or not there yet.
         }
         System.out.println(key);

@@ -2,10 +2,10 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.network.Cluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -21,15 +21,14 @@ class KvExampleTest {
   @Test
   void threeNodesOutliveOneOfThem() {
     // snippet: cluster
-    Map<String, String> members =
-        Map.of("ada", "localhost:4701", "bob", "localhost:4702", "cyd", "localhost:4703");
-    KvNode ada = KvNode.builder("ada").members(members).build();
-    KvNode bob = KvNode.builder("bob").members(members).build();
-    KvNode cyd = KvNode.builder("cyd").members(members).build();
+    String members = "ada=localhost:4701,bob=localhost:4702,cyd=localhost:4703";
+    KvNode ada = KvNode.builder(Cluster.of("ada", members)).build();
+    KvNode bob = KvNode.builder(Cluster.of("bob", members)).build();
+    KvNode cyd = KvNode.builder(Cluster.of("cyd", members)).build();
 
     ada.bucket("capitals", String.class, String.class).put("France", "Paris");
     ada.close(); // its memory is lost
-    ada = KvNode.builder("ada").members(members).build();
+    ada = KvNode.builder(Cluster.of("ada", members)).build();
 
     Bucket<String, String> capitals = ada.bucket("capitals", String.class, String.class);
     System.out.println(capitals.get("France")); // Paris
@@ -46,14 +45,11 @@ class KvExampleTest {
   @Test
   void nodeOnDiskKeepsWhatConcurrentWritersAdd(@TempDir Path home) {
     String name = "ada";
-    Map<String, String> members = Map.of(name, LocalCluster.freeAddress());
+    String members = name + "=" + LocalCluster.freeAddress();
     MeterRegistry registry = new SimpleMeterRegistry();
     // snippet: production
-    KvNode node =
-        KvNode.builder(name)
-            .members(members)
-            .directory(home.resolve("kv")) // without it, everything is in memory
-            .build();
+    // Without a directory, everything is in memory.
+    KvNode node = KvNode.builder(Cluster.of(name, members).withDirectory(home)).build();
     new KvMetrics(node).bindTo(registry);
     // end
 

@@ -3,7 +3,10 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.kv.placement.Host;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.peer.Peers;
 import io.ashlar.resilience.Deadline;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -32,8 +35,7 @@ class KvNodeTest {
   }
 
   private LocalCluster onDisk() {
-    return new LocalCluster(
-        builder -> builder.directory(directory.resolve(builder.name)), "a", "b", "c");
+    return LocalCluster.onDisk(directory, UnaryOperator.identity(), "a", "b", "c");
   }
 
   @Test
@@ -121,7 +123,7 @@ class KvNodeTest {
       bucket.put("k", "v");
       b.close();
       c.close();
-      Awaitility.await().until(() -> a.loop().status.connected() == 0);
+      Awaitility.await().until(() -> a.runtime().status().connected() == 0);
 
       assertThatThrownBy(() -> bucket.put("k", "w"))
           .isInstanceOfSatisfying(
@@ -141,7 +143,7 @@ class KvNodeTest {
   @Test
   void clusterOnDiskKeepsItsDataWhenAllNodesStop() {
     try (LocalCluster cluster = onDisk()) {
-      BucketOptions synced = BucketOptions.ofDefaults().storage(Storage.SYNC);
+      BucketOptions synced = BucketOptions.ofDefaults().withStorage(BucketStorage.SYNC);
       for (int round = 0; round < 2; round++) {
         List<KvNode> nodes = List.of(cluster.start("a"), cluster.start("b"), cluster.start("c"));
         Bucket<byte[], byte[]> plain = nodes.get(0).bucket("p", byte[].class, byte[].class);
@@ -157,11 +159,11 @@ class KvNodeTest {
         nodes.forEach(KvNode::close);
       }
       String a = cluster.members.get("a");
-      assertThatThrownBy(
-              () -> KvNode.builder("a").member("a", a).directory(directory.resolve("a")).build())
+      assertThatThrownBy(() -> KvNode.builder(cluster.cluster("a").withMembers("a=" + a)).build())
           .isInstanceOf(KvException.class)
           .hasMessageContaining("other members");
-      assertThatThrownBy(() -> cluster.builder("a").directory(directory.resolve("b")).build())
+      assertThatThrownBy(() ->
+              KvNode.builder(cluster.cluster("a").withDirectory(directory.resolve("b"))).build())
           .isInstanceOf(KvException.class)
           .hasMessageContaining("belongs to node b");
     }
@@ -180,17 +182,18 @@ class KvNodeTest {
       KvNode moved = cluster.start("c");
 
       assertThat(moved.bucket("last", String.class, String.class).get("k")).isEqualTo("v");
-      Awaitility.await().until(() -> a.loop().status.connected() == 2);
+      Awaitility.await().until(() -> a.runtime().status().connected() == 2);
     }
   }
 
   /** The address that other nodes use in front of a container does not exist inside of it. */
   @Test
   void nodeListensAtAnotherAddressThanItsMembersKnow() {
-    KvNodeBuilder builder = KvNode.builder("a").member("a", "192.0.2.1:7000");
-    assertThatThrownBy(builder::build).hasMessageContaining("cannot listen at");
+    Cluster cluster = Cluster.of("a", "a=192.0.2.1:7000");
+    assertThatThrownBy(KvNode.builder(cluster.withListenAddress("192.0.2.1:7000"))::build)
+        .hasMessageContaining("cannot listen at");
 
-    try (KvNode a = builder.listenAt(LocalCluster.freeAddress()).build()) {
+    try (KvNode a = KvNode.builder(cluster.withListenAddress(LocalCluster.freeAddress())).build()) {
       Bucket<String, String> bucket = a.bucket("last", String.class, String.class);
       bucket.put("k", "v");
 
@@ -199,14 +202,14 @@ class KvNodeTest {
   }
 
   @Test
-  void strangerIsRefusedWithAClearLogLine() {
+  void strangerIsRejectedWithAClearLogLine() {
     try (LocalCluster cluster = new LocalCluster(UnaryOperator.identity(), "a", "b");
-        LoggedLines log = new LoggedLines(Links.class)) {
+        LoggedLines log = new LoggedLines(Peers.class)) {
       cluster.start("a");
-      KvNode stranger = cluster.add(cluster.builder("b").cluster("other").build());
+      KvNode stranger = cluster.add(KvNode.builder(cluster.cluster("b").withName("other")).build());
 
-      log.await("of another cluster");
-      assertThat(stranger.loop().status.connected()).isZero();
+      log.await("belongs to the cluster other");
+      assertThat(stranger.runtime().status().connected()).isZero();
     }
   }
 
@@ -217,7 +220,8 @@ class KvNodeTest {
       a.bucket("last", String.class, String.class);
 
       assertThatThrownBy(() ->
-              a.bucket("last", String.class, String.class, BucketOptions.ofDefaults().copies(2)))
+              a.bucket(
+                  "last", String.class, String.class, BucketOptions.ofDefaults().withReplicas(2)))
           .isInstanceOf(KvException.class)
           .hasMessageContaining("the bucket last exists as");
     }
@@ -234,7 +238,7 @@ class KvNodeTest {
                   "short",
                   String.class,
                   String.class,
-                  BucketOptions.ofDefaults().timeToLive(Duration.ofMinutes(1)));
+                  BucketOptions.ofDefaults().withTimeToLive(Duration.ofMinutes(1)));
       bucket.put("k", "v");
       assertThat(bucket.get("k")).isEqualTo("v");
 
@@ -252,7 +256,7 @@ class KvNodeTest {
       KvNode a = cluster.start("a");
       for (Duration longest :
           List.of(Duration.ofMillis(Long.MAX_VALUE - 1), ChronoUnit.FOREVER.getDuration())) {
-        BucketOptions options = BucketOptions.ofDefaults().timeToLive(longest);
+        BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(longest);
         Bucket<String, String> bucket = a.bucket("long", String.class, String.class, options);
         bucket.put("k", "v");
 
@@ -329,7 +333,7 @@ class KvNodeTest {
   }
 
   @Test
-  void blockingCallInTheNodesThreadIsRefused() {
+  void blockingCallInTheNodesThreadIsRejected() {
     try (TcpTransport transport = TcpTransport.ofDefaults();
         LocalCluster cluster = new LocalCluster(builder -> builder.transport(transport), "a")) {
       Bucket<String, String> bucket = cluster.start("a").bucket("last", String.class, String.class);
@@ -338,7 +342,7 @@ class KvNodeTest {
               CompletableFuture.runAsync(() -> bucket.put("k", "v"), transport.executor()).join())
           .isInstanceOf(CompletionException.class)
           .hasMessageContaining("use the asynchronous method");
-      assertThat(bucket.get("k")).as("what the refused call has written").isNull();
+      assertThat(bucket.get("k")).as("what the rejected call has written").isNull();
     }
   }
 
@@ -415,77 +419,73 @@ class KvNodeTest {
   /** Otherwise the node cannot be started again: its store is locked. */
   @Test
   void nodeThatIsClosedByItsOwnThreadFreesItsDirectory() {
-    try (LocalCluster cluster =
-        new LocalCluster(builder -> builder.directory(directory.resolve("a")), "a")) {
+    try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "a")) {
       KvNode a = cluster.start("a");
       a.bucket("last", String.class, String.class).put("k", "v");
-      CompletableFuture.runAsync(a::close, a.loop().executor).join();
+      CompletableFuture.runAsync(a::close, a.runtime().loop().executor).join();
 
       Awaitility.await().ignoreExceptions().until(() -> cluster.start("a") != null);
     }
   }
 
   @Test
-  void optionsOutOfRangeAreRefused() {
-    KvNodeBuilder builder = KvNode.builder("a");
+  void optionsOutOfRangeAreRejected() {
+    KvNodeBuilder builder = KvNode.builder(Cluster.of("a", "a=localhost:1")).host(Host.of("a"));
 
-    assertThatThrownBy(() -> KvNode.builder("")).hasMessageContaining("name=");
-    assertThatThrownBy(builder::build).hasMessageContaining("must be one of the members");
-    assertThatThrownBy(() -> builder.member("a", "nowhere"))
-        .hasMessageContaining("address=nowhere");
-    builder.member("a", "localhost:1");
-    assertThatThrownBy(() -> builder.member("a", "localhost:2"))
-        .hasMessageContaining("added before");
-    assertThatThrownBy(() -> builder.member("b", "localhost:0")).hasMessageContaining(":0 of b");
-    assertThatThrownBy(() -> builder.member("b", "localhost:1"))
-        .hasMessageContaining("of b is that of a");
+    assertThatThrownBy(() -> KvNode.builder(Cluster.ofClient("a=h:1")))
+        .hasMessageContaining("members");
+    assertThatThrownBy(() -> builder.host(Host.of("b"))).hasMessageContaining("host=b");
+    assertThatThrownBy(() -> builder.timeout(Duration.ZERO)).hasMessageContaining("timeout=PT0S");
+    assertThatThrownBy(() -> builder.startupWait(Duration.ofDays(2))).hasMessageContaining("PT48H");
     try (TcpTransport transport = TcpTransport.builder().threads(2).build()) {
-      assertThatThrownBy(() -> builder.transport(transport)).hasMessageContaining("threads=2");
+      assertThatThrownBy(builder.transport(transport)::build).hasMessageContaining("threads=2");
     }
     assertThatThrownBy(() -> builder.partitions(0)).hasMessageContaining("partitions=0");
     assertThatThrownBy(() -> builder.maxCalls(0)).hasMessageContaining("maxCalls=0");
-    assertThatThrownBy(() -> builder.storeMemory(1)).hasMessageContaining("storeMemory=1");
+    assertThatThrownBy(() -> builder.storeMemoryBytes(1))
+        .hasMessageContaining("storeMemoryBytes=1");
     assertThatThrownBy(() -> builder.maxClockSkew(Duration.ZERO)).hasMessageContaining("PT0S");
 
     BucketOptions options = BucketOptions.ofDefaults();
-    assertThatThrownBy(() -> options.copies(0)).hasMessageContaining("copies=0");
-    assertThatThrownBy(() -> options.timeToLive(Duration.ZERO)).hasMessageContaining("PT0S");
-    assertThatThrownBy(() -> options.copies(4).spec("b", false, 3, false))
+    assertThatThrownBy(() -> options.withReplicas(0)).hasMessageContaining("replicas=0");
+    assertThatThrownBy(() -> options.withTimeToLive(Duration.ZERO)).hasMessageContaining("PT0S");
+    assertThatThrownBy(() -> options.withReplicas(4).spec("b", false, 3, false))
         .hasMessageContaining("there are 3 nodes");
-    assertThatThrownBy(() -> options.writeQuorum(4).spec("b", false, 3, false))
+    assertThatThrownBy(() -> options.withWriteQuorum(4).spec("b", false, 3, false))
         .hasMessageContaining("writeQuorum=4");
-    assertThatThrownBy(() -> options.storage(Storage.SYNC).spec("b", false, 3, false))
+    assertThatThrownBy(() -> options.withStorage(BucketStorage.SYNC).spec("b", false, 3, false))
         .hasMessageContaining("needs a node with a directory");
-    assertThatThrownBy(() -> options.timeToLive(Duration.ofHours(1)).spec("b", true, 3, false))
+    assertThatThrownBy(() -> options.withTimeToLive(Duration.ofHours(1)).spec("b", true, 3, false))
         .hasMessageContaining("siblings do not expire");
-    assertThat(options.copies(5).readQuorum(1).timeToLive(Duration.ofHours(1)))
+    assertThat(options.withReplicas(5).withReadQuorum(1).withTimeToLive(Duration.ofHours(1)))
         .hasToString(
-            "BucketOptions[copies=5, readQuorum=1, writeQuorum=majority, storage=default,"
+            "BucketOptions[replicas=5, readQuorum=1, writeQuorum=majority, storage=default,"
                 + " timeToLive=PT1H]");
-    assertThat(options.storage(Storage.MEMORY)).asString().contains("storage=MEMORY");
+    assertThat(options.withStorage(BucketStorage.MEMORY)).asString().contains("storage=MEMORY");
   }
 
   /** The bucket was defined on all nodes, and the corrected call failed because it existed. */
   @Test
-  void refusedBucketIsNotDefined() {
+  void rejectedBucketIsNotDefined() {
     try (LocalCluster cluster = inMemory()) {
       KvNode a = cluster.start("a");
-      BucketOptions wrong = BucketOptions.ofDefaults().copies(2).readQuorum(3);
+      BucketOptions wrong = BucketOptions.ofDefaults().withReplicas(2).withReadQuorum(3);
       assertThatThrownBy(() -> a.bucket("last", String.class, String.class, wrong))
           .hasMessageContaining("readQuorum=3");
-      assertThatThrownBy(() -> a.bucket("last", String.class, Thread.class, wrong.readQuorum(1)))
+      assertThatThrownBy(
+              () -> a.bucket("last", String.class, Thread.class, wrong.withReadQuorum(1)))
           .hasMessageContaining("Thread");
       assertThatThrownBy(() -> a.siblingBucket("last", String.class, Thread.class))
           .hasMessageContaining("Thread");
 
-      assertThat(a.bucket("last", String.class, String.class, wrong.copies(3)))
+      assertThat(a.bucket("last", String.class, String.class, wrong.withReplicas(3)))
           .hasToString("Bucket[last, R=3, W=2]");
     }
   }
 
-  /** Calls that the node refused at once were not counted, so the meter showed no overload. */
+  /** Calls that the node rejected immediately were not counted, so the meter showed no overload. */
   @Test
-  void metersCountRefusedCalls() {
+  void metersCountRejectedCalls() {
     try (LocalCluster cluster = new LocalCluster(builder -> builder.maxCalls(2), "a")) {
       KvNode a = cluster.start("a");
       Bucket<String, String> bucket = a.bucket("last", String.class, String.class);
@@ -498,7 +498,7 @@ class KvNodeTest {
               CompletableFuture<?> unused = bucket.putAsync("k", "v");
             }
           };
-      CompletableFuture.runAsync(fiveWrites, a.loop().executor).join();
+      CompletableFuture.runAsync(fiveWrites, a.runtime().loop().executor).join();
 
       assertThat(
               registry

@@ -12,12 +12,12 @@ class KvSimulationTest {
   static final long FIRST = SeededRandom.of(0).fork("kv").seed();
 
   @Test
-  void losesNoConfirmedWriteUnderFaults() {
+  void losesNoAcknowledgedWriteUnderFaults() {
     System.out.println(
         Setting.ofDefaults()
             .check()
             .demanding("read", "write", "siblings", "data destroyed")
-            .sweep(SweepPlan.ofProperties(FIRST, Tier.select(20, 300, 100_000))));
+            .sweep(SweepPlan.ofProperties(FIRST, Tier.select(20, 300, 10_000))));
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.ashlar.kv;
 
+import io.ashlar.network.Cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ final class LocalCluster implements AutoCloseable {
   final Map<String, String> members = new TreeMap<>();
   private final List<KvNode> nodes = new ArrayList<>();
   private final UnaryOperator<KvNodeBuilder> options;
+  private Path directory;
 
   LocalCluster(UnaryOperator<KvNodeBuilder> options, String... names) {
     this.options = options;
@@ -31,8 +34,22 @@ final class LocalCluster implements AutoCloseable {
     }
   }
 
+  /** Returns nodes with subdirectories of their names. */
+  static LocalCluster onDisk(
+      Path directory, UnaryOperator<KvNodeBuilder> options, String... names) {
+    LocalCluster cluster = new LocalCluster(options, names);
+    cluster.directory = directory;
+    return cluster;
+  }
+
+  Cluster cluster(String name) {
+    Cluster cluster =
+        Cluster.of(name, members.entrySet().stream().map(Object::toString).toArray(String[]::new));
+    return directory == null ? cluster : cluster.withDirectory(directory.resolve(name));
+  }
+
   KvNodeBuilder builder(String name) {
-    return options.apply(KvNode.builder(name).members(members));
+    return options.apply(KvNode.builder(cluster(name)));
   }
 
   KvNode start(String name) {

@@ -10,14 +10,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation finds each known mistake: it can fail, and for the right reasons. */
 @Tag("ci")
-class MutantsTest {
-  private static final int MOST_SEEDS = Integer.getInteger("ashlar.kv.search", 20);
+public class MutantsTest {
+  private static final int MAX_SEEDS = Integer.getInteger("ashlar.kv.search", 20);
 
   @ParameterizedTest
   @EnumSource
-  void simulationFindsTheMistake(Mutant mutant) {
-    SimulationCheck check = mutant.setting().check();
-    for (int i = 0; i < MOST_SEEDS; i++) {
+  void simulationFindsTheMistake(Mutant mutant) throws ReflectiveOperationException {
+    SimulationCheck check =
+        (SimulationCheck)
+            mutant
+                .patch
+                .load("MutantsTest")
+                .getMethod("check", String.class)
+                .invoke(null, mutant.name());
+    for (int i = 0; i < MAX_SEEDS; i++) {
       int offset = i == 0 ? mutant.killer : i - 1;
       SimulationResult result = check.run(KvSimulationTest.FIRST + offset);
       if (!result.passed()) {
@@ -25,7 +31,12 @@ class MutantsTest {
         return;
       }
     }
-    assertThat(mutant).as("a mistake that %s seeds do not find", MOST_SEEDS).isNull();
+    assertThat(mutant).as("a mistake that %s seeds do not find", MAX_SEEDS).isNull();
+  }
+
+  /** Called by reflection, in the class loader that has the patched class. */
+  public static SimulationCheck check(String mutant) {
+    return Mutant.valueOf(mutant).setting.check();
   }
 
   private static String firstLines(SimulationResult result) {

@@ -2,7 +2,6 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Tls;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MutualTlsTest {
   @TempDir Path directory;
 
-  private TcpTransport transport(String name, X509Bundle authority) throws Exception {
+  private Tls tls(String name, X509Bundle authority) throws Exception {
     X509Bundle identity =
         new CertificateBuilder()
             .ecp256()
@@ -28,9 +27,7 @@ class MutualTlsTest {
     Path key = Files.writeString(directory.resolve(name + ".key"), identity.getPrivateKeyPEM());
     Path trusted =
         Files.writeString(directory.resolve(name + ".pem"), authority.getRootCertificatePEM());
-    Tls tls =
-        Tls.ofIdentity(certificate, key).withTrust(trusted).withClientAuth(Tls.ClientAuth.REQUIRED);
-    return TcpTransport.builder().tls(tls).build();
+    return Tls.ofIdentity(certificate, key).withTrust(trusted);
   }
 
   @Test
@@ -41,11 +38,11 @@ class MutualTlsTest {
             .subject("CN=authority")
             .setIsCertificateAuthority(true)
             .buildSelfSigned();
-    try (TcpTransport first = transport("a", authority);
-        TcpTransport second = transport("b", authority);
-        LocalCluster cluster = new LocalCluster(UnaryOperator.identity(), "a", "b")) {
-      KvNode a = cluster.add(cluster.builder("a").transport(first).build());
-      KvNode b = cluster.add(cluster.builder("b").transport(second).build());
+    try (LocalCluster cluster = new LocalCluster(UnaryOperator.identity(), "a", "b")) {
+      KvNode a =
+          cluster.add(KvNode.builder(cluster.cluster("a").withTls(tls("a", authority))).build());
+      KvNode b =
+          cluster.add(KvNode.builder(cluster.cluster("b").withTls(tls("b", authority))).build());
       String large = "v".repeat(100_000); // several TLS records
 
       a.bucket("last", String.class, String.class).put("k", large);

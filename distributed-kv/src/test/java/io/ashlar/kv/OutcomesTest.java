@@ -22,8 +22,7 @@ class OutcomesTest {
 
   private SimulatedNodes start(int size) {
     SimulatedNodes nodes =
-        new SimulatedNodes(
-            simulation, size, BucketOptions.ofDefaults(), Storage.MEMORY, new Safeguards());
+        new SimulatedNodes(simulation, size, BucketOptions.ofDefaults(), BucketStorage.MEMORY);
     assertThat(simulation.runUntil(nodes::areHealthy, Duration.ofSeconds(5))).isTrue();
     simulation.runFor(Duration.ofSeconds(1));
     return nodes;
@@ -31,7 +30,9 @@ class OutcomesTest {
 
   /** Makes a call in a node's thread and returns its future when it is done. */
   private <T> CompletableFuture<T> call(
-      SimulatedNodes nodes, String name, Function<SimulatedNodes.Life, CompletableFuture<T>> call) {
+      SimulatedNodes nodes,
+      String name,
+      Function<SimulatedNodes.Incarnation, CompletableFuture<T>> call) {
     List<CompletableFuture<T>> result = new ArrayList<>();
     nodes.execute(name, () -> result.add(call.apply(nodes.life(name))));
     assertThat(
@@ -46,7 +47,7 @@ class OutcomesTest {
   }
 
   @Test
-  void writeThatTooFewReplicasConfirmIsUncertain() {
+  void writeThatTooFewReplicasAcknowledgeIsUncertain() {
     SimulatedNodes nodes = start(3);
     simulation.node("n1").pause();
     simulation.node("n2").pause();
@@ -55,12 +56,12 @@ class OutcomesTest {
 
     assertThat(failure)
         .isInstanceOfSatisfying(
-            WriteUncertainException.class,
+            UnknownWriteOutcomeException.class,
             e -> {
               assertThat(e.acknowledged()).isEqualTo(1);
               assertThat(e.required()).isEqualTo(2);
             })
-        .hasMessageContaining("1 of 2 required replicas have confirmed the write within 3.")
+        .hasMessageContaining("1 of 2 required replicas have acknowledged the write within 3.")
         .hasMessageContaining("read the key, or repeat the write");
 
     simulation.node("n1").resume();
@@ -124,7 +125,7 @@ class OutcomesTest {
   }
 
   @Test
-  void callsBeyondTheLimitAreRefused() {
+  void callsBeyondTheLimitAreRejected() {
     SimulatedNodes nodes = start(3);
     List<CompletableFuture<?>> calls = new ArrayList<>();
 
@@ -165,9 +166,9 @@ class OutcomesTest {
     assertThat(failures).allMatch(failure -> failure instanceof KvException);
   }
 
-  /** A cash machine that is cut off from its bank either refuses, or overdraws the account. */
+  /** A cash machine that is cut off from its bank either rejects, or overdraws the account. */
   @Test
-  void cashMachineThatIsCutOffRefusesOrOverdraws() {
+  void cashMachineThatIsCutOffRejectsOrOverdraws() {
     SimulatedNodes nodes = start(3);
     call(nodes, "n0", life -> life.last().putAsync("balance", "100")).join();
     simulation.runFor(Duration.ofSeconds(1));
@@ -177,11 +178,11 @@ class OutcomesTest {
     // The bank pays out everything.
     call(nodes, "n0", life -> life.last().putAsync("balance", "0")).join();
 
-    Throwable refusal = failure(call(nodes, "n2", life -> life.last().getAsync("balance")));
-    assertThat(refusal).isInstanceOf(NotEnoughReplicasException.class);
+    Throwable rejection = failure(call(nodes, "n2", life -> life.last().getAsync("balance")));
+    assertThat(rejection).isInstanceOf(NotEnoughReplicasException.class);
     String seen =
         call(nodes, "n2", life -> life.last().withQuorums(1, 1).getAsync("balance")).join();
-    assertThat(seen).as("what a machine sees that must not refuse").isEqualTo("100");
+    assertThat(seen).as("what a machine sees that must not reject").isEqualTo("100");
   }
 
   @Test
@@ -227,7 +228,7 @@ class OutcomesTest {
       simulation.node("n0").crash(CrashKind.PROCESS_KILL);
       simulation.node("n0").restart();
       simulation.runUntil(() -> nodes.life("n0") != null, Duration.ofSeconds(1));
-    } while (!nodes.life("n0").node().settings().holdsEarlyCalls);
+    } while (nodes.life("n0").node().runtime().settings().startupWait().isZero());
     return nodes;
   }
 
@@ -263,6 +264,6 @@ class OutcomesTest {
 
     assertThat(simulation.elapsed().minus(before)).isLessThan(Duration.ofMillis(200));
     assertThat(failure(call)).isInstanceOf(DeadlineExceededException.class);
-    assertThat(nodes.life("n0").node().loop().admission.inFlight()).isZero();
+    assertThat(nodes.life("n0").node().runtime().inFlight()).isZero();
   }
 }

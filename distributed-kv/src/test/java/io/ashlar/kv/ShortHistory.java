@@ -3,7 +3,7 @@ package io.ashlar.kv;
 import static io.ashlar.kv.Calls.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.kv.SimulatedNodes.Life;
+import io.ashlar.kv.SimulatedNodes.Incarnation;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.RegisterModel;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class ShortHistory {
   /** The guarantees, each stronger than the one before. */
   enum Guarantee {
-    DURABLE("a confirmed write is not lost, even if one node loses its data"),
-    FRESH("a read returns the last confirmed write, or a newer one"),
+    DURABLE("an acknowledged write is not lost, even if one node loses its data"),
+    FRESH("a read returns the last acknowledged write, or a newer one"),
     LINEARIZABLE("linearizable"),
     ALL("-");
 
@@ -43,7 +43,7 @@ final class ShortHistory {
   }
 
   /**
-   * A combination of settings, with three copies.
+   * A combination of settings, with three replicas.
    *
    * @param siblings whether siblings are kept
    * @param read the read quorum
@@ -57,7 +57,7 @@ final class ShortHistory {
     final @Nullable String written;
     final long start;
     long end = NEVER;
-    boolean refused;
+    boolean rejected;
     List<String> read = List.of();
 
     Call(String node, @Nullable String written, long start) {
@@ -76,7 +76,7 @@ final class ShortHistory {
 
     String outcome() {
       if (written != null) {
-        return end == NEVER ? "is not confirmed" : "is confirmed";
+        return end == NEVER ? "is not acknowledged" : "is acknowledged";
       }
       return "returns " + (read.isEmpty() ? "nothing" : String.join(" and ", read));
     }
@@ -84,7 +84,7 @@ final class ShortHistory {
 
   private static final String KEY = "k";
 
-  /** One more than the copies, so that some callers hold none. */
+  /** One more than the replicas, so that some callers hold none. */
   private static final int NODES = 4;
 
   private final Simulation simulation;
@@ -99,7 +99,7 @@ final class ShortHistory {
 
   private final TreeMap<Long, String> faults = new TreeMap<>();
 
-  /** The node that loses its data when it has confirmed a write, or nothing. */
+  /** The node that loses its data when it has acknowledged a write, or nothing. */
   private String doomed = "";
 
   private ShortHistory(Combination combination, int size, long seed) {
@@ -109,8 +109,10 @@ final class ShortHistory {
     this.random = simulation.random("history");
     this.spreadMillis = 20 + random.nextInt(40);
     BucketOptions options =
-        BucketOptions.ofDefaults().readQuorum(combination.read).writeQuorum(combination.write);
-    this.nodes = new SimulatedNodes(simulation, NODES, options, Storage.MEMORY, new Safeguards());
+        BucketOptions.ofDefaults()
+            .withReadQuorum(combination.read)
+            .withWriteQuorum(combination.write);
+    this.nodes = new SimulatedNodes(simulation, NODES, options, BucketStorage.MEMORY);
   }
 
   /** Runs a history and returns the weakest guarantee that it breaks, with the story. */
@@ -209,7 +211,7 @@ final class ShortHistory {
 
   private void begin(Call call) {
     calls.add(call);
-    Life life = nodes.life(call.node);
+    Incarnation life = nodes.life(call.node);
     nodes.execute(
         call.node,
         () -> {
@@ -228,7 +230,7 @@ final class ShortHistory {
         });
   }
 
-  private void callSiblings(Call call, Life life) {
+  private void callSiblings(Call call, Incarnation life) {
     if (call.written == null) {
       life.all()
           .getAsync(KEY)
@@ -250,12 +252,12 @@ final class ShortHistory {
         at(0, () -> loseData(call.node));
       }
     } else {
-      call.refused = failure.getCause() instanceof NotEnoughReplicasException;
+      call.rejected = failure.getCause() instanceof NotEnoughReplicasException;
     }
   }
 
   private Guarantee judge(Call last) {
-    calls.removeIf(call -> call.refused || (call.written == null && call.end == NEVER));
+    calls.removeIf(call -> call.rejected || (call.written == null && call.end == NEVER));
     if (isStale(last)) {
       return Guarantee.DURABLE;
     } else if (calls.stream().anyMatch(this::isStale)) {
@@ -265,7 +267,9 @@ final class ShortHistory {
     return isLinearizable() ? Guarantee.ALL : Guarantee.LINEARIZABLE;
   }
 
-  /** Whether a read misses a write that was confirmed before it, and that nothing has replaced. */
+  /**
+   * Whether a read misses a write that was acknowledged before it, and that nothing has replaced.
+   */
   private boolean isStale(Call read) {
     if (read.written != null) {
       return false;

@@ -23,7 +23,7 @@ final class SiblingWrites {
     /** When the write succeeded. */
     long end = Calls.NEVER;
 
-    boolean refused;
+    boolean rejected;
 
     Write(@Nullable String value, Set<String> seen, long start) {
       this.value = value;
@@ -33,7 +33,7 @@ final class SiblingWrites {
 
     @Override
     public String toString() {
-      String outcome = refused ? " refused" : end == Calls.NEVER ? " uncertain" : "";
+      String outcome = rejected ? " rejected" : end == Calls.NEVER ? " uncertain" : "";
       return String.format(
           "%s over %s from %.3f s to %.3f s%s",
           value == null ? "deletion" : value,
@@ -60,7 +60,7 @@ final class SiblingWrites {
 
     /** Returns whether a value need not be there, whatever else succeeds. */
     boolean isOver(String value, Write write) {
-      return write.refused
+      return write.rejected
           || replacements(value).stream().anyMatch(other -> other.end != Calls.NEVER);
     }
   }
@@ -85,8 +85,8 @@ final class SiblingWrites {
     History history = byKey.getOrDefault(key, new History());
     for (String returned : read) {
       Write author = history.byValue.get(returned);
-      if (author != null && author.refused) {
-        return "refused value of " + key + " exists: " + author;
+      if (author != null && author.rejected) {
+        return "rejected value of " + key + " exists: " + author;
       }
       for (Write write : history.replacements(returned)) {
         if (write.end < start) {
@@ -99,7 +99,7 @@ final class SiblingWrites {
       String value = entry.getKey();
       if (entry.getValue().end < start
           && !read.contains(value)
-          && history.replacements(value).stream().allMatch(other -> other.refused)) {
+          && history.replacements(value).stream().allMatch(other -> other.rejected)) {
         return "lost write of " + key + ": " + entry.getValue() + "; left are " + read;
       }
     }

@@ -2,8 +2,9 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.kv.SimulatedNodes.Life;
+import io.ashlar.kv.SimulatedNodes.Incarnation;
 import io.ashlar.kv.clock.HybridLogicalClock;
+import io.ashlar.kv.node.KeyContext;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.FaultBudget;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * simulated network, disk and clock.
  *
  * <p>What may fail at the same time depends on the storage, because it decides what a failure
- * destroys. Failures that destroy nothing strike any nodes. Those that destroy confirmed data
+ * destroys. Failures that destroy nothing strike any nodes. Those that destroy acknowledged data
  * strike one node at a time, and the next only when all nodes have all data again: more than that
  * is beyond the promise of W = 2.
  */
@@ -68,30 +69,24 @@ final class SimulatedCluster {
    * The subject of a run.
    *
    * @param storage of both buckets; null to draw it from the seed
-   * @param safeguards the rules, one of which may be broken
    * @param clocks the clocks of the nodes
    * @param slowDisks whether a write takes long to reach the disk, and crashes are frequent
    */
-  record Setting(
-      @Nullable Storage storage, Safeguards safeguards, Clocks clocks, boolean slowDisks) {
+  record Setting(@Nullable BucketStorage storage, Clocks clocks, boolean slowDisks) {
     static Setting ofDefaults() {
-      return new Setting(null, new Safeguards(), Clocks.UNSTEADY, false);
+      return new Setting(null, Clocks.UNSTEADY, false);
     }
 
-    Setting with(Safeguards broken) {
-      return new Setting(storage, broken, clocks, slowDisks);
-    }
-
-    Setting with(Storage chosen) {
-      return new Setting(chosen, safeguards, clocks, slowDisks);
+    Setting with(BucketStorage chosen) {
+      return new Setting(chosen, clocks, slowDisks);
     }
 
     Setting with(Clocks chosen) {
-      return new Setting(storage, safeguards, chosen, slowDisks);
+      return new Setting(storage, chosen, slowDisks);
     }
 
     Setting withSlowDisks() {
-      return new Setting(storage, safeguards, clocks, true);
+      return new Setting(storage, clocks, true);
     }
 
     SimulationCheck check() {
@@ -115,13 +110,13 @@ final class SimulatedCluster {
 
   private final Simulation simulation;
   private final Setting setting;
-  private final Storage storage;
+  private final BucketStorage storage;
   private final SeededRandom random;
   private final SimulatedNodes nodes;
   private final Calls calls = new Calls();
   private final SiblingWrites siblings = new SiblingWrites();
   private Versions<String> foreign =
-      new Versions<>(List.of(), new Context(new byte[0], new byte[] {0}));
+      new Versions<>(List.of(), new KeyContext(new byte[0], new byte[] {0}));
   private String foreignKey = "";
   private @Nullable String violation;
 
@@ -135,11 +130,11 @@ final class SimulatedCluster {
     this.simulation = simulation;
     this.setting = setting;
     this.random = simulation.random("clients");
-    Storage[] all = Storage.values();
+    BucketStorage[] all = BucketStorage.values();
     this.storage = setting.storage != null ? setting.storage : all[random.nextInt(all.length)];
     BucketOptions options = BucketOptions.ofDefaults();
     int size = 3 + random.nextInt(3);
-    this.nodes = new SimulatedNodes(simulation, size, options, storage, setting.safeguards);
+    this.nodes = new SimulatedNodes(simulation, size, options, storage);
   }
 
   private void run() {
@@ -187,8 +182,8 @@ final class SimulatedCluster {
       kinds.removeAll(List.of(FaultKind.CLOCK_DRIFT, FaultKind.CLOCK_JUMP));
     }
     Set<FaultKind> destroying = EnumSet.of(FaultKind.DISK_LOSS);
-    boolean synced = storage == Storage.SYNC;
-    (storage == Storage.MEMORY ? destroying : kinds).add(FaultKind.PROCESS_KILL);
+    boolean synced = storage == BucketStorage.SYNC;
+    (storage == BucketStorage.MEMORY ? destroying : kinds).add(FaultKind.PROCESS_KILL);
     (synced ? kinds : destroying).add(FaultKind.POWER_LOSS);
     if (synced) {
       kinds.add(FaultKind.POWER_LOSS_AT_OPERATION);
@@ -250,7 +245,7 @@ final class SimulatedCluster {
           .executor()
           .schedule(
               () -> {
-                Life life = nodes.life(name);
+                Incarnation life = nodes.life(name);
                 Versions<String> read = old.get(key);
                 if (calling && life != null && read != null) {
                   nodes.execute(name, () -> replace(life, key, read, read.values(), () -> {}));
@@ -276,7 +271,7 @@ final class SimulatedCluster {
 
   private void call(int client, String key, boolean onlyRead) {
     String name = nodes.names.get(random.nextInt(nodes.names.size()));
-    Life life = nodes.life(name);
+    Incarnation life = nodes.life(name);
     if (life == null) {
       callLater(client);
       return;
@@ -304,7 +299,7 @@ final class SimulatedCluster {
           } else if (choice <= 15) {
             read(life, client, key, next);
           } else if (choice <= 20) {
-            // The next read follows at once, and perhaps at another node.
+            // The next read follows immediately, and perhaps at another node.
             Runnable again =
                 () -> {
                   if (!ended[0]) {
@@ -323,7 +318,7 @@ final class SimulatedCluster {
     return simulation.elapsed().toNanos();
   }
 
-  private void read(Life life, int client, String key, Runnable next) {
+  private void read(Incarnation life, int client, String key, Runnable next) {
     Calls.Call call = calls.begin(client, key, false, null, now());
     life.last()
         .getAsync(key)
@@ -339,7 +334,7 @@ final class SimulatedCluster {
         });
   }
 
-  private void write(Life life, int client, String key, Runnable next) {
+  private void write(Incarnation life, int client, String key, Runnable next) {
     String value = random.nextInt(5) == 0 ? null : "v" + ++written;
     Calls.Call call = calls.begin(client, key, true, value, now());
     CompletableFuture<?> result =
@@ -349,7 +344,7 @@ final class SimulatedCluster {
         call.end = now();
         simulation.reached("write");
       } else {
-        call.refused = isRefusal(failure);
+        call.rejected = isRejection(failure);
         reached(failure);
       }
       next.run();
@@ -362,16 +357,16 @@ final class SimulatedCluster {
   private void duel(int client, String key) {
     for (int i = 0; i < 2; i++) {
       String name = nodes.names.get(i);
-      Life life = nodes.life(name);
+      Incarnation life = nodes.life(name);
       if (life != null) {
         nodes.execute(name, () -> write(life, client, key, () -> {}));
       }
     }
   }
 
-  private static boolean isRefusal(Throwable failure) {
+  private static boolean isRejection(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return !(cause instanceof WriteUncertainException);
+    return !(cause instanceof UnknownWriteOutcomeException);
   }
 
   private void reached(Throwable failure) {
@@ -383,7 +378,7 @@ final class SimulatedCluster {
   }
 
   /** Reads a key and writes or deletes with the context, after a while in which others write. */
-  private void replaceSiblings(Life life, String key, Runnable next) {
+  private void replaceSiblings(Incarnation life, String key, Runnable next) {
     long start = now();
     life.all()
         .getAsync(key)
@@ -396,8 +391,9 @@ final class SimulatedCluster {
           check(key, versions, start);
           int pause = random.nextInt(40);
           life.node()
+              .runtime()
               .settings()
-              .transport
+              .transport()
               .executor()
               .schedule(() -> replace(life, key, versions, next), pause, TimeUnit.MILLISECONDS);
         });
@@ -410,7 +406,7 @@ final class SimulatedCluster {
     }
   }
 
-  private void replace(Life life, String key, Versions<String> versions, Runnable next) {
+  private void replace(Incarnation life, String key, Versions<String> versions, Runnable next) {
     int choice = random.nextInt(20);
     if (choice < 2) { // a mistake of the client
       replace(life, key, foreign, foreignKey.equals(key) ? foreign.values() : List.of(), next);
@@ -426,7 +422,7 @@ final class SimulatedCluster {
   }
 
   private void replace(
-      Life life, String key, Versions<String> used, List<String> seen, Runnable next) {
+      Incarnation life, String key, Versions<String> used, List<String> seen, Runnable next) {
     String value = random.nextInt(8) == 0 ? null : "s" + ++written;
     SiblingWrites.Write write = siblings.begin(key, value, seen, now());
     CompletableFuture<?> result =
@@ -437,10 +433,10 @@ final class SimulatedCluster {
       if (failure == null) {
         write.end = now();
       } else if (failure instanceof IllegalArgumentException) {
-        write.refused = true;
-        simulation.reached("context of another key refused");
+        write.rejected = true;
+        simulation.reached("context of another key rejected");
       } else {
-        write.refused = isRefusal(failure);
+        write.rejected = isRejection(failure);
         reached(failure);
       }
       next.run();
@@ -452,7 +448,7 @@ final class SimulatedCluster {
   private void readEverything() {
     Set<String> missing = new HashSet<>();
     for (String name : nodes.names) {
-      Life life = nodes.life(name);
+      Incarnation life = nodes.life(name);
       for (int i = 0; i < KEYS; i++) {
         String key = "k" + i;
         missing.add(name + key);

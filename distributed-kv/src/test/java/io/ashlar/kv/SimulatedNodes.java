@@ -1,5 +1,9 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.node.Machine;
+import io.ashlar.kv.node.Node;
+import io.ashlar.kv.node.NodeDisk;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmStore;
@@ -21,34 +25,30 @@ final class SimulatedNodes implements NodeProgram {
   static final Duration MAX_SKEW = Duration.ofSeconds(5);
   private static final int PARTITIONS = 8;
 
-  /** A node in its present life. */
-  record Life(KvNode node, Bucket<String, String> last, SiblingBucket<String, String> all) {}
+  /** A node in its present incarnation. */
+  record Incarnation(KvNode node, Bucket<String, String> last, SiblingBucket<String, String> all) {}
 
   final List<String> names = new ArrayList<>();
   private final Simulation simulation;
   private final BucketOptions options;
-  private final Storage storage;
-  private final Safeguards safeguards;
-  private final Map<String, Life> lives = new HashMap<>();
+  private final BucketStorage storage;
+  private final Map<String, Incarnation> lives = new HashMap<>();
 
   /** Learns the name of each node that starts. */
   Consumer<String> onStart = name -> {};
 
   private final Map<String, Integer> boots = new HashMap<>();
 
-  /** Of all lives: a dead process closes nothing, but this JVM must let go of its directories. */
+  /**
+   * Of all incarnations: a dead process closes nothing, but this JVM must let go of its
+   * directories.
+   */
   private final List<LsmStore> stores = new ArrayList<>();
 
-  SimulatedNodes(
-      Simulation simulation,
-      int size,
-      BucketOptions options,
-      Storage storage,
-      Safeguards safeguards) {
+  SimulatedNodes(Simulation simulation, int size, BucketOptions options, BucketStorage storage) {
     this.simulation = simulation;
-    this.options = options.storage(storage);
+    this.options = options.withStorage(storage);
     this.storage = storage;
-    this.safeguards = safeguards;
     for (int i = 0; i < size; i++) {
       names.add("n" + i);
     }
@@ -57,8 +57,15 @@ final class SimulatedNodes implements NodeProgram {
 
   @Override
   public void start(SimulatedNode node) {
-    KvNodeBuilder builder = KvNode.builder(node.name());
-    names.forEach(name -> builder.member(name, name + ":7000"));
+    Cluster cluster =
+        Cluster.of(
+            node.name(),
+            names.stream().map(name -> name + "=" + name + ":7000").toArray(String[]::new));
+    KvNodeBuilder builder =
+        KvNode.builder(
+            storage == BucketStorage.MEMORY
+                ? cluster
+                : cluster.withDirectory(node.fileSystem().getPath("/data")));
     builder
         .partitions(PARTITIONS)
         .maxCalls(64)
@@ -67,28 +74,27 @@ final class SimulatedNodes implements NodeProgram {
         .clock(node.clock())
         .ticker(node.clock().ticker())
         .random(node.random());
-    builder.safeguards = safeguards;
-    if (storage != Storage.MEMORY) {
-      builder.directory(node.fileSystem().getPath("/data")).storeMemory(8 << 20);
-      builder.writer = node.executor("disk");
-      builder.boot = "boot " + boots.getOrDefault(node.name(), 0);
-      builder.storeOptions =
-          store ->
-              store
-                  .executor(Runnable::run)
-                  .ticker(node.clock().ticker())
-                  .random(node.random())
-                  .memTableBytes(1 << 16);
-    }
-    builder.holdsEarlyCalls = node.random().nextBoolean();
+    builder
+        .storeMemoryBytes(8 << 20)
+        .startupWait(Duration.ofSeconds(node.random().nextBoolean() ? 3 : 0));
+    builder.machine(
+        new Machine(
+            node.executor("disk"),
+            () -> "boot " + boots.getOrDefault(node.name(), 0),
+            store ->
+                store
+                    .executor(Runnable::run)
+                    .ticker(node.clock().ticker())
+                    .random(node.random())
+                    .memTableBytes(1 << 16)));
     KvNode started = builder.build();
-    NodeDisk disk = started.loop().disk;
+    NodeDisk disk = started.runtime().loop().disk;
     if (disk != null) {
       stores.add(disk.store);
     }
     lives.put(
         node.name(),
-        new Life(
+        new Incarnation(
             started,
             started.bucket("last", String.class, String.class, options),
             started.siblingBucket("all", String.class, String.class, options)));
@@ -114,8 +120,8 @@ final class SimulatedNodes implements NodeProgram {
     }
   }
 
-  /** Returns the present life of a node, or null if it is down or paused. */
-  @Nullable Life life(String name) {
+  /** Returns the present incarnation of a node, or null if it is down or paused. */
+  @Nullable Incarnation life(String name) {
     return simulation.node(name).isPaused() ? null : lives.get(name);
   }
 
@@ -124,10 +130,11 @@ final class SimulatedNodes implements NodeProgram {
     simulation.node(name).executor().execute(task);
   }
 
-  /** Returns whether all nodes run and have all data that they have confirmed. */
+  /** Returns whether all nodes run and have all data that they have acknowledged. */
   boolean areHealthy() {
     return lives.size() == names.size()
-        && lives.values().stream().allMatch(life -> life.node.loop().node.catchUp.isReadable());
+        && lives.values().stream()
+            .allMatch(life -> life.node.runtime().loop().node.catchUp.isReadable());
   }
 
   /** Returns whether any two nodes have the same cells in the partitions that both hold. */
@@ -151,14 +158,14 @@ final class SimulatedNodes implements NodeProgram {
 
   /** Returns the state machine of a node that is up. */
   Node node(int index) {
-    return lives.get(names.get(index)).node.loop().node;
+    return lives.get(names.get(index)).node.runtime().loop().node;
   }
 
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(storage + ":");
     lives.forEach((name, life) -> {
-      Node node = life.node.loop().node;
+      Node node = life.node.runtime().loop().node;
       text.append("\n  ").append(name).append(node.catchUp.isReadable() ? " readable" : " copying");
       for (int i = 0; i < names.size(); i++) {
         text.append(", ").append(node.neighbours.describe(i));

@@ -168,7 +168,7 @@ class TlsTransportTest extends TransportContractTest {
   }
 
   @Test
-  void transportWithoutACertificateRejectsToListen() {
+  void transportWithoutACertificateRefusesToListen() {
     Transport anonymous = transport(Tls.ofDefaults());
 
     assertThatThrownBy(() -> anonymous.listen(address(), connection -> new Recorder()))

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>A process that was suspended, for example by a long garbage collection, still believes that it
  * leads when it wakes up, while another one has taken over. No election protocol can prevent this:
  * between the check and the use of a resource any amount of time can pass. Therefore each
- * leadership has a fencing token, and the resource refuses a token that is smaller than one it has
+ * leadership has a fencing token, and the resource rejects a token that is smaller than one it has
  * already seen.
  *
  * <p>This class belongs where the resource is, for example into the server that all leaders write

@@ -1,10 +1,20 @@
 package io.ashlar.raft;
 
-/** No leader could confirm a read. The read has no effect and can be repeated. */
-public final class NoLeaderException extends RuntimeException {
+/** No leader has served a call in time. The call had no effect and can be retried. */
+public final class NoLeaderException extends RaftException {
   private static final long serialVersionUID = 1;
 
-  NoLeaderException(String message) {
+  /**
+   * Creates an exception.
+   *
+   * @param message says why there is no leader
+   */
+  public NoLeaderException(String message) {
     super(message);
+  }
+
+  @Override
+  public boolean maybeExecuted() {
+    return false;
   }
 }

@@ -14,6 +14,13 @@ import java.util.Optional;
  */
 public sealed interface ProposalResult {
   /**
+   * {@return false only if the command certainly has no effect, so that it can be proposed again}
+   */
+  default boolean maybeExecuted() {
+    return this instanceof Committed || this instanceof Unknown;
+  }
+
+  /**
    * A majority has stored the command, and the leader has applied it. Other members, also the one
    * that has proposed it, follow soon. {@link RaftNode#read} waits for that.
    *
@@ -38,9 +45,9 @@ public sealed interface ProposalResult {
   record Dropped(String reason) implements ProposalResult {}
 
   /**
-   * The command may or may not be applied, now or later. This happens if the leader loses its
-   * office, or stops, before a majority has confirmed the command. Proposing it again can apply it
-   * twice.
+   * The command may or may not be applied, now or later. This happens if the leader steps down or
+   * stops before a majority has acknowledged the command, and after a timeout. Proposing it again
+   * can apply it twice.
    *
    * @param reason what has happened
    */

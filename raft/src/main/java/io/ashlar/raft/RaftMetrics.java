@@ -1,10 +1,13 @@
 package io.ashlar.raft;
 
+import io.ashlar.raft.engine.NodeRuntime;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
@@ -30,8 +33,9 @@ import java.util.function.ToDoubleFunction;
  *   <tr><td>{@code commands}</td><td>commands that the state machine has applied</td></tr>
  * </table>
  *
- * <p>All meters have the tag {@code name}, the member. Needs {@code io.micrometer:micrometer-core},
- * which is an optional dependency.
+ * <p>All meters have the tags {@code name}, the member, and {@code cluster}. They are removed when
+ * the member is closed. Needs {@code io.micrometer:micrometer-core}, which is an optional
+ * dependency.
  */
 public final class RaftMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.raft.";
@@ -49,26 +53,30 @@ public final class RaftMetrics implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    Tags tags = Tags.of("name", node.name());
-    gauge(registry, "leader", tags, n -> n.status().isLeader() ? 1 : 0);
-    gauge(registry, "leader.known", tags, n -> n.status().leader().isPresent() ? 1 : 0);
-    gauge(registry, "members.reached", tags, RaftNode::membersReached);
-    gauge(registry, "term", tags, n -> n.status().term());
-    gauge(registry, "index", tags.and("of", "last"), n -> n.status().lastIndex());
-    gauge(registry, "index", tags.and("of", "committed"), n -> n.status().commitIndex());
-    gauge(registry, "index", tags.and("of", "applied"), n -> n.status().appliedIndex());
-    FunctionCounter.builder(PREFIX + "candidacies", node, RaftNode::candidacies)
-        .tags(tags)
-        .description("Elections in which this member was a candidate")
-        .register(registry);
-    FunctionCounter.builder(PREFIX + "commands", node, RaftNode::commandsApplied)
-        .tags(tags)
-        .description("Commands that the state machine has applied")
-        .register(registry);
+    NodeRuntime runtime = node.runtime();
+    Tags tags = Tags.of("name", node.name(), "cluster", runtime.settings().cluster().name());
+    List<Meter> meters =
+        List.of(
+            gauge(registry, "leader", tags, n -> n.status().isLeader() ? 1 : 0),
+            gauge(registry, "leader.known", tags, n -> n.status().leader().isPresent() ? 1 : 0),
+            gauge(registry, "members.reached", tags, NodeRuntime::membersReached),
+            gauge(registry, "term", tags, n -> n.status().term()),
+            gauge(registry, "index", tags.and("of", "last"), n -> n.status().lastIndex()),
+            gauge(registry, "index", tags.and("of", "committed"), n -> n.status().commitIndex()),
+            gauge(registry, "index", tags.and("of", "applied"), n -> n.status().appliedIndex()),
+            FunctionCounter.builder(PREFIX + "candidacies", runtime, NodeRuntime::candidacies)
+                .tags(tags)
+                .description("Elections in which this member was a candidate")
+                .register(registry),
+            FunctionCounter.builder(PREFIX + "commands", runtime, NodeRuntime::commandsApplied)
+                .tags(tags)
+                .description("Commands that the state machine has applied")
+                .register(registry));
+    runtime.onClose(() -> meters.forEach(registry::remove));
   }
 
-  private void gauge(
-      MeterRegistry registry, String name, Tags tags, ToDoubleFunction<RaftNode> value) {
-    Gauge.builder(PREFIX + name, node, value).tags(tags).register(registry);
+  private Meter gauge(
+      MeterRegistry registry, String name, Tags tags, ToDoubleFunction<NodeRuntime> value) {
+    return Gauge.builder(PREFIX + name, node.runtime(), value).tags(tags).register(registry);
   }
 }

@@ -1,92 +1,46 @@
 package io.ashlar.raft;
 
-import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.engine.EngineObserver;
+import io.ashlar.raft.engine.RaftSettings;
+import io.ashlar.raft.engine.Tuning;
+import io.ashlar.resilience.Deadline;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The options of a {@link RaftNode}. Name, members and directory are required, everything else has
- * a default. Not thread-safe.
- */
+/** The options of a {@link RaftNode}. All have defaults. Not thread-safe. */
 public final class RaftNodeBuilder {
-  /** A timeout is so many ticks of the algorithm. */
-  private static final int TICKS = 15;
 
-  private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(15);
-  private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(15);
+  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_MEMBERS = 99;
   private static final long DEFAULT_LOG_BYTES = 64L << 20;
 
-  @Nullable String name;
-  List<String> members = List.of();
-  @Nullable Path directory;
-  String cluster = "raft";
-  StateMachine stateMachine = (index, command) -> new byte[0];
-  long maxLogBytes = DEFAULT_LOG_BYTES;
-  Duration electionTimeout = Duration.ofMillis(150);
-  @Nullable InetSocketAddress listenAddress;
-  @Nullable Transport transport;
-  @Nullable Function<String, Executor> executors;
-  RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
+  private final Cluster cluster;
+  private final @Nullable Peers peers;
+  private StateMachine stateMachine = (index, command) -> new byte[0];
+  private long maxLogBytes = DEFAULT_LOG_BYTES;
+  private Duration electionTimeout = Duration.ofMillis(150);
+  private @Nullable Transport transport;
+  private @Nullable Function<String, Executor> executors;
+  private Duration timeout = Duration.ofSeconds(10);
+  private LongSupplier ticker = System::nanoTime;
+  private @Nullable RandomGenerator random;
+  private Tuning tuning = Tuning.DEFAULTS;
+  private EngineObserver observer = EngineObserver.NONE;
 
-  RaftNodeBuilder() {}
-
-  /**
-   * Sets the name of this member.
-   *
-   * @param name one of the names in {@link #members}
-   * @return this builder
-   */
-  public RaftNodeBuilder name(String name) {
-    this.name = Objects.requireNonNull(name, "name");
-    return this;
-  }
-
-  /**
-   * Sets all members of the cluster, including this one. Three members tolerate the failure of one,
-   * five that of two.
-   *
-   * <p>After the first start, the stored names count, and a difference is logged as a warning.
-   * Addresses can change. Host names are resolved again at each connect.
-   *
-   * @param members texts of the form {@code name=host:port}
-   * @return this builder
-   */
-  public RaftNodeBuilder members(String... members) {
-    this.members = List.of(members);
-    return this;
-  }
-
-  /**
-   * Sets where this member stores its votes and its log.
-   *
-   * @param directory the member's own directory; it is created if it does not exist
-   * @return this builder
-   */
-  public RaftNodeBuilder directory(Path directory) {
-    this.directory = Objects.requireNonNull(directory, "directory");
-    return this;
-  }
-
-  /**
-   * Sets the name of the cluster. Members refuse those of other clusters. Default: {@code raft}.
-   *
-   * @param cluster the same name for all members
-   * @return this builder
-   */
-  public RaftNodeBuilder cluster(String cluster) {
-    this.cluster = Objects.requireNonNull(cluster, "cluster");
-    return this;
+  RaftNodeBuilder(Cluster cluster, @Nullable Peers peers) {
+    this.cluster = cluster;
+    this.peers = peers;
   }
 
   /**
@@ -126,50 +80,62 @@ public final class RaftNodeBuilder {
    * @return this builder
    */
   public RaftNodeBuilder electionTimeout(Duration timeout) {
-    if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
+    if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
-          "electionTimeout="
-              + timeout
-              + ", must be from "
-              + SHORTEST_TIMEOUT
-              + " to "
-              + LONGEST_TIMEOUT);
+          "electionTimeout=" + timeout + ", must be from " + MIN_TIMEOUT + " to " + MAX_TIMEOUT);
     }
     this.electionTimeout = timeout;
     return this;
   }
 
   /**
-   * Sets the local address at which this member accepts connections. Default: the port of this
-   * member at all local addresses, or at the loopback address if its host is {@code localhost} or
-   * begins with {@code 127.}
+   * Sets how long a proposal or a read may take. A shorter {@link Deadline} of the caller takes
+   * precedence. Default: 10 seconds.
    *
-   * @param address a local address
+   * @param timeout from 1 millisecond to 366 days
    * @return this builder
    */
-  public RaftNodeBuilder listenAddress(InetSocketAddress address) {
-    this.listenAddress = Objects.requireNonNull(address, "address");
+  public RaftNodeBuilder timeout(Duration timeout) {
+    if (timeout.compareTo(Duration.ofMillis(1)) < 0
+        || timeout.compareTo(Duration.ofDays(366)) > 0) {
+      throw new IllegalArgumentException("timeout=" + timeout + ", must be from 1 ms to 366 days");
+    }
+    this.timeout = timeout;
     return this;
   }
 
   /**
-   * Sets the transport, for example one with mutual TLS. Default: a {@link TcpTransport} without
-   * encryption, which the node closes.
+   * Sets the transport, for example a simulated one. Default: TCP with the cluster's TLS.
    *
-   * @param transport has one thread, which becomes the event loop of the node. It stays open
+   * @param transport has one thread, which becomes the event loop of the node; stays open
    * @return this builder
+   * @throws IllegalStateException if the member shares its connections, which have a transport
    */
   public RaftNodeBuilder transport(Transport transport) {
+    if (peers != null) {
+      throw new IllegalStateException(peers + " have a transport already");
+    }
     this.transport = Objects.requireNonNull(transport, "transport");
+    return this;
+  }
+
+  /**
+   * Sets the time source for timeouts and leases. Default: {@link System#nanoTime}.
+   *
+   * @param ticker returns nanoseconds from any origin that do not go back
+   * @return this builder
+   */
+  public RaftNodeBuilder ticker(LongSupplier ticker) {
+    this.ticker = Objects.requireNonNull(ticker, "ticker");
     return this;
   }
 
   /**
    * Sets the source of threads. Default: daemon threads of the node's own.
    *
-   * @param executors is called with {@code disk}, {@code state}, {@code snapshots} and {@code
-   *     listeners}, and returns an executor that runs one task at a time, in order. It is never
-   *     shut down here
+   * @param executors is called with {@code disk}, {@code state}, {@code snapshots}, {@code
+   *     listeners} and {@code timeouts}, and returns an executor that runs one task at a time, in
+   *     order. It is never shut down here
    * @return this builder
    */
   public RaftNodeBuilder executors(Function<String, Executor> executors) {
@@ -189,30 +155,52 @@ public final class RaftNodeBuilder {
     return this;
   }
 
-  long tickNanos() {
-    return electionTimeout.toNanos() / TICKS;
+  /**
+   * Lets {@link io.ashlar.raft.simulation.RaftSimulation} shrink buffers and audit the member. Only
+   * this module can name the parameter types.
+   *
+   * @param tuning the sizes
+   * @param observer changes nothing
+   * @return this builder
+   */
+  @SuppressWarnings("exports")
+  public RaftNodeBuilder instrument(Tuning tuning, EngineObserver observer) {
+    this.tuning = tuning;
+    this.observer = observer;
+    return this;
   }
 
   /**
    * Builds a node. It looks for the other members from now on.
    *
    * @return a new node
-   * @throws IllegalArgumentException if a required option is missing or a member is not valid
-   * @throws io.ashlar.storage.log.StorageException if the directory is in use, damaged, or belongs
+   * @throws IllegalArgumentException if the cluster has no directory or more than 99 members, or
+   *     the transport has several threads
+   * @throws io.ashlar.storage.log.StorageException if the directory is in use, corrupt, or belongs
    *     to another member
    * @throws java.io.UncheckedIOException if the port is in use
    */
   public RaftNode build() {
-    if (members.isEmpty() || members.size() > MAX_MEMBERS) {
+    if (cluster.isClient() || cluster.directory().isEmpty()) {
       throw new IllegalArgumentException(
-          "members=" + members + ", must be from 1 to " + MAX_MEMBERS + " members");
+          cluster + " must describe a member with a directory: Cluster.of(...).withDirectory(...)");
+    } else if (cluster.members().size() > MAX_MEMBERS) {
+      throw new IllegalArgumentException(
+          "members=" + cluster.members().size() + ", must be from 1 to " + MAX_MEMBERS);
     }
-    if (name == null || !Members.parse(members).containsKey(name)) {
-      throw new IllegalArgumentException("name=" + name + ", must be one of " + members);
-    }
-    if (directory == null) {
-      throw new IllegalArgumentException("directory=null, must be set");
-    }
-    return RaftNode.open(this, name, directory);
+    return new RaftNode(
+        new RaftSettings(
+            cluster,
+            peers,
+            transport,
+            stateMachine,
+            maxLogBytes,
+            electionTimeout,
+            timeout,
+            executors,
+            ticker,
+            random != null ? random : new SplittableRandom(new SecureRandom().nextLong()),
+            tuning,
+            observer));
   }
 }

@@ -1,10 +1,12 @@
 package io.ashlar.raft;
 
-/** A {@link FencedResource} has refused a caller that was replaced by another one. */
-public final class StaleTokenException extends RuntimeException {
+import io.ashlar.resilience.Outcome;
+
+/** A {@link FencedResource} has rejected a caller that was replaced by another one. */
+public final class StaleTokenException extends RaftException {
   private static final long serialVersionUID = 1;
 
-  /** The token of the refused call. */
+  /** The token of the rejected call. */
   private final long token;
 
   /** The greatest token that the resource has seen. */
@@ -22,7 +24,7 @@ public final class StaleTokenException extends RuntimeException {
   }
 
   /**
-   * Returns the token of the refused call.
+   * Returns the token of the rejected call.
    *
    * @return the smaller token
    */
@@ -37,5 +39,16 @@ public final class StaleTokenException extends RuntimeException {
    */
   public long newestToken() {
     return newestToken;
+  }
+
+  /** Returns {@link Outcome#NONE}: the resource works, and has rejected a former leader. */
+  @Override
+  public Outcome outcome() {
+    return Outcome.NONE;
+  }
+
+  @Override
+  public boolean maybeExecuted() {
+    return false;
   }
 }

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import io.ashlar.conventions.ModuleArchitecture;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
@@ -11,8 +12,11 @@ class ArchitectureTest extends ModuleArchitecture {
     super(
         "io.ashlar.raft",
         "org.slf4j..",
+        "io.ashlar.resilience",
         "io.micrometer.core..",
         "io.ashlar.network",
+        "io.ashlar.network.bytes",
+        "io.ashlar.network.peer",
         "io.ashlar.network.simulation",
         "io.ashlar.storage.log",
         "io.ashlar.testkit..");
@@ -38,5 +42,16 @@ class ArchitectureTest extends ModuleArchitecture {
         .dependOnClassesThat()
         .resideInAnyPackage("io.ashlar.testkit..", "io.ashlar.network.simulation..")
         .check(mainClasses());
+  }
+
+  /** The engine uses the API's interfaces and values, such as the state machine. */
+  @Override
+  protected Set<String> cyclesWithRoot() {
+    return Set.of("engine");
+  }
+
+  @Test
+  void hasNoCycleOfMoreThanFiveFiles() {
+    assertCyclesHaveAtMost(5);
   }
 }

@@ -14,6 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,7 +123,7 @@ class ClosingTest {
   }
 
   @Test
-  void nodeWhoseTransportWasClosedFirstAnswersItsCallers() {
+  void nodeWhoseTransportWasClosedFirstRespondsToItsCallers() {
     TcpTransport transport = TcpTransport.ofDefaults();
     try (TestCluster cluster = new TestCluster(directory, "alone")) {
       RaftNode node = cluster.start("alone", options -> options.transport(transport));
@@ -176,6 +178,31 @@ class ClosingTest {
       assertThatThrownBy(() -> node.leadership().onGained(token -> {}))
           .isInstanceOf(IllegalStateException.class)
           .hasMessage("alone is closed");
+    }
+  }
+
+  /** The task still ran after close, and found its store closed. */
+  @Test
+  void closeWaitsForTheTaskOfTheLeader() throws InterruptedException {
+    try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+      RaftNode node = cluster.awaitLeader();
+      CountDownLatch working = new CountDownLatch(1);
+      AtomicBoolean finished = new AtomicBoolean();
+      node.leadership()
+          .lead(token -> {
+            try {
+              working.countDown();
+              new CountDownLatch(1).await();
+            } catch (InterruptedException stop) {
+              new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS); // finishes its batch
+              finished.set(true);
+            }
+          });
+      working.await();
+
+      node.close();
+
+      assertThat(finished).isTrue();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Cluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,10 +22,9 @@ final class CountingMember {
   public static void main(String[] arguments) throws InterruptedException {
     Counter counter = new Counter();
     RaftNode node =
-        RaftNode.builder()
-            .name(arguments[0])
-            .members(arguments[1].split(","))
-            .directory(Path.of(arguments[2], arguments[0]))
+        RaftNode.builder(
+                Cluster.of(arguments[0], arguments[1])
+                    .withDirectory(Path.of(arguments[2], arguments[0])))
             .stateMachine(counter)
             .maxLogBytes(MAX_LOG)
             .build();
@@ -48,7 +48,7 @@ final class CountingMember {
     }
   }
 
-  /** Counts in steps of one and refuses any other number. */
+  /** Counts in steps of one and rejects any other number. */
   static final class Counter implements StateMachine {
     volatile long value;
 

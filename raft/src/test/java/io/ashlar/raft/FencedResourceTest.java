@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class FencedResourceTest {
   @Test
-  void refusesALeaderThatWasReplacedWhileItSlept() {
+  void rejectsALeaderThatWasReplacedWhileItSlept() {
     // snippet: fenced resource
     FencedResource<StringBuilder> report = FencedResource.of(new StringBuilder());
     report.use(7, text -> text.append("by the leader of term 7"));

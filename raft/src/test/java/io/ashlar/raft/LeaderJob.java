@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Cluster;
 import java.nio.file.Path;
 
 /** The example of the README. {@link LeaderJobTest} runs it in three processes. */
@@ -9,12 +10,9 @@ final class LeaderJob {
   public static void main(String[] arguments) throws InterruptedException {
     // snippet: leader job
     String name = arguments[0]; // alpha, beta or gamma
-    RaftNode node =
-        RaftNode.builder()
-            .name(name)
-            .members(arguments[1].split(",")) // alpha=host1:7100,beta=host2:7100,gamma=host3:7100
-            .directory(Path.of(arguments[2], name))
-            .build();
+    String members = arguments[1]; // alpha=host1:7100,beta=host2:7100,gamma=host3:7100
+    Cluster cluster = Cluster.of(name, members).withDirectory(Path.of(arguments[2], name));
+    RaftNode node = RaftNode.builder(cluster).build();
     Leadership leadership = node.leadership();
     leadership.lead(token -> {
       System.out.println(name + " does the job, token " + token);

@@ -3,6 +3,7 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import java.nio.file.Path;
@@ -99,10 +100,7 @@ class LeaderKillTest {
     List<RaftNode> nodes = new ArrayList<>();
     for (String name : NAMES) {
       nodes.add(
-          RaftNode.builder()
-              .name(name)
-              .members(members)
-              .directory(directory.resolve(name))
+          RaftNode.builder(Cluster.of(name, members).withDirectory(directory.resolve(name)))
               .stateMachine(name.equals(NAMES[0]) ? counter : new CountingMember.Counter())
               .build());
     }

@@ -46,7 +46,7 @@ class OutcomeTest {
           FaultKind.NODE_PAUSE);
 
   @Test
-  void committedCommandsAreExecutedOnceAndRefusedOnesNever() {
+  void committedCommandsAreExecutedOnceAndRejectedOnesNever() {
     System.out.println(
         SimulationCheck.of(simulation -> new Run(simulation).check())
             .withOptions(options -> options.disk(node -> CrashFileSystem.create()))
@@ -90,7 +90,7 @@ class OutcomeTest {
     final Map<String, Numbers> states = new TreeMap<>();
 
     final Set<Long> committed = new HashSet<>();
-    final Set<Long> refused = new HashSet<>();
+    final Set<Long> rejected = new HashSet<>();
     long lastNumber;
     boolean over;
 
@@ -114,10 +114,10 @@ class OutcomeTest {
       List<Long> executed = states.get(VirtualNodes.NAMES.get(0)).executed;
       Set<Long> distinct = new HashSet<>(executed);
       committed.removeAll(distinct);
-      refused.retainAll(distinct);
+      rejected.retainAll(distinct);
       assertThat(executed).as("executed once").hasSameSizeAs(distinct);
       assertThat(committed).as("committed, but not executed").isEmpty();
-      assertThat(refused).as("refused, but executed").isEmpty();
+      assertThat(rejected).as("rejected, but executed").isEmpty();
     }
 
     void await(String what, BooleanSupplier condition) {
@@ -141,7 +141,7 @@ class OutcomeTest {
       }
     }
 
-    /** Proposes one command after the other, the next one at once if the last was committed. */
+    /** Proposes one command after the other, the next one immediately if the last was committed. */
     void propose(SimulatedNode node, RaftNode member) {
       long number = ++lastNumber;
       byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
@@ -160,7 +160,7 @@ class OutcomeTest {
                     return;
                   }
                 } else if (!(result instanceof ProposalResult.Unknown)) {
-                  refused.add(number);
+                  rejected.add(number);
                 }
                 Object next =
                     node.executor()

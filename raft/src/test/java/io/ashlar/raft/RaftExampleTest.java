@@ -25,7 +25,7 @@ class RaftExampleTest {
   @TempDir Path directory;
 
   @Test
-  void theLeaderAnswersWithTheNewState() {
+  void leaderRespondsWithTheNewState() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       cluster.start("alpha", options -> options.stateMachine(new Sum()));
       cluster.start("beta", options -> options.stateMachine(new Sum()));

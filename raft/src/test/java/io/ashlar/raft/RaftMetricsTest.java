@@ -3,6 +3,7 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -48,5 +49,16 @@ class RaftMetricsTest {
 
   private static double value(SimpleMeterRegistry registry, String name) {
     return registry.get("ashlar.raft." + name).meter().measure().iterator().next().getValue();
+  }
+
+  @Test
+  void metersOfAClosedMemberMakeWayForThoseOfItsSuccessor() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+      new RaftMetrics(cluster.awaitLeader()).bindTo(registry);
+      assertThat(registry.get("ashlar.raft.term").tag("cluster", "default").gauges()).hasSize(1);
+    }
+
+    assertThat(registry.getMeters()).isEmpty();
   }
 }

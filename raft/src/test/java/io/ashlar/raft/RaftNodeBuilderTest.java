@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.storage.MemberStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -12,13 +16,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,8 +31,12 @@ class RaftNodeBuilderTest {
 
   private final String[] members = FreePorts.members("alone");
 
+  private Cluster cluster() {
+    return Cluster.of("alone", members).withDirectory(directory.resolve("alone"));
+  }
+
   private RaftNodeBuilder options() {
-    return RaftNode.builder().name("alone").members(members).directory(directory.resolve("alone"));
+    return RaftNode.builder(cluster());
   }
 
   @Test
@@ -57,7 +65,7 @@ class RaftNodeBuilderTest {
 
       assertThat(node.describe()).isEqualTo("alone is closed");
       assertThat(transport.executor().isShutdown()).isFalse();
-      assertThat(threads).containsOnlyKeys("disk", "listeners", "snapshots", "state");
+      assertThat(threads).containsOnlyKeys("disk", "listeners", "snapshots", "state", "timeouts");
       assertThat(threads.values()).noneMatch(ExecutorService::isShutdown);
     } finally {
       threads.values().forEach(ExecutorService::shutdown);
@@ -69,7 +77,8 @@ class RaftNodeBuilderTest {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       InetSocketAddress address =
           new InetSocketAddress(other.getInetAddress(), other.getLocalPort());
-      assertThatThrownBy(() -> options().listenAddress(address).build())
+      assertThatThrownBy(() ->
+              RaftNode.builder(cluster().withListenAddress(Addresses.format(address))).build())
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining(Integer.toString(other.getLocalPort()));
     }
@@ -80,26 +89,48 @@ class RaftNodeBuilderTest {
   }
 
   @Test
-  void refusesValuesOutOfRange() {
+  void rejectsValuesOutOfRange() {
     assertThatThrownBy(() -> options().electionTimeout(Duration.ofMillis(14)))
         .hasMessage("electionTimeout=PT0.014S, must be from PT0.015S to PT1M");
     assertThatThrownBy(() -> options().electionTimeout(Duration.ofMinutes(2)))
         .hasMessageContaining("PT2M");
     assertThatThrownBy(() -> options().maxLogBytes(0)).hasMessage("maxLogBytes=0, must be >= 1");
-    assertThatThrownBy(() ->
-            options().members(Collections.nCopies(100, "a=b:1").toArray(String[]::new)).build())
-        .hasMessageEndingWith("must be from 1 to 99 members");
-    assertThatThrownBy(() -> RaftNode.builder().members(members).build())
-        .hasMessageStartingWith("name=null, must be one of");
-    assertThatThrownBy(() -> options().members("=host:1").build())
-        .hasMessageStartingWith("member==host:1");
-    assertThatThrownBy(() -> options().members("a=host:x").build())
-        .hasMessageStartingWith("member=a=host:x");
-    assertThatThrownBy(() -> options().members("a=host:70000").build())
-        .hasMessageStartingWith("member=a=host:70000");
-    assertThatThrownBy(() -> options().members("a=host:0").build())
-        .hasMessageStartingWith("member=a=host:0");
-    assertThatThrownBy(() -> options().members("a=:1").build())
-        .hasMessageStartingWith("member=a=:1");
+    assertThatThrownBy(() -> options().timeout(Duration.ZERO)).hasMessageContaining("timeout=PT0S");
+    String[] many =
+        IntStream.rangeClosed(1, 100).mapToObj(i -> "m" + i + "=host:" + i).toArray(String[]::new);
+    assertThatThrownBy(RaftNode.builder(Cluster.of("m1", many).withDirectory(directory))::build)
+        .hasMessage("members=100, must be from 1 to 99");
+    assertThatThrownBy(RaftNode.builder(Cluster.of("alone", members))::build)
+        .hasMessageContaining("withDirectory");
+  }
+
+  /** All members stopped at their first connection. */
+  @Test
+  void rejectsATransportWithSeveralThreads() {
+    try (TcpTransport transport = TcpTransport.builder().threads(4).build()) {
+      assertThatThrownBy(options().transport(transport)::build)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("threads=4");
+    }
+  }
+
+  @Test
+  void rejectsADirectoryInTheEarlierLayout() {
+    MemberStorage.open(directory.resolve("alone"), 1 << 20).close();
+
+    assertThatThrownBy(options()::build).hasMessageContaining("files of an earlier version");
+  }
+
+  @Test
+  void memberOnSharedPeersCanBeClosedAndBuiltAgain() {
+    try (Peers peers = Peers.open(cluster())) {
+      for (int i = 0; i < 2; i++) {
+        try (RaftNode node = RaftNode.builder(peers).build()) {
+          await().until(() -> node.leadership().token().isPresent());
+        }
+      }
+      assertThatThrownBy(() -> RaftNode.builder(peers).transport(peers.transport()))
+          .hasMessageContaining("have a transport already");
+    }
   }
 }

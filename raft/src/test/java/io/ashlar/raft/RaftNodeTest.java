@@ -242,7 +242,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void refusesCommandsWhileTheStateMachineIsTooFarBehind() {
+  void rejectsCommandsWhileTheStateMachineIsTooFarBehind() {
     CountDownLatch slow = new CountDownLatch(1);
     try (TestCluster cluster = new TestCluster(directory, "alone")) {
       RaftNode node =
@@ -323,15 +323,15 @@ class RaftNodeTest {
   }
 
   @Test
-  void refusesAMemberThatHasLostItsDisk() throws IOException {
+  void rejectsAMemberThatHasLostItsDisk() throws IOException {
     try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta", "gamma")) {
       cluster.write("kept");
       cluster.stop("beta");
-      delete(directory.resolve("beta"));
+      delete(directory.resolve("beta/raft"));
 
       RaftNode beta = cluster.start("beta");
 
-      await().until(() -> beta.describe().contains("refuses this member"));
+      await().until(() -> beta.describe().contains("rejects this member"));
       assertThat(beta.describe())
           .contains("the disk of beta was replaced by an empty one")
           .contains("Restore its directory");
@@ -349,13 +349,15 @@ class RaftNodeTest {
   }
 
   @Test
-  void refusesMembersOfOtherClusters() {
+  void rejectsMembersOfOtherClusters() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta")) {
       cluster.start("alpha");
 
-      RaftNode stranger = cluster.start("beta", options -> options.cluster("other"));
+      RaftNode stranger = cluster.startIn("beta", own -> own.withName("other"));
 
-      await().until(() -> stranger.describe().contains("this is the cluster raft, not other"));
+      await()
+          .until(() ->
+              stranger.describe().contains("beta belongs to the cluster other, alpha to default"));
     }
   }
 
@@ -365,21 +367,21 @@ class RaftNodeTest {
       cluster.write("kept");
       cluster.stop("alone");
 
-      cluster.start("alone", options -> options.members(cluster.members()[0], "new=localhost:1"));
+      cluster.startIn("alone", own -> own.withMembers(cluster.members()[0], "new=localhost:1"));
 
       cluster.awaitLeader(); // with two members it would need the other one
     }
   }
 
   @Test
-  void refusesTheDirectoryOfAnotherMember() {
+  void rejectsTheDirectoryOfAnotherMember() {
     try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta")) {
       cluster.stop("alpha");
 
       assertThatThrownBy(
-              () -> cluster.start("beta", options -> options.directory(directory.resolve("alpha"))))
+              () -> cluster.startIn("beta", own -> own.withDirectory(directory.resolve("alpha"))))
           .isInstanceOf(StorageException.class)
-          .hasMessageContaining("belongs to the member alpha of the cluster raft, not to beta");
+          .hasMessageContaining("belongs to the member alpha of the cluster default, not to beta");
     }
   }
 
@@ -435,12 +437,12 @@ class RaftNodeTest {
   }
 
   @Test
-  void refusesCommandsOfImpossibleSize() {
+  void rejectsCommandsOfImpossibleSize() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       RaftNode node = cluster.node("alone");
 
-      assertThatThrownBy(() -> node.propose(new byte[0]))
-          .hasMessage("a command has 0 bytes, must be from 1 to 8388608");
+      assertThatThrownBy(node.propose(new byte[0])::join)
+          .hasRootCauseMessage("a command has 0 bytes, must be from 1 to 8388608");
     }
   }
 
@@ -456,19 +458,6 @@ class RaftNodeTest {
       assertThat(node.read(() -> 1)).isCompletedExceptionally();
       assertThat(node.snapshot()).isCompletedExceptionally();
     }
-  }
-
-  @Test
-  void refusesIncompleteOptions() {
-    assertThatThrownBy(() -> RaftNode.builder().build()).hasMessageContaining("members=[]");
-    assertThatThrownBy(() -> RaftNode.builder().name("a").members("b=host:1").build())
-        .hasMessage("name=a, must be one of [b=host:1]");
-    assertThatThrownBy(() -> RaftNode.builder().name("a").members("a=host:1").build())
-        .hasMessage("directory=null, must be set");
-    assertThatThrownBy(() -> RaftNode.builder().name("a").members("a=host").build())
-        .hasMessage("member=a=host, must be name=host:port, for example alpha=localhost:7101");
-    assertThatThrownBy(() -> RaftNode.builder().name("a").members("a=h:1", "a=h:2").build())
-        .hasMessage("the member a is there twice");
   }
 
   @Test

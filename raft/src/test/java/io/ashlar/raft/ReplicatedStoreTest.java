@@ -111,7 +111,7 @@ class ReplicatedStoreTest {
       assertThat(lark).isEqualTo("morning");
       assertThat(stores.get("gamma").get("owl")).isEqualTo("night");
       assertThat(stores.get("gamma").get("bird 499")).isEqualTo("song 499");
-      assertThat(gamma.commandsApplied()).isLessThan(500);
+      assertThat(gamma.runtime().commandsApplied()).isLessThan(500);
     } finally {
       stores.values().forEach(ReplicatedStore::close);
     }

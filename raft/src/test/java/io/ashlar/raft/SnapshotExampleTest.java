@@ -42,7 +42,7 @@ class SnapshotExampleTest {
 
       assertThat(covered).isPositive();
       assertThat(cluster.texts("alone")).containsExactly("one", "two", "three");
-      assertThat(restarted.commandsApplied()).isEqualTo(1);
+      assertThat(restarted.runtime().commandsApplied()).isEqualTo(1);
     }
   }
 
@@ -67,7 +67,7 @@ class SnapshotExampleTest {
       RaftNode gamma = cluster.start("gamma");
 
       await().until(() -> cluster.texts("gamma").equals(List.of("one", large, "three")));
-      assertThat(gamma.commandsApplied()).isEqualTo(1);
+      assertThat(gamma.runtime().commandsApplied()).isEqualTo(1);
       cluster.stop("gamma");
       cluster.start("gamma");
       await().until(() -> cluster.texts("gamma").equals(List.of("one", large, "three")));
@@ -82,13 +82,13 @@ class SnapshotExampleTest {
         cluster.write("x".repeat(1_000));
       }
 
-      await().until(() -> directory.resolve("alone/snapshots").toFile().exists());
+      await().until(() -> directory.resolve("alone/raft/snapshots").toFile().exists());
       cluster.stop("alone");
       RaftNode restarted = cluster.start("alone");
       cluster.awaitLeader();
 
       assertThat(cluster.texts("alone")).hasSize(30);
-      assertThat(restarted.commandsApplied()).isLessThan(30);
+      assertThat(restarted.runtime().commandsApplied()).isLessThan(30);
     }
   }
 

@@ -2,6 +2,7 @@ package io.ashlar.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.network.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
 /** Members in one process, connected over TCP, each with a list of texts as its state. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private final Path directory;
@@ -44,13 +45,20 @@ final class TestCluster implements AutoCloseable {
     return start(name, options -> options);
   }
 
+  RaftNode startIn(String name, UnaryOperator<Cluster> cluster) {
+    return start(name, cluster, options -> options);
+  }
+
   RaftNode start(String name, UnaryOperator<RaftNodeBuilder> change) {
+    return start(name, cluster -> cluster, change);
+  }
+
+  private RaftNode start(
+      String name, UnaryOperator<Cluster> cluster, UnaryOperator<RaftNodeBuilder> change) {
     Texts applied = new Texts();
     RaftNodeBuilder options =
-        RaftNode.builder()
-            .name(name)
-            .members(members)
-            .directory(directory.resolve(name))
+        RaftNode.builder(
+                cluster.apply(Cluster.of(name, members).withDirectory(directory.resolve(name))))
             .stateMachine(applied);
     RaftNode node = change.apply(options).build();
     nodes.put(name, node);
@@ -112,7 +120,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** A list of texts. */
-  static final class Texts implements StateMachine {
+  public static final class Texts implements StateMachine {
     final List<String> texts = Collections.synchronizedList(new ArrayList<>());
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import java.util.List;
@@ -18,12 +19,16 @@ public final class VirtualNodes {
 
   /** Returns the options of the member that a simulated node starts in its present life. */
   public static RaftNodeBuilder member(SimulatedNode node) {
-    return RaftNode.builder()
-        .name(node.name())
-        .members(NAMES.stream().map(name -> name + "=" + name + ":" + PORT).toArray(String[]::new))
-        .directory(node.fileSystem().getPath("/raft"))
+    return RaftNode.builder(
+            Cluster.of(
+                    node.name(),
+                    NAMES.stream()
+                        .map(name -> name + "=" + name + ":" + PORT)
+                        .toArray(String[]::new))
+                .withDirectory(node.fileSystem().getPath("/")))
         .transport(SimulatedTransport.of(node))
         .executors(node::executor)
+        .ticker(node.clock().ticker())
         .random(node.random());
   }
 }

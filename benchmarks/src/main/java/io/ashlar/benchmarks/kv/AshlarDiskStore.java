@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.kv;
 
 import io.ashlar.benchmarks.fork.TemporaryFolder;
+import io.ashlar.kv.KvNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,9 @@ public final class AshlarDiskStore implements StoreSystem {
     return new Node(
         folder,
         new AshlarStore.Node(
-            AshlarStore.builder(index, ports).directory(folder.path().resolve("node")).build()));
+            KvNode.builder(
+                    AshlarStore.cluster(index, ports).withDirectory(folder.path().resolve("node")))
+                .build()));
   }
 
   /**

@@ -2,8 +2,8 @@ package io.ashlar.benchmarks.kv;
 
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.KvNode;
-import io.ashlar.kv.KvNodeBuilder;
 import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.network.Cluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -18,15 +18,15 @@ public final class AshlarStore implements StoreSystem {
 
   @Override
   public StoreNode start(int index, List<Integer> ports) {
-    return new Node(builder(index, ports).build());
+    return new Node(KvNode.builder(cluster(index, ports)).build());
   }
 
-  static KvNodeBuilder builder(int index, List<Integer> ports) {
-    KvNodeBuilder builder = KvNode.builder("node-" + index);
+  static Cluster cluster(int index, List<Integer> ports) {
+    String[] members = new String[ports.size()];
     for (int member = 0; member < ports.size(); member++) {
-      builder.member("node-" + member, "127.0.0.1:" + ports.get(member));
+      members[member] = "node-" + member + "=127.0.0.1:" + ports.get(member);
     }
-    return builder;
+    return Cluster.of("node-" + index, members);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.raft;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.SnapshotTask;
@@ -53,10 +54,7 @@ public final class AshlarCluster implements Cluster {
       String name = address.substring(0, address.indexOf('='));
       Counter state = new Counter();
       members.put(
-          RaftNode.builder()
-              .name(name)
-              .members(addresses)
-              .directory(folder.resolve(name))
+          RaftNode.builder(Cluster.of(name, addresses).withDirectory(folder.resolve(name)))
               .stateMachine(state)
               .build(),
           state);

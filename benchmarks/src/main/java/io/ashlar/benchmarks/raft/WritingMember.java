@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.raft;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.StateMachine;
@@ -45,10 +46,7 @@ final class WritingMember {
   }
 
   static RaftNode node(String name, String members, Path folder, Numbers numbers) {
-    return RaftNode.builder()
-        .name(name)
-        .members(members.split(","))
-        .directory(folder.resolve(name))
+    return RaftNode.builder(Cluster.of(name, members).withDirectory(folder.resolve(name)))
         .stateMachine(numbers)
         .build();
   }

@@ -77,7 +77,7 @@ public final class HybridLogicalClock {
    *
    * @param timestamp the timestamp
    * @return false if it is too far ahead of the time of day; it is ignored then, and the data that
-   *     carries it should be refused
+   *     carries it should be rejected
    */
   public boolean observe(long timestamp) {
     if (Long.compareUnsigned(timestamp, last) <= 0) {

@@ -4,7 +4,7 @@ import io.ashlar.loadbalancer.hash.Murmur3;
 import java.util.Arrays;
 
 /**
- * A table that is being filled: each partition has a slot for each of its copies.
+ * A table that is being filled: each partition has a slot for each of its replicas.
  *
  * <p><b>From nothing</b>, the hosts take the slots in turn, zone by zone: the first copies of all
  * partitions, then the second copies, and so on. A host takes no more than one slot of each
@@ -21,7 +21,7 @@ final class Allocation {
   /** In place of a host: the slot is free. */
   static final int NOBODY = -1;
 
-  private final int copies;
+  private final int replicas;
   private final int[] zones;
   private final int zoneLimit;
   private final int[] slots;
@@ -32,11 +32,11 @@ final class Allocation {
    * Begins an allocation.
    *
    * @param shares the quotas
-   * @param copies how many copies each partition has
+   * @param replicas how many replicas each partition has
    * @param slots the host of each slot, or {@link #NOBODY}; changed
    */
-  Allocation(Quotas shares, int copies, int[] slots) {
-    this.copies = copies;
+  Allocation(Quotas shares, int replicas, int[] slots) {
+    this.replicas = replicas;
     this.zones = shares.zones;
     this.zoneLimit = shares.zoneLimit;
     this.slots = slots;
@@ -51,13 +51,13 @@ final class Allocation {
 
   /** Fills all slots from nothing. */
   void fill() {
-    int partitions = slots.length / copies;
+    int partitions = slots.length / replicas;
     int next = 0;
     int lastZone = Arrays.stream(zones).max().orElse(0);
     for (int zone = 0; zone <= lastZone; zone++) {
       for (int host = 0; host < zones.length; host++) {
         for (int i = 0; zones[host] == zone && i < quotas[host]; i++) {
-          slots[next % partitions * copies + next / partitions] = host;
+          slots[next % partitions * replicas + next / partitions] = host;
           next++;
         }
       }
@@ -72,7 +72,7 @@ final class Allocation {
   private void exchange(int one, int other) {
     int first = slots[one];
     int second = slots[other];
-    if (one / copies != other / copies && canTake(first, other) && canTake(second, one)) {
+    if (one / replicas != other / replicas && canTake(first, other) && canTake(second, one)) {
       slots[one] = second;
       slots[other] = first;
     }
@@ -111,7 +111,7 @@ final class Allocation {
     return host == NOBODY || held[host] > quotas[host];
   }
 
-  /** Returns the host that lacks the most copies and can take a slot, or any if none is given. */
+  /** Returns the host that lacks the most replicas and can take a slot, or any if none is given. */
   private int neediest(int slot) {
     int neediest = NOBODY;
     int most = 0;
@@ -126,9 +126,9 @@ final class Allocation {
   }
 
   private boolean canTake(int host, int slot) {
-    int start = slot - slot % copies;
+    int start = slot - slot % replicas;
     int inZone = 0;
-    for (int i = start; i < start + copies; i++) {
+    for (int i = start; i < start + replicas; i++) {
       int other = slots[i];
       if (other == host) {
         return false;
@@ -187,25 +187,25 @@ final class Allocation {
   }
 
   /**
-   * Orders the copies of each partition so that each host has its part of the first ones, which are
-   * asked first. No copy moves.
+   * Orders the replicas of each partition so that each host has its part of the first ones, which
+   * are asked first. No copy moves.
    */
   void orderRows() {
     int[] first = new int[held.length];
-    for (int start = 0; start < slots.length; start += copies) {
+    for (int start = 0; start < slots.length; start += replicas) {
       first[slots[start]]++;
     }
     boolean changed = true;
     for (int round = 0; changed && round < slots.length; round++) {
       changed = false;
-      for (int start = 0; start < slots.length; start += copies) {
+      for (int start = 0; start < slots.length; start += replicas) {
         int least = start;
-        for (int i = start + 1; i < start + copies; i++) {
+        for (int i = start + 1; i < start + replicas; i++) {
           least = excess(slots[i], first) < excess(slots[least], first) ? i : least;
         }
         int leader = slots[start];
         // A host takes over only if the two are closer to their parts afterwards.
-        if (excess(leader, first) - excess(slots[least], first) > copies) {
+        if (excess(leader, first) - excess(slots[least], first) > replicas) {
           first[leader]--;
           first[slots[least]]++;
           slots[start] = slots[least];
@@ -216,8 +216,8 @@ final class Allocation {
     }
   }
 
-  /** How far the host is above its part of the first copies, times the number of copies. */
+  /** How far the host is above its part of the first copies, times the number of replicas. */
   private int excess(int host, int[] first) {
-    return first[host] * copies - held[host];
+    return first[host] * replicas - held[host];
   }
 }

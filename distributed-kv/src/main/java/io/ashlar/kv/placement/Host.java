@@ -8,7 +8,7 @@ import java.util.Objects;
  *
  * @param name the name of the node, unique in the cluster
  * @param zone the rack or data centre, whose nodes may fail together; empty if there is only one
- * @param weight the share of the copies in proportion to the other hosts, from 0 to 65,535
+ * @param weight the share of the replicas in proportion to the other hosts, from 0 to 65,535
  */
 public record Host(String name, String zone, double weight) {
   private static final double MOST = 65_535;

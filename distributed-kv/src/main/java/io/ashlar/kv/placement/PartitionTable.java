@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Which hosts hold the copies of a key. Immutable.
+ * Which hosts hold the replicas of a key. Immutable.
  *
  * <h2>Partitions instead of points</h2>
  *
@@ -28,10 +28,10 @@ import java.util.stream.IntStream;
  * <h2>Guarantees</h2>
  *
  * <ul>
- *   <li>The copies of a partition are on different hosts, and in as many zones as possible.
- *   <li>Each host has its share of the copies by weight, rounded to whole partitions. Zones limit
- *       that: with three copies and three zones, each zone has a third of the copies, whatever the
- *       weight of its hosts.
+ *   <li>The replicas of a partition are on different hosts, and in as many zones as possible.
+ *   <li>Each host has its share of the replicas by weight, rounded to whole partitions. Zones limit
+ *       that: with three replicas and three zones, each zone has a third of the replicas, whatever
+ *       the weight of its hosts.
  *   <li>{@link #with} moves copies only from hosts that have too many to hosts that have too few.
  *   <li>The table depends on the names, zones and weights of the hosts, not on their order.
  * </ul>
@@ -40,20 +40,20 @@ import java.util.stream.IntStream;
  * not available.
  */
 public final class PartitionTable implements Placement<Host> {
-  private static final int MOST_PARTITIONS = 65_536;
+  private static final int MAX_PARTITIONS = 65_536;
 
   private final List<Host> hosts;
   private final List<KeyOwner<Host>> members;
-  private final int copies;
+  private final int replicas;
 
   /** The hosts of the first partition in the order in which they are asked, then of the second. */
   private final int[] slots;
 
-  private PartitionTable(List<Host> hosts, int copies, int[] slots) {
+  private PartitionTable(List<Host> hosts, int replicas, int[] slots) {
     this.hosts = hosts;
     this.members =
         hosts.stream().map(host -> new KeyOwner<>(host.name(), host.weight(), host)).toList();
-    this.copies = copies;
+    this.replicas = replicas;
     this.slots = slots;
   }
 
@@ -62,24 +62,25 @@ public final class PartitionTable implements Placement<Host> {
    *
    * @param hosts have different names
    * @param partitions from 1 to 65,536; 50 for each host keep the load within some percent
-   * @param copies how many hosts hold each key; at least 1, at most the hosts with a weight
+   * @param replicas how many hosts hold each key; at least 1, at most the hosts with a weight
    * @return the table
    */
-  public static PartitionTable of(Collection<Host> hosts, int partitions, int copies) {
-    List<Host> sorted = checked(hosts, copies);
-    if (partitions < 1 || partitions > MOST_PARTITIONS) {
+  public static PartitionTable of(Collection<Host> hosts, int partitions, int replicas) {
+    List<Host> sorted = checked(hosts, replicas);
+    if (partitions < 1 || partitions > MAX_PARTITIONS) {
       throw new IllegalArgumentException(
-          "partitions=" + partitions + ", must be from 1 to " + MOST_PARTITIONS);
+          "partitions=" + partitions + ", must be from 1 to " + MAX_PARTITIONS);
     }
-    int[] slots = new int[partitions * copies];
+    int[] slots = new int[partitions * replicas];
     Arrays.fill(slots, Allocation.NOBODY);
-    Allocation allocation = new Allocation(new Quotas(sorted, partitions, copies), copies, slots);
+    Allocation allocation =
+        new Allocation(new Quotas(sorted, partitions, replicas), replicas, slots);
     allocation.fill();
     allocation.orderRows();
-    return new PartitionTable(sorted, copies, slots);
+    return new PartitionTable(sorted, replicas, slots);
   }
 
-  private static List<Host> checked(Collection<Host> hosts, int copies) {
+  private static List<Host> checked(Collection<Host> hosts, int replicas) {
     List<Host> sorted = hosts.stream().sorted(Comparator.comparing(Host::name)).toList();
     for (int i = 1; i < sorted.size(); i++) {
       if (sorted.get(i).name().equals(sorted.get(i - 1).name())) {
@@ -87,9 +88,12 @@ public final class PartitionTable implements Placement<Host> {
       }
     }
     long usable = hosts.stream().filter(host -> host.weight() > 0).count();
-    if (copies < 1 || copies > usable) {
+    if (replicas < 1 || replicas > usable) {
       throw new IllegalArgumentException(
-          "copies=" + copies + ", must be from 1 to the number of hosts with a weight, " + usable);
+          "replicas="
+              + replicas
+              + ", must be from 1 to the number of hosts with a weight, "
+              + usable);
     }
     return sorted;
   }
@@ -97,11 +101,11 @@ public final class PartitionTable implements Placement<Host> {
   /**
    * Returns a table for other hosts, with as few copies in other places as possible.
    *
-   * @param newHosts all hosts of the new table; those with the name of an old one keep its copies
+   * @param newHosts all hosts of the new table; those with the name of an old one keep its replicas
    * @return the table, with the same number of partitions and copies
    */
   public PartitionTable with(Collection<Host> newHosts) {
-    List<Host> sorted = checked(newHosts, copies);
+    List<Host> sorted = checked(newHosts, replicas);
     Map<String, Integer> indices = new HashMap<>();
     sorted.forEach(host -> indices.put(host.name(), indices.size()));
     int[] renamed =
@@ -109,12 +113,13 @@ public final class PartitionTable implements Placement<Host> {
             .mapToInt(host -> indices.getOrDefault(host.name(), Allocation.NOBODY))
             .toArray();
     int[] moved = IntStream.of(slots).map(host -> renamed[host]).toArray();
-    Allocation allocation = new Allocation(new Quotas(sorted, partitions(), copies), copies, moved);
+    Allocation allocation =
+        new Allocation(new Quotas(sorted, partitions(), replicas), replicas, moved);
     if (!allocation.rebalance()) {
-      return of(newHosts, partitions(), copies);
+      return of(newHosts, partitions(), replicas);
     }
     allocation.orderRows();
-    return new PartitionTable(sorted, copies, moved);
+    return new PartitionTable(sorted, replicas, moved);
   }
 
   /**
@@ -123,7 +128,7 @@ public final class PartitionTable implements Placement<Host> {
    * @return at least 1
    */
   public int partitions() {
-    return slots.length / copies;
+    return slots.length / replicas;
   }
 
   /**
@@ -131,8 +136,8 @@ public final class PartitionTable implements Placement<Host> {
    *
    * @return at least 1
    */
-  public int copies() {
-    return copies;
+  public int replicas() {
+    return replicas;
   }
 
   /**
@@ -149,11 +154,11 @@ public final class PartitionTable implements Placement<Host> {
    * Returns a host of a partition.
    *
    * @param partition from 0 to the number of partitions less one
-   * @param copy from 0 to the number of copies less one, in the order in which they are asked
+   * @param copy from 0 to the number of replicas less one, in the order in which they are asked
    * @return the index of the host in {@link #members}, which are sorted by name
    */
   public int hostIndex(int partition, int copy) {
-    return slots[partition * copies + copy];
+    return slots[partition * replicas + copy];
   }
 
   /**
@@ -163,8 +168,8 @@ public final class PartitionTable implements Placement<Host> {
    * @return different hosts, in the order in which they are asked
    */
   public List<Host> hosts(int partition) {
-    List<Host> row = new ArrayList<>(copies);
-    for (int copy = 0; copy < copies; copy++) {
+    List<Host> row = new ArrayList<>(replicas);
+    for (int copy = 0; copy < replicas; copy++) {
       row.add(hosts.get(hostIndex(partition, copy)));
     }
     return row;
@@ -178,7 +183,7 @@ public final class PartitionTable implements Placement<Host> {
 
   @Override
   public int ownerIndex(long keyHash) {
-    return slots[partition(keyHash) * copies];
+    return slots[partition(keyHash) * replicas];
   }
 
   /**
@@ -189,7 +194,7 @@ public final class PartitionTable implements Placement<Host> {
    */
   @Override
   public int ownerIndex(long keyHash, IntPredicate available) {
-    int start = partition(keyHash) * copies;
+    int start = partition(keyHash) * replicas;
     for (int i = 0; i < slots.length; i++) {
       int host = slots[(start + i) % slots.length];
       if (available.test(host)) {
@@ -205,7 +210,7 @@ public final class PartitionTable implements Placement<Host> {
    * @return the same number in all processes
    */
   public long fingerprint() {
-    long hash = copies;
+    long hash = replicas;
     for (int host : slots) {
       hash = Murmur3.hash64(hash * 31 + host);
     }
@@ -220,8 +225,8 @@ public final class PartitionTable implements Placement<Host> {
     return "PartitionTable["
         + partitions()
         + " partitions, "
-        + copies
-        + " copies, "
+        + replicas
+        + " replicas, "
         + hosts.size()
         + " hosts]";
   }

@@ -8,7 +8,7 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * How many copies each host should hold: its share by weight, within what its zone may hold.
+ * How many replicas each host should hold: its share by weight, within what its zone may hold.
  *
  * <p>Copies of one partition are spread over the zones, so a zone with much weight cannot have its
  * full share. What it cannot take is divided among the others.
@@ -19,19 +19,19 @@ final class Quotas {
 
   private final double[] weights;
   private final int partitions;
-  private final int copies;
+  private final int replicas;
 
   /** The zone of each host, as a number from 0. */
   final int[] zones;
 
-  /** How many copies of one partition a zone may hold. */
+  /** How many replicas of one partition a zone may hold. */
   final int zoneLimit;
 
   private final int zoneCount;
 
-  Quotas(List<Host> hosts, int partitions, int copies) {
+  Quotas(List<Host> hosts, int partitions, int replicas) {
     this.partitions = partitions;
-    this.copies = copies;
+    this.replicas = replicas;
     weights = hosts.stream().mapToDouble(Host::weight).toArray();
     TreeMap<String, Integer> numbers = new TreeMap<>();
     hosts.forEach(host -> numbers.put(host.zone(), 0));
@@ -39,13 +39,13 @@ final class Quotas {
     zones = hosts.stream().mapToInt(host -> numbers.get(host.zone())).toArray();
     zoneCount = numbers.size();
     int limit = 1;
-    while (IntStream.of(zoneCaps(limit)).sum() < partitions * copies) {
+    while (IntStream.of(zoneCaps(limit)).sum() < partitions * replicas) {
       limit++;
     }
     zoneLimit = limit;
   }
 
-  /** Returns how many copies each zone can hold if it may hold so many of one partition. */
+  /** Returns how many replicas each zone can hold if it may hold so many of one partition. */
   private int[] zoneCaps(int limit) {
     int[] caps = new int[zoneCount];
     for (int host = 0; host < zones.length; host++) {
@@ -56,9 +56,9 @@ final class Quotas {
   }
 
   /**
-   * Returns the quotas, which add up to all copies.
+   * Returns the quotas, which add up to all replicas.
    *
-   * @param held how many copies each host holds now: where rounding leaves a choice, it stays
+   * @param held how many replicas each host holds now: where rounding leaves a choice, it stays
    */
   int[] compute(int[] held) {
     int[] caps = zoneCaps(zoneLimit);
@@ -66,7 +66,7 @@ final class Quotas {
     for (int host = 0; host < zones.length; host++) {
       heldByZone[zones[host]] += held[host];
     }
-    int total = partitions * copies;
+    int total = partitions * replicas;
     int[] zoneQuotas = round(zoneShares(caps, total), total, caps, heldByZone);
     int[] quotas = new int[zones.length];
     for (int zone = 0; zone < zoneCount; zone++) {
@@ -88,7 +88,7 @@ final class Quotas {
     return Math.min(partitions, level * weights[host]);
   }
 
-  /** Returns the copies per weight at which the hosts hold the given number of them. */
+  /** Returns the replicas per weight at which the hosts hold the given number of them. */
   private double level(int[] hosts, int total) {
     return bisect(total, level -> IntStream.of(hosts).mapToDouble(i -> share(i, level)).sum());
   }

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  *   <tr><th>offset</th><th>bytes</th><th>field</th></tr>
  *   <tr><td>0</td><td>1</td><td>flags: 1 tombstone, 2 expires</td></tr>
  *   <tr><td>1</td><td>8</td><td>hybrid timestamp</td></tr>
- *   <tr><td>9</td><td>8</td><td>actor: the node and its life</td></tr>
+ *   <tr><td>9</td><td>8</td><td>actor: the node and its incarnation</td></tr>
  *   <tr><td>17</td><td>0 or 8</td><td>milliseconds since 1970 at which the value expires</td></tr>
  *   <tr><td>17 or 25</td><td></td><td>value</td></tr>
  * </table>
  */
-public class LastWriteWins implements ConflictRules {
+public final class LastWriteWins implements ConflictRules {
   /** Means that a value does not expire. */
   public static final long NEVER = Long.MAX_VALUE;
 
@@ -43,7 +43,7 @@ public class LastWriteWins implements ConflictRules {
    * Returns a cell with a value.
    *
    * @param timestamp the hybrid timestamp
-   * @param actor the node and its life
+   * @param actor the node and its incarnation
    * @param value copied
    * @param expiresAtMillis milliseconds since 1970, or {@link #NEVER}
    * @return the cell
@@ -65,7 +65,7 @@ public class LastWriteWins implements ConflictRules {
    * Returns a cell that marks a deletion.
    *
    * @param timestamp the hybrid timestamp
-   * @param actor the node and its life
+   * @param actor the node and its incarnation
    * @return the cell
    */
   public static byte[] tombstone(long timestamp, long actor) {
@@ -109,7 +109,7 @@ public class LastWriteWins implements ConflictRules {
    * Returns the actor of a cell.
    *
    * @param cell the cell
-   * @return the node and its life
+   * @return the node and its incarnation
    */
   public static long actorOf(byte[] cell) {
     return (long) LONGS.get(cell, ACTOR_OFFSET);

@@ -47,7 +47,7 @@ public final class SiblingSet {
   /**
    * What is known of one actor's writes.
    *
-   * @param actor the node and its life
+   * @param actor the node and its incarnation
    * @param last the number of the last write
    * @param values the values that are left, newest first
    */
@@ -102,7 +102,7 @@ public final class SiblingSet {
    * Returns the set after a write.
    *
    * @param context what the writer has read; its values are overwritten
-   * @param actor the node that accepts the write, and its life
+   * @param actor the node that accepts the write, and its incarnation
    * @param value the new value
    * @return the new set
    */

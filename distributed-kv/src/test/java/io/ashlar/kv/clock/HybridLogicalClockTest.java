@@ -41,7 +41,7 @@ class HybridLogicalClockTest {
   }
 
   @Test
-  void timestampFromTheFutureIsRefusedAndDoesNotMoveTheClock() {
+  void timestampFromTheFutureIsRejectedAndDoesNotMoveTheClock() {
     assertThat(clock.observe(timestamp(1_000 + HOUR, 0))).isFalse();
     assertThat(clock.observe(timestamp(1_501, 0))).isFalse();
     assertThat(clock.next()).isEqualTo(timestamp(1_000, 0));
@@ -105,7 +105,7 @@ class HybridLogicalClockTest {
   }
 
   @Test
-  void argumentsOutOfRangeAreRefused() {
+  void argumentsOutOfRangeAreRejected() {
     assertThatThrownBy(() -> timestamp(0, 65_536)).hasMessageContaining("counter=65536");
     assertThatThrownBy(() -> new HybridLogicalClock(wall, Duration.ofMillis(-1)))
         .hasMessageContaining("maxSkew=PT-0.001S");

@@ -38,7 +38,7 @@ class PartitionTableTest {
     for (int partition = 0; partition < 64; partition++) {
       assertThat(table.hosts(partition)).hasSize(3).doesNotHaveDuplicates();
     }
-    assertThat(table).hasToString("PartitionTable[64 partitions, 3 copies, 5 hosts]");
+    assertThat(table).hasToString("PartitionTable[64 partitions, 3 replicas, 5 hosts]");
   }
 
   @Test
@@ -129,7 +129,7 @@ class PartitionTableTest {
     return new Host("node" + number, ZONES.get(number % 3), 1 << random.nextInt(3));
   }
 
-  /** With three copies in three zones, each zone has one copy of everything. */
+  /** With three replicas in three zones, each zone has one copy of everything. */
   private static Map<String, Double> dueCopies(List<Host> hosts, int partitions) {
     Map<String, Double> weights = new HashMap<>();
     hosts.forEach(host -> weights.merge(host.zone(), host.weight(), Double::sum));
@@ -168,38 +168,40 @@ class PartitionTableTest {
     }
   }
 
-  /** Any hosts, zones and weights: zones of one host, more copies than zones, hosts of weight 0. */
+  /**
+   * Any hosts, zones and weights: zones of one host, more replicas than zones, hosts of weight 0.
+   */
   @Seeds(200)
   void keepsItsGuaranteesForAnyHosts(SeededRandom random) {
-    int copies = 1 + random.nextInt(4);
+    int replicas = 1 + random.nextInt(4);
     List<Host> hosts = new ArrayList<>();
     int named = 0;
-    while (named < copies + random.nextInt(4)) {
+    while (named < replicas + random.nextInt(4)) {
       hosts.add(new Host("node" + named++, "zone" + random.nextInt(4), 1 + random.nextInt(5)));
     }
-    PartitionTable table = PartitionTable.of(hosts, 32, copies);
+    PartitionTable table = PartitionTable.of(hosts, 32, replicas);
     for (int change = 0; change < 10; change++) {
-      if (hosts.size() > copies + 1 && random.nextBoolean()) {
+      if (hosts.size() > replicas + 1 && random.nextBoolean()) {
         hosts.remove(random.nextInt(hosts.size()));
       } else {
         double weight = random.nextInt(4) == 0 ? 0 : 1 + random.nextInt(5);
         hosts.add(new Host("node" + named++, "zone" + random.nextInt(4), weight));
       }
-      if (hosts.stream().filter(host -> host.weight() > 0).count() < copies) {
+      if (hosts.stream().filter(host -> host.weight() > 0).count() < replicas) {
         break;
       }
       table = table.with(hosts);
       for (int partition = 0; partition < 32; partition++) {
-        assertThat(table.hosts(partition)).hasSize(copies).doesNotHaveDuplicates();
+        assertThat(table.hosts(partition)).hasSize(replicas).doesNotHaveDuplicates();
         assertThat(table.hosts(partition)).allMatch(host -> host.weight() > 0);
       }
     }
   }
 
   @Test
-  void argumentsOutOfRangeAreRefused() {
+  void argumentsOutOfRangeAreRejected() {
     assertThatThrownBy(() -> PartitionTable.of(plainHosts(2), 16, 3))
-        .hasMessageContaining("copies=3");
+        .hasMessageContaining("replicas=3");
     assertThatThrownBy(() -> PartitionTable.of(plainHosts(2), 0, 1))
         .hasMessageContaining("partitions=0");
     assertThatThrownBy(() -> PartitionTable.of(List.of(Host.of("a"), Host.of("a")), 16, 1))

@@ -67,7 +67,7 @@ class LastWriteWinsTest {
   }
 
   @Test
-  void malformedCellsAreRefused() {
+  void malformedCellsAreRejected() {
     rules.check(LastWriteWins.tombstone(1, 1));
     assertThatThrownBy(() -> rules.check(new byte[0])).isInstanceOf(CodecException.class);
     assertThatThrownBy(() -> rules.check(new byte[16])).hasMessageContaining("16 bytes");

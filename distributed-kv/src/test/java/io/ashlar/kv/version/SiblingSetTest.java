@@ -117,13 +117,13 @@ class SiblingSetTest {
   }
 
   @Seeds(20)
-  void damagedBytesAreReportedOrGiveAnotherSet(SeededRandom random) {
+  void corruptBytesAreReportedOrGiveAnotherSet(SeededRandom random) {
     byte[] cell = write(first(A, "value"), SiblingSet.EMPTY, B, "other").encode();
     for (int i = 0; i < 500; i++) {
-      byte[] damaged = Arrays.copyOf(cell, 1 + random.nextInt(cell.length + 2));
-      damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+      byte[] corrupt = Arrays.copyOf(cell, 1 + random.nextInt(cell.length + 2));
+      corrupt[random.nextInt(corrupt.length)] = (byte) random.nextInt();
       try {
-        SiblingSet decoded = SiblingSet.decode(damaged);
+        SiblingSet decoded = SiblingSet.decode(corrupt);
         assertThat(SiblingSet.decode(decoded.encode()).encode()).isEqualTo(decoded.encode());
       } catch (CodecException expected) {
         assertThat(expected).hasMessageMatching(".+");
@@ -132,7 +132,7 @@ class SiblingSetTest {
   }
 
   @Test
-  void malformedSetsAreRefused() {
+  void malformedSetsAreRejected() {
     assertThatThrownBy(() -> SiblingSet.decode(new byte[] {9})).hasMessageContaining("count=9");
     assertThatThrownBy(() -> SiblingSet.decode(new byte[] {0, 0}))
         .hasMessageContaining("1 bytes are left");

@@ -30,7 +30,7 @@ class SiblingsTest {
   }
 
   @Test
-  void malformedCellsAreRefused() {
+  void malformedCellsAreRejected() {
     rules.check(one);
     assertThatThrownBy(() -> rules.check(new byte[] {3})).isInstanceOf(CodecException.class);
   }

@@ -7,8 +7,8 @@ import java.util.List;
  * Figure 2).
  *
  * <p>A follower confirms entries when its disk holds them. Requests of one turn share one
- * confirmation. A heartbeat is answered at once with what is durable by then, so that a busy disk
- * does not look like a lost follower.
+ * confirmation. A heartbeat is answered immediately with what is durable by then, so that a busy
+ * disk does not look like a lost follower.
  */
 final class Acceptance {
   private final MemberState state;
@@ -28,7 +28,7 @@ final class Acceptance {
     this.state = state;
   }
 
-  /** Accepts entries that follow an entry which this member has, and refuses all others. */
+  /** Accepts entries that follow an entry which this member has, and rejects all others. */
   void onAppend(AppendRequest request) {
     if (!acceptsLeader(request)) {
       return;
@@ -39,7 +39,7 @@ final class Acceptance {
       confirm(request.term(), state.commitIndex(), request.round(), false);
       return;
     } else if (state.log.termAt(previous) != request.previousTerm()) {
-      refuse(request);
+      reject(request);
       return;
     }
     append(request.entries());
@@ -53,7 +53,7 @@ final class Acceptance {
   /** Recognizes the sender as leader, unless its term is over (paper, section 5.1). */
   private boolean acceptsLeader(Message message) {
     if (message.term() < state.term()) {
-      // The answer carries the newer term, so the old leader resigns.
+      // The response carries the newer term, so the old leader resigns.
       state.send(new AppendResponse(state.self(), message.from(), state.term(), false, 0, 0, 0, 0));
       return false;
     } else if (message.term() == state.term()
@@ -74,10 +74,11 @@ final class Acceptance {
   }
 
   /**
-   * Refuses entries and names the last place where both logs can agree. The leader's log has older
-   * terms before it, this one may have, too; so one answer skips a whole term (end of section 5.3).
+   * Rejects entries and names the last place where both logs can agree. The leader's log has older
+   * terms before it, this one may have, too; so one response skips a whole term (end of section
+   * 5.3).
    */
-  private void refuse(AppendRequest request) {
+  private void reject(AppendRequest request) {
     long hint = state.log.lastWithTermAtMost(request.previousIndex(), request.previousTerm());
     state.send(
         new AppendResponse(

@@ -9,9 +9,9 @@ package io.ashlar.raft.core;
  * @param term the follower's term
  * @param accepted whether the follower has the entry before the request's entries
  * @param index if accepted, the index up to which the follower's disk holds the leader's log; if
- *     refused, the request's {@code previousIndex}
- * @param hintIndex if refused, the last index at which both logs can agree
- * @param hintTerm if refused, the term of the follower's entry at that index
+ *     rejected, the request's {@code previousIndex}
+ * @param hintIndex if rejected, the last index at which both logs can agree
+ * @param hintTerm if rejected, the term of the follower's entry at that index
  * @param round the round of the request
  */
 public record AppendResponse(

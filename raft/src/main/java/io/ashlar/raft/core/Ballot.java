@@ -3,7 +3,7 @@ package io.ashlar.raft.core;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The answers to one candidacy (paper, section 5.2). A member that answers twice counts once. */
+/** The responses to one candidacy (paper, section 5.2). A member that answers twice counts once. */
 final class Ballot {
   private final @Nullable VoteDecision[] decisions;
   private final int quorum;
@@ -17,7 +17,7 @@ final class Ballot {
     Arrays.fill(decisions, null);
   }
 
-  /** Records an answer. A vote once given stays, even if a late refusal arrives. */
+  /** Records a response. A vote once given stays, even if a late rejection arrives. */
   void record(int member, VoteDecision decision) {
     if (decisions[member] != VoteDecision.GRANTED) {
       decisions[member] = decision;

@@ -72,24 +72,122 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with other times.
+   * Returns these settings with another shortest election timeout.
    *
-   * @param minElection the shortest time without a leader, in ticks
-   * @param maxElection the longest time without a leader, in ticks
-   * @param heartbeat the time between two heartbeats, in ticks
+   * @param ticks between the heartbeat interval and the longest timeout
    * @return the changed settings
    */
-  public CoreOptions withTicks(int minElection, int maxElection, int heartbeat) {
+  public CoreOptions withMinElectionTicks(int ticks) {
     return new CoreOptions(
         self,
         members,
-        minElection,
-        maxElection,
-        heartbeat,
+        ticks,
+        maxElectionTicks,
+        heartbeatTicks,
         maxDiskTicks,
         maxBatchBytes,
         maxInflightEntries,
         maxInflightBytes,
+        maxUncommittedBytes);
+  }
+
+  /**
+   * Returns these settings with another longest election timeout.
+   *
+   * @param ticks above the shortest timeout
+   * @return the changed settings
+   */
+  public CoreOptions withMaxElectionTicks(int ticks) {
+    return new CoreOptions(
+        self,
+        members,
+        minElectionTicks,
+        ticks,
+        heartbeatTicks,
+        maxDiskTicks,
+        maxBatchBytes,
+        maxInflightEntries,
+        maxInflightBytes,
+        maxUncommittedBytes);
+  }
+
+  /**
+   * Returns these settings with another heartbeat interval.
+   *
+   * @param ticks at least 1, and below the shortest election timeout
+   * @return the changed settings
+   */
+  public CoreOptions withHeartbeatTicks(int ticks) {
+    return new CoreOptions(
+        self,
+        members,
+        minElectionTicks,
+        maxElectionTicks,
+        ticks,
+        maxDiskTicks,
+        maxBatchBytes,
+        maxInflightEntries,
+        maxInflightBytes,
+        maxUncommittedBytes);
+  }
+
+  /**
+   * Returns these settings with another size of the entries of one request.
+   *
+   * @param bytes at least 1
+   * @return the changed settings
+   */
+  public CoreOptions withMaxBatchBytes(int bytes) {
+    return new CoreOptions(
+        self,
+        members,
+        minElectionTicks,
+        maxElectionTicks,
+        heartbeatTicks,
+        maxDiskTicks,
+        bytes,
+        maxInflightEntries,
+        maxInflightBytes,
+        maxUncommittedBytes);
+  }
+
+  /**
+   * Returns these settings with another number of entries in flight to one follower.
+   *
+   * @param entries at least 1
+   * @return the changed settings
+   */
+  public CoreOptions withMaxInflightEntries(int entries) {
+    return new CoreOptions(
+        self,
+        members,
+        minElectionTicks,
+        maxElectionTicks,
+        heartbeatTicks,
+        maxDiskTicks,
+        maxBatchBytes,
+        entries,
+        maxInflightBytes,
+        maxUncommittedBytes);
+  }
+
+  /**
+   * Returns these settings with another size of the entries in flight to one follower.
+   *
+   * @param bytes at least 1
+   * @return the changed settings
+   */
+  public CoreOptions withMaxInflightBytes(long bytes) {
+    return new CoreOptions(
+        self,
+        members,
+        minElectionTicks,
+        maxElectionTicks,
+        heartbeatTicks,
+        maxDiskTicks,
+        maxBatchBytes,
+        maxInflightEntries,
+        bytes,
         maxUncommittedBytes);
   }
 
@@ -110,28 +208,6 @@ public record CoreOptions(
         maxBatchBytes,
         maxInflightEntries,
         maxInflightBytes,
-        maxUncommittedBytes);
-  }
-
-  /**
-   * Returns these settings with other limits for what is on its way to one follower.
-   *
-   * @param batchBytes the largest sum of entries in one message
-   * @param entries how many entries may be in flight
-   * @param bytes how many bytes may be in flight
-   * @return the changed settings
-   */
-  public CoreOptions withWindow(int batchBytes, int entries, long bytes) {
-    return new CoreOptions(
-        self,
-        members,
-        minElectionTicks,
-        maxElectionTicks,
-        heartbeatTicks,
-        maxDiskTicks,
-        batchBytes,
-        entries,
-        bytes,
         maxUncommittedBytes);
   }
 

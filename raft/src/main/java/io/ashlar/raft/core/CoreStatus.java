@@ -22,4 +22,4 @@ public record CoreStatus(
     long commitIndex,
     long lastIndex,
     long durableIndex,
-    List<PeerStatus> peers) {}
+    List<MemberStatus> peers) {}

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * still differ, because each adds its own share of the range.
  *
  * <p>Only three events restart the timer: a message of the present leader, a vote given to another
- * member, and a candidacy of this member (paper, Figure 2). A refused candidate must not restart
+ * member, and a candidacy of this member (paper, Figure 2). A rejected candidate must not restart
  * it. Otherwise a member that can never win could keep the others from trying.
  */
 final class ElectionTimer {

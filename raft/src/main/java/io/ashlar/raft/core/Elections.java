@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
  * How members choose a leader (paper, section 5.2; thesis, chapter 3).
  *
  * <p>A member that hears no leader first asks whether it would win: the pre-vote (thesis, section
- * 9.6). Only with a majority of such answers does it begin a new term, vote for itself and ask for
- * real votes. So a member behind a broken link raises no terms, and cannot depose a leader when it
- * comes back.
+ * 9.6). Only with a majority of such responses does it begin a new term, vote for itself and ask
+ * for real votes. So a member behind a broken link raises no terms, and cannot depose a leader when
+ * it comes back.
  *
  * <p>Two leaders in one term are impossible, because a majority must vote, each member votes once
  * in a term, and its disk remembers the vote.
@@ -93,7 +93,8 @@ final class Elections {
     } else if (granted) {
       state.voteFor(request.from());
     }
-    // A refusal carries this member's own term, also in a pre-vote. Without it, a candidate with a
+    // A rejection carries this member's own term, also in a pre-vote. Without it, a candidate with
+    // a
     // longer log and an older term would never learn why it cannot win.
     long term = granted ? request.term() : state.term();
     state.send(new VoteResponse(state.self(), request.from(), term, decision, request.preVote()));
@@ -148,7 +149,7 @@ final class Elections {
         || (request.lastTerm() == lastTerm && request.lastIndex() >= state.log.lastIndex());
   }
 
-  /** Counts an answer to this member's present question, and to no other one. */
+  /** Counts a response to this member's present question, and to no other one. */
   void onResponse(VoteResponse response) {
     if (!response.granted()) {
       if (response.term() > state.term()) {

@@ -5,7 +5,7 @@ package io.ashlar.raft.core;
  *
  * <p>Members are numbered from 1 to n, in the order of their sorted names. Every message carries
  * the term of its sender, because terms are Raft's logical clock (paper, section 5.1): a member
- * that sees a newer term adopts it, and a member that receives an older one refuses.
+ * that sees a newer term adopts it, and a member that receives an older one rejects.
  */
 public sealed interface Message
     permits VoteRequest,

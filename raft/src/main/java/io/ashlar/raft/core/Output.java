@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * itself, also for an output that has such messages and no write.
  *
  * @param persist what to write, null if nothing has changed
- * @param messages what may leave at once
+ * @param messages what may leave immediately
  * @param messagesAfterPersist what leaves when all writes up to now are durable
  * @param committed entries for the state machine, in order; each is committed and on this member's
  *     disk
- * @param reads reads that were confirmed or refused
+ * @param reads reads that were confirmed or rejected
  * @param roleChanges changes of role, term or leader, oldest first
  */
 public record Output(

@@ -5,13 +5,13 @@ package io.ashlar.raft.core;
  * paper's Figure 2, and what is on its way.
  *
  * <p>A leader first has to find out where the follower's log ends. Until then it sends one request
- * at a time. Afterwards it sends without waiting for answers, as far as the window allows (thesis,
- * section 10.2.2). The window needs no list of requests: what is in flight lies between match and
- * next. When a request is lost, the next one or the next heartbeat is refused, and the leader
- * returns to the last entry that both have.
+ * at a time. Afterwards it sends without waiting for responses, as far as the window allows
+ * (thesis, section 10.2.2). The window needs no list of requests: what is in flight lies between
+ * match and next. When a request is lost, the next one or the next heartbeat is rejected, and the
+ * leader returns to the last entry that both have.
  *
- * <p>One lost request makes the follower refuse everything that was sent after it. Only the first
- * of these refusals counts: the others answer requests of an earlier round. Otherwise each would
+ * <p>One lost request makes the follower reject everything that was sent after it. Only the first
+ * of these rejections counts: the others answer requests of an earlier round. Otherwise each would
  * cause a new stream of entries, and a network that changes the order of messages would be flooded.
  * The window is small after a loss and doubles with each confirmation, as in TCP.
  */
@@ -36,7 +36,7 @@ final class PeerProgress {
   private long inflightBytes;
   private int window;
 
-  /** Refusals of requests before this round are answered already. */
+  /** Rejections of requests before this round are answered already. */
   private long firstRound;
 
   /** Whether a probe is on its way. */
@@ -69,7 +69,7 @@ final class PeerProgress {
     return answeredAt;
   }
 
-  void onAnswer(long now) {
+  void onResponse(long now) {
     answeredAt = now;
   }
 
@@ -78,7 +78,7 @@ final class PeerProgress {
     return next <= log.startIndex();
   }
 
-  /** Returns whether to send the snapshot, again if there was no answer for a while. */
+  /** Returns whether to send the snapshot, again if there was no response for a while. */
   boolean startsSnapshot(long now) {
     if (now - options.maxElectionTicks() < sentSnapshotAt) {
       return false;
@@ -124,7 +124,7 @@ final class PeerProgress {
     return sentRound < round;
   }
 
-  /** The follower holds the leader's log up to an index. Late answers change nothing. */
+  /** The follower holds the leader's log up to an index. Late responses change nothing. */
   void onAccepted(long index) {
     if (index > match) {
       window = (int) Math.min(2L * window, options.maxInflightEntries());
@@ -145,7 +145,7 @@ final class PeerProgress {
    * The follower lacks the entry before a request. The leader continues at the last place where
    * both logs can agree by their terms, and never before what the follower has confirmed.
    */
-  void onRefused(AppendResponse response) {
+  void onRejected(AppendResponse response) {
     if (response.index() <= match || response.round() < firstRound) {
       return;
     }

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * core.step(message);                            // or tick(), propose(...), onPersisted(...)
  * while (core.hasOutput()) {
  *   Output output = core.drain();
- *   output.messages().forEach(network::send);    // at once
+ *   output.messages().forEach(network::send);    // immediately
  *   log.write(output.persist(), () -> {          // in another thread, first in, first out
  *     output.messagesAfterPersist().forEach(network::send);
  *     core.onPersisted(output.persist().number());
@@ -140,9 +140,9 @@ public final class RaftCore {
 
   /**
    * Asks for the index that the state machine must have applied before it may answer a linearizable
-   * read. The answer comes in {@link Output#reads}, on leaders and followers alike.
+   * read. The response comes in {@link Output#reads}, on leaders and followers alike.
    *
-   * @param ticket returned with the answer
+   * @param ticket returned with the response
    */
   public void readIndex(long ticket) {
     reads.add(ticket);
@@ -294,11 +294,11 @@ public final class RaftCore {
    * @return a copy
    */
   public CoreStatus status() {
-    List<PeerStatus> peers = new ArrayList<>();
+    List<MemberStatus> peers = new ArrayList<>();
     for (int member = 1; member <= state.options.members(); member++) {
       if (member != state.self()) {
         peers.add(
-            new PeerStatus(
+            new MemberStatus(
                 member,
                 state.silentTicks(member),
                 state.isLeader() ? replication.matchIndex(member) : 0,

@@ -7,6 +7,6 @@ package io.ashlar.raft.core;
  * @param from the follower
  * @param to the leader
  * @param term the follower's term
- * @param batch identifies the reads that wait for the answer
+ * @param batch identifies the reads that wait for the response
  */
 public record ReadIndexRequest(int from, int to, long term, long batch) implements Message {}

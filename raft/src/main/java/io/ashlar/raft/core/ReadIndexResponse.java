@@ -1,13 +1,13 @@
 package io.ashlar.raft.core;
 
 /**
- * The leader's answer to a {@link ReadIndexRequest}.
+ * The leader's response to a {@link ReadIndexRequest}.
  *
  * @param from the leader
  * @param to the follower
  * @param term the leader's term
  * @param batch the batch of the request
- * @param index the index that the follower must have applied, or {@link ReadReady#REFUSED}
+ * @param index the index that the follower must have applied, or {@link ReadReady#REJECTED}
  */
 public record ReadIndexResponse(int from, int to, long term, long batch, long index)
     implements Message {}

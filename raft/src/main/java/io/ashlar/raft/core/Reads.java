@@ -32,7 +32,7 @@ final class Reads {
   /** The newest round with reads. */
   private long asked;
 
-  /** Starts anywhere, so that late answers to an earlier life of this member match nothing. */
+  /** Starts anywhere, so that late responses to an earlier life of this member match nothing. */
   private long lastBatch;
 
   /** Reads with a common fate. */
@@ -74,7 +74,7 @@ final class Reads {
     if (state.isLeader()) {
       unasked.add(batch);
     } else {
-      answer(batch, ReadReady.REFUSED);
+      respond(batch, ReadReady.REJECTED);
     }
   }
 
@@ -83,7 +83,7 @@ final class Reads {
     for (Batch batch : waiting) {
       if (batch.number == response.batch() && batch.member == state.self()) {
         waiting.remove(batch);
-        answer(batch, response.index());
+        respond(batch, response.index());
         return;
       }
     }
@@ -102,11 +102,11 @@ final class Reads {
     long agreed = quorum.agreed(confirmed);
     while (!waiting.isEmpty() && waiting.element().round <= agreed) {
       Batch batch = waiting.remove();
-      answer(batch, batch.index);
+      respond(batch, batch.index);
     }
   }
 
-  private void answer(Batch batch, long index) {
+  private void respond(Batch batch, long index) {
     if (batch.member != state.self()) {
       state.send(
           new ReadIndexResponse(state.self(), batch.member, state.term(), batch.number, index));
@@ -122,11 +122,11 @@ final class Reads {
   }
 
   void tick() {
-    // The question or its answer may be lost.
+    // The question or its response may be lost.
     if (!state.isLeader()
         && !waiting.isEmpty()
         && state.now() - waiting.element().since > state.options.maxElectionTicks()) {
-      refuseAll(waiting);
+      rejectAll(waiting);
     }
   }
 
@@ -142,7 +142,7 @@ final class Reads {
    * @return the newest round with reads, which each follower must receive
    */
   long endTurn() {
-    refuseThoseOfOldTerms();
+    rejectThoseOfOldTerms();
     if (count > 0) {
       Batch batch = new Batch(state.self(), ++lastBatch, Arrays.copyOf(tickets, count), state);
       count = 0;
@@ -165,7 +165,7 @@ final class Reads {
     if (state.isLeader()) {
       unasked.add(batch);
     } else if (state.leader() == 0) {
-      answer(batch, ReadReady.REFUSED);
+      respond(batch, ReadReady.REJECTED);
     } else {
       waiting.add(batch);
       state.send(new ReadIndexRequest(state.self(), state.leader(), state.term(), batch.number));
@@ -173,12 +173,12 @@ final class Reads {
   }
 
   /** Reads end with the term in which they began, or with the leader's office. */
-  private void refuseThoseOfOldTerms() {
+  private void rejectThoseOfOldTerms() {
     if (!waiting.isEmpty() && isOver(waiting.element())) {
-      refuseAll(waiting);
+      rejectAll(waiting);
     }
     if (!unasked.isEmpty() && isOver(unasked.element())) {
-      refuseAll(unasked);
+      rejectAll(unasked);
     }
   }
 
@@ -186,9 +186,9 @@ final class Reads {
     return batch.term != state.term() || state.leader() == 0;
   }
 
-  private void refuseAll(Deque<Batch> batches) {
+  private void rejectAll(Deque<Batch> batches) {
     while (!batches.isEmpty()) {
-      answer(batches.remove(), ReadReady.REFUSED);
+      respond(batches.remove(), ReadReady.REJECTED);
     }
   }
 }

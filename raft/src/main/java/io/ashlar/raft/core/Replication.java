@@ -109,8 +109,8 @@ final class Replication {
   /**
    * Returns whether a majority has answered within the longest election timeout (thesis, section
    * 6.2). Clients of a leader without a majority would wait in vain, while the others may have
-   * elected another one. Only answers to this leader count: a member may be able to send and not to
-   * receive.
+   * elected another one. Only responses to this leader count: a member may be able to send and not
+   * to receive.
    */
   private boolean hearsMajority() {
     int heard = 1;
@@ -122,12 +122,12 @@ final class Replication {
 
   void onResponse(AppendResponse response) {
     PeerProgress peer = peer(response.from());
-    peer.onAnswer(state.now());
+    peer.onResponse(state.now());
     if (response.accepted()) {
       peer.onAccepted(response.index());
       advanceCommit();
     } else {
-      peer.onRefused(response);
+      peer.onRejected(response);
     }
     pending |= peer.canSend() || peer.needsSnapshot();
   }

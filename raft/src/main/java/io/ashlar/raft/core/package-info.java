@@ -28,7 +28,7 @@
  * <p>An entry is a command with its index, which is its place in the log, and the term of the
  * leader that created it. Only the leader adds entries, and it never changes those that it has
  * (section 5.3). It sends them together with index and term of the entry before. A follower without
- * that entry refuses them. The leader then goes back until it finds an entry that both have, and
+ * that entry rejects them. The leader then goes back until it finds an entry that both have, and
  * replaces what follows it.
  *
  * <p>A leader creates only one entry for an index, and each follower has compared the entry before.
@@ -49,7 +49,7 @@
  * <p>Why can it not be lost? Members vote only for candidates whose log is at least as new as their
  * own (section 5.4.1): the last entry has a newer term, or the same term and at least the same
  * index. A majority has the committed entry, a majority must vote, and the member that is in both
- * refuses every candidate without the entry. So each later leader has it.
+ * rejects every candidate without the entry. So each later leader has it.
  *
  * <p>This argument needs one more rule (section 5.4.2). An entry of an <i>older</i> term may be on
  * a majority of disks, and a candidate without it can still win, if the last entry of its log has a
@@ -67,7 +67,7 @@
  *
  * <p>All of this relies on what members have said: "I voted for you", "I have entry 7". A member
  * that forgets its word in a power loss can elect a second leader or lose an entry. So messages
- * come in two classes: those that may leave at once, and those that wait for the disk (section
+ * come in two classes: those that may leave immediately, and those that wait for the disk (section
  * 5.1). The core continues while the disk works.
  *
  * <h2>Snapshots</h2>
@@ -90,7 +90,7 @@
  * <p>The basic algorithm is safe in every network, but some networks keep it from making progress.
  * A member that hears no leader, while the others do, would raise the term again and again. So a
  * member first asks whether it would win, in a pre-vote (thesis, section 9.6), and members that
- * hear a leader refuse (section 4.2.3). A leader that no majority answers resigns (section 6.2),
+ * hear a leader reject (section 4.2.3). A leader that no majority answers resigns (section 6.2),
  * and so does one whose disk hangs.
  *
  * <p>When a leader's process dies, its connections break, and all followers notice it at the same
@@ -127,7 +127,7 @@
  *     <td>{@code Replication.advanceCommit}</td><td>5.4.2</td></tr>
  * <tr><td>Nothing is said before it is durable</td><td>{@code MemberState}, {@code DiskProgress}</td>
  *     <td>5.1; thesis, 10.2.1</td></tr>
- * <tr><td>A leader sends without waiting for answers</td><td>{@code PeerProgress}</td>
+ * <tr><td>A leader sends without waiting for responses</td><td>{@code PeerProgress}</td>
  *     <td>thesis, 10.2.2</td></tr>
  * <tr><td>A snapshot replaces old entries</td><td>{@code Acceptance.onSnapshot}</td><td>7</td></tr>
  * <tr><td>Reads ask a majority and write nothing</td><td>{@code Reads}</td><td>thesis, 6.4</td></tr>

@@ -33,9 +33,12 @@ final class Ambush {
     COMMITS
   }
 
-  private static final int LONGEST_DELAY_NANOS = 20_000_000;
-  private static final int LONGEST_OUTAGE_MILLIS = 400;
-  private static final int LONGEST_SILENCE_MILLIS = 1_000;
+  /** Each crash causes an election, which would otherwise cause the next crash indefinitely. */
+  private static final int MAX_CRASHES = 16;
+
+  private static final int MAX_DELAY_NANOS = 20_000_000;
+  private static final int MAX_OUTAGE_MILLIS = 400;
+  private static final int MAX_SILENCE_MILLIS = 1_000;
 
   private final Simulation simulation;
   private final SeededRandom random;
@@ -47,6 +50,7 @@ final class Ambush {
   private final boolean silencesLeaders;
   private final Set<SimulatedNode> silenced = new HashSet<>();
   private boolean over;
+  private int crashes;
 
   Ambush(Simulation simulation) {
     this.simulation = simulation;
@@ -59,14 +63,14 @@ final class Ambush {
   /** Perhaps ends the life of a member soon. */
   void on(SimulatedNode node, Moment moment) {
     boolean leads = moment == Moment.LEADS || moment == Moment.COMMITS;
-    if (over) {
+    if (over || crashes >= MAX_CRASHES) {
       return;
     } else if (leads && silencesLeaders) {
       if (silencing.nextBoolean() && silenced.add(node)) {
         silence(node);
       }
     } else if (moment != Moment.COMMITS && rarity > 0 && random.nextInt(rarity) == 0) {
-      long delay = random.nextBoolean() ? 0 : random.nextInt(LONGEST_DELAY_NANOS);
+      long delay = random.nextBoolean() ? 0 : random.nextInt(MAX_DELAY_NANOS);
       schedule(() -> strike(node), delay);
     }
   }
@@ -74,9 +78,10 @@ final class Ambush {
   /** Crashes a member, unless another one is down already. */
   private void strike(SimulatedNode node) {
     if (!over && simulation.nodes().stream().allMatch(SimulatedNode::isUp)) {
+      crashes++;
       simulation.reached("a member crashed at a transition");
       node.crash(random.nextBoolean() ? CrashKind.POWER_LOSS : CrashKind.PROCESS_KILL);
-      schedule(node::restart, TimeUnit.MILLISECONDS.toNanos(random.nextInt(LONGEST_OUTAGE_MILLIS)));
+      schedule(node::restart, TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_OUTAGE_MILLIS)));
     }
   }
 
@@ -89,18 +94,19 @@ final class Ambush {
       }
     }
     Disturbance silence = simulation.network().partitionOneWay(List.of(node.name()), others);
-    int outage = silencing.nextInt(LONGEST_SILENCE_MILLIS);
+    int outage = silencing.nextInt(MAX_SILENCE_MILLIS);
     schedule(
         () -> {
-          silence.end();
-          silenced.remove(node);
           if (!over) {
+            crashes++;
             simulation.reached("a leader crashed before the others heard from it");
             node.crash(CrashKind.POWER_LOSS);
             schedule(node::restart, TimeUnit.MILLISECONDS.toNanos(outage));
           }
+          silence.end();
+          silenced.remove(node);
         },
-        silencing.nextInt(LONGEST_DELAY_NANOS));
+        silencing.nextInt(MAX_DELAY_NANOS));
   }
 
   private void schedule(Runnable task, long nanos) {

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  */
 final class Audit {
   private final Simulation simulation;
-  private final List<MemberRecord> members = new ArrayList<>();
+  private final List<AuditedMember> members = new ArrayList<>();
   private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
   private final Map<Long, Integer> leaders = new HashMap<>();
 
@@ -42,12 +42,14 @@ final class Audit {
   private final Map<Place, Long> written = new HashMap<>();
 
   private final LogDigest committed;
+  private final long maxUnappliedBytes;
   private final ObjIntConsumer<Moment> onMoment;
 
   /** The term in which each entry was first known to be committed, from the start of the log on. */
   private long[] committedIn = new long[256];
 
   private long[] results = new long[256];
+  private long[] commands = new long[256];
   private long lastResult;
   private long requests;
   private long requestBytes;
@@ -59,17 +61,23 @@ final class Audit {
    *
    * @param onMoment receives the moments after which a crash is most revealing, with the member
    */
-  Audit(Simulation simulation, int members, StoredState initial, ObjIntConsumer<Moment> onMoment) {
+  Audit(
+      Simulation simulation,
+      int members,
+      StoredState initial,
+      long maxUnappliedBytes,
+      ObjIntConsumer<Moment> onMoment) {
+    this.maxUnappliedBytes = maxUnappliedBytes;
     this.simulation = simulation;
     this.onMoment = onMoment;
     this.committed = new LogDigest(initial.snapshotIndex());
     this.lastResult = initial.snapshotIndex();
     for (int member = 1; member <= members; member++) {
-      this.members.add(new MemberRecord(member, initial, committed));
+      this.members.add(new AuditedMember(member, initial, committed));
     }
   }
 
-  private MemberRecord member(int number) {
+  private AuditedMember member(int number) {
     return members.get(number - 1);
   }
 
@@ -83,7 +91,7 @@ final class Audit {
 
   /** A member has read its disk. */
   void started(int number, StoredState stored) {
-    MemberRecord member = member(number);
+    AuditedMember member = member(number);
     require(
         Invariant.DURABLE_PROMISES,
         member.recover(stored),
@@ -92,7 +100,7 @@ final class Audit {
 
   /** A member has finished a turn. */
   void drained(int number, RaftCore core, Output output) {
-    MemberRecord member = member(number);
+    AuditedMember member = member(number);
     Persist persist = output.persist();
     if (persist != null) {
       write(member, core, persist);
@@ -103,6 +111,9 @@ final class Audit {
       }
     }
     member.leads = core.role() == Role.LEADER ? core.term() : 0;
+    if (persist != null) {
+      persist.entries().forEach(entry -> accepted(member, entry));
+    }
     require(
         Invariant.MONOTONIC_COMMIT,
         core.commitIndex() >= member.commitIndex,
@@ -117,7 +128,13 @@ final class Audit {
     }
   }
 
-  private void write(MemberRecord member, RaftCore core, Persist persist) {
+  private void write(AuditedMember member, RaftCore core, Persist persist) {
+    require(
+        Invariant.SINGLE_VOTE,
+        persist.term() > member.term || member.vote == 0 || persist.vote() == member.vote,
+        () -> "member " + member.number + " changes its vote in term " + member.term);
+    member.term = persist.term();
+    member.vote = persist.vote();
     List<Entry> entries = persist.entries();
     if (!entries.isEmpty()) {
       long first = entries.get(0).index();
@@ -146,19 +163,18 @@ final class Audit {
     member.unconfirmed.add(persist);
   }
 
-  private void install(MemberRecord member, SnapshotMark snapshot) {
+  private void install(AuditedMember member, SnapshotMark snapshot) {
     simulation.reached("a snapshot replaced a log");
     Long known = written.get(new Place(snapshot.index(), snapshot.term()));
     require(
         Invariant.STATE_MACHINE_SAFETY,
-        snapshot.index() > member.applied
+        snapshot.index() > member.commitIndex
             && snapshot.index() <= committed.last()
             && (known == null || known == committed.at(snapshot.index())),
         () -> "member " + member.number + " replaces its log by " + snapshot);
-    member.applied = snapshot.index();
   }
 
-  private void elected(MemberRecord member, long term) {
+  private void elected(AuditedMember member, long term) {
     Integer other = leaders.putIfAbsent(term, member.number);
     require(
         Invariant.ELECTION_SAFETY,
@@ -169,6 +185,7 @@ final class Audit {
         term > member.lastToken,
         () -> "member " + member.number + " leads term " + term + " after " + member.lastToken);
     member.lastToken = term;
+    member.unappliedBytes = 0;
     onMoment.accept(Moment.LEADS, member.number);
     if (member.log.last() > committed.last()) {
       simulation.reached("a leader was elected while entries were not committed");
@@ -180,14 +197,14 @@ final class Audit {
     requireCommitted(member, term, last);
   }
 
-  private void requireCommitted(MemberRecord leader, long term, long index) {
+  private void requireCommitted(AuditedMember leader, long term, long index) {
     require(
         Invariant.LEADER_COMPLETENESS,
         leader.log.agrees(committed, index),
         () -> "leader " + leader.number + " of term " + term + " lacks committed entry " + index);
   }
 
-  private void commit(MemberRecord member, long term) {
+  private void commit(AuditedMember member, long term) {
     long first = committed.last() + 1;
     long last = member.commitIndex;
     for (long index = first; index <= last && index <= member.log.last(); index++) {
@@ -200,7 +217,7 @@ final class Audit {
         member.log.agrees(committed, last),
         () -> "member " + member.number + " commits another entry " + last + " than others before");
     if (last >= first) {
-      for (MemberRecord other : members) {
+      for (AuditedMember other : members) {
         if (other.leads > term) {
           requireCommitted(other, other.leads, last);
         }
@@ -227,17 +244,17 @@ final class Audit {
       requests++;
       requestBytes += bytes;
     }
-    MemberRecord member = member(number);
+    AuditedMember member = member(number);
     boolean durable = message.term() <= member.durableTerm;
     if (message instanceof VoteRequest vote) {
       durable = vote.preVote() || member.hasVoted(vote.term(), number);
     } else if (message instanceof VoteResponse vote && vote.granted()) {
       durable = vote.preVote() || member.hasVoted(vote.term(), vote.to());
       onMoment.accept(Moment.VOTES, number);
-    } else if (message instanceof AppendResponse answer && answer.accepted()) {
-      MemberRecord leader = member(answer.to());
+    } else if (message instanceof AppendResponse response && response.accepted()) {
+      AuditedMember leader = member(response.to());
       durable &=
-          leader.leads != answer.term() || member.durableLog.agrees(leader.log, answer.index());
+          leader.leads != response.term() || member.durableLog.agrees(leader.log, response.index());
     }
     require(
         Invariant.DURABLE_PROMISES,
@@ -259,10 +276,15 @@ final class Audit {
         index <= member(number).durableLog.last(),
         () -> "member " + number + " applies entry " + entry + ", which its disk does not hold");
     member(number).applied = index;
+    if (entry.hasCommand() && entry.term() == member(number).leads) {
+      member(number).unappliedBytes -= entry.bytes();
+    }
     results = withRoom(results, position(index));
+    commands = withRoom(commands, position(index));
     if (index > lastResult) {
       lastResult = index;
       results[position(index)] = Arrays.hashCode(result);
+      commands[position(index)] = Arrays.hashCode(entry.command());
     }
     require(
         Invariant.EQUAL_RESULTS,
@@ -270,12 +292,30 @@ final class Audit {
         () -> "member " + number + " returns another result for " + entry + " than others before");
   }
 
-  /** A leader has accepted a command. */
-  void accepted(int number, long unappliedBytes, long limit) {
+  /** A member has restored a snapshot. */
+  void restored(int number, SnapshotMark snapshot) {
+    member(number).applied = snapshot.index();
+  }
+
+  /** A caller has learned that its command was committed. */
+  void acknowledged(byte[] command, long index, byte[] result) {
     require(
-        Invariant.BOUNDED_LOG,
-        unappliedBytes <= limit,
-        () -> "leader " + number + " has accepted " + unappliedBytes + " B that are not applied");
+        Invariant.HONEST_OUTCOMES,
+        index <= lastResult
+            && commands[position(index)] == Arrays.hashCode(command)
+            && results[position(index)] == Arrays.hashCode(result),
+        () -> "a caller was told that entry " + index + " is its command");
+  }
+
+  /** Counts an entry if its leader has just accepted it. */
+  private void accepted(AuditedMember member, Entry entry) {
+    if (entry.hasCommand() && entry.term() == member.leads) {
+      member.unappliedBytes += entry.bytes();
+      require(
+          Invariant.BOUNDED_LOG,
+          member.unappliedBytes <= Math.max(maxUnappliedBytes, entry.bytes()),
+          () -> "leader " + member.number + " has " + member.unappliedBytes + " B not applied");
+    }
   }
 
   /** A read is answered by a state machine that has applied the log up to an index. */
@@ -313,11 +353,21 @@ final class Audit {
     return member(number).applied;
   }
 
+  /** Returns the last entry in the log of a member. */
+  long lastIndex(int number) {
+    return member(number).log.last();
+  }
+
+  /** Returns whether all members have met, as those of a new cluster must once. */
+  boolean haveJoined() {
+    return members.stream().allMatch(member -> member.hasJoined);
+  }
+
   /** Returns the member that was elected in the newest term, 0 if there was no election. */
   int newestLeader() {
     int newest = 0;
     long term = 0;
-    for (MemberRecord member : members) {
+    for (AuditedMember member : members) {
       if (member.lastToken > term) {
         term = member.lastToken;
         newest = member.number;

@@ -10,10 +10,12 @@ enum Invariant {
   LEADER_COMPLETENESS("a leader has all entries that were committed before its term"),
   STATE_MACHINE_SAFETY("all members apply the same entries in the same order"),
   DURABLE_PROMISES("a member says nothing that its disk could forget"),
+  SINGLE_VOTE("a member keeps its vote until the next term, also across a restart"),
   BOUNDED_LOG("a leader accepts a bounded amount that is not applied"),
   MONOTONIC_COMMIT("a commit index never falls"),
   INCREASING_TOKENS("a member's fencing tokens increase"),
   FRESH_READS("a read sees every write that was committed before it began"),
+  HONEST_OUTCOMES("a caller gets the result of its own command"),
   EQUAL_RESULTS("the state machines of all members return the same results");
 
   private final String text;

@@ -1,21 +1,27 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.StateMachine;
-import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.FaultKind;
+import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.Simulation;
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.Swarm;
 import io.ashlar.testkit.simulation.SweepResult;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -29,12 +35,14 @@ import java.util.random.RandomGenerator;
  * RaftSimulation.of(Accounts::new, random -> Accounts.transfer(random.nextInt(10), 5)).check(42);
  * }</pre>
  *
- * <p>A run takes a minute of virtual time and some milliseconds of real time. Its seed decides the
- * size of the cluster, the commands and the faults: lost, late and doubled messages, partitions,
- * killed processes, power losses. After every event, the run checks what Raft promises, and that
- * the state machines of all members return the same results. A state machine that depends on a
- * clock or on the order of a hash table fails, and so does one whose snapshots lack a part of the
- * state. At the end only a majority is repaired, and must make progress.
+ * <p>A run takes a minute of virtual time and a fraction of a second of real time. Its seed decides
+ * the size of the cluster, the commands and the faults: lost, late and duplicated messages, reset
+ * and half-open connections, partitions, killed processes, power losses, failed fsyncs. The members
+ * are {@link RaftNode}s, with the code of production from the handshake down to the log. After
+ * every event, the run checks what Raft promises, and that the state machines of all members return
+ * the same results. A state machine that depends on a clock or on the order of a hash table fails,
+ * and so does one whose snapshots lack a part of the state. At the end only a majority is repaired,
+ * and must make progress.
  *
  * <p>A failure is an {@link io.ashlar.testkit.simulation.SimulationFailedError}. It names the few
  * faults that are enough to repeat it.
@@ -48,6 +56,8 @@ public final class RaftSimulation {
               FaultKind.LOSS,
               FaultKind.DUPLICATION,
               FaultKind.REORDERING,
+              FaultKind.CONNECTION_RESET,
+              FaultKind.HALF_OPEN,
               FaultKind.PARTITION,
               FaultKind.ONE_WAY_PARTITION,
               FaultKind.SLOW_LINK,
@@ -59,10 +69,15 @@ public final class RaftSimulation {
               FaultKind.BLACKOUT,
               FaultKind.NODE_PAUSE));
 
-  /** Time enough for several elections. */
-  private static final Duration RECOVERY = Duration.ofSeconds(5);
+  /** Time enough to replace half-open connections, and for several elections. */
+  private static final Duration RECOVERY = Duration.ofSeconds(10);
 
-  private static final long PAUSE_MILLIS = 100;
+  /** The shortest mean time between two crashes of one kind, and between two other faults. */
+  private static final Duration CRASH_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration LINK_INTERVAL = Duration.ofSeconds(1);
+
+  private static final long PAUSE_MILLIS = 200;
 
   private final Supplier<? extends StateMachine> machines;
   private final Clients clients;
@@ -163,35 +178,83 @@ public final class RaftSimulation {
 
   private void run(Simulation simulation) {
     SeededRandom random = simulation.random("raft");
-    SimulatedCluster cluster = cluster(simulation, random);
+    SimulatedCluster cluster = new SimulatedCluster(simulation, plan(random));
+    try {
+      run(simulation, cluster, random);
+    } finally {
+      cluster.release();
+    }
+  }
+
+  private void run(Simulation simulation, SimulatedCluster cluster, SeededRandom random) {
+    simulation.runFor(Duration.ZERO); // The first start prepares the directories.
     Runnable verdict = clients.start(simulation, cluster);
     simulation.faults().targets(cluster.names()).aim("leader", cluster::leaderName);
-    simulation.faults().unleash(Swarm.draw(simulation.random("swarm"), faults), time);
+    simulation.faults().unleash(swarm(simulation, cluster), time);
     simulation.runFor(time);
     simulation.faults().cease();
     cluster.ambush().end();
+    cluster.setConditions(LinkConditions.ofDefaults());
+    if (!simulation.runUntil(cluster.audit()::haveJoined, RECOVERY)) {
+      throw new AssertionError("the members have not met within " + RECOVERY + " without faults");
+    }
     requireProgress(simulation, cluster, random);
     verdict.run();
   }
 
-  private SimulatedCluster cluster(Simulation simulation, SeededRandom random) {
+  private ClusterPlan plan(SeededRandom random) {
     int size = random.nextInt(3) == 0 ? 5 : 3;
     // Some logs begin where an index or a term in an int would overflow.
-    long start = random.nextInt(4) == 0 ? (1L << 31) - 20 : 0;
-    StoredState initial = new StoredState(start, 0, start, start, List.of());
+    long start = random.nextInt(4) == 0 && hasSnapshots() ? (1L << 31) - 2 - random.nextInt(20) : 0;
     int window = 4 + random.nextInt(1 << random.nextInt(10));
     int batch = 1 + random.nextInt(1 << random.nextInt(14));
-    int snapshotInterval = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(1 << random.nextInt(10));
-    return new SimulatedCluster(
-        simulation,
+    int logBytes = (1 << 10) + random.nextInt(1 << (10 + random.nextInt(7)));
+    long maxLogBytes = random.nextInt(4) == 0 ? Long.MAX_VALUE : logBytes;
+    Tuning tuning =
+        new Tuning(
+            options ->
+                options
+                    .withMaxBatchBytes(batch)
+                    .withMaxInflightEntries(window)
+                    .withMaxInflightBytes(1 << 14)
+                    .withMaxUncommittedBytes(1 << 13),
+            maxLogBytes == Long.MAX_VALUE ? 1 << 16 : Math.max(1 << 12, logBytes / 2),
+            random.nextInt(logBytes),
+            1 << (5 + 2 * random.nextInt(6)));
+    return new ClusterPlan(
         size,
-        initial,
-        options -> options.withWindow(batch, window, 1 << 14).withMaxUncommittedBytes(1 << 13),
         machines,
-        snapshotInterval);
+        Duration.ofMillis(random.nextInt(8) == 0 ? 150 : 450),
+        start,
+        maxLogBytes,
+        tuning,
+        !faults.isEmpty());
   }
 
-  /** Proposes commands and reads, mostly to the newest leader, sometimes several at once. */
+  private boolean hasSnapshots() {
+    try {
+      return machines.get().snapshot(CrashFileSystem.create().getPath("/")) != null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Draws the faults. Members that crash all the time would do nothing but recover. */
+  private Swarm swarm(Simulation simulation, SimulatedCluster cluster) {
+    Swarm drawn = Swarm.draw(simulation.random("swarm"), faults);
+    Map<FaultKind, Duration> intervals = new EnumMap<>(FaultKind.class);
+    drawn
+        .meanIntervals()
+        .forEach((kind, interval) -> {
+          boolean crashes = !kind.isOfLink() && kind != FaultKind.NODE_PAUSE;
+          intervals.put(kind, interval.plus(crashes ? CRASH_INTERVAL : LINK_INTERVAL));
+        });
+    cluster.setConditions(drawn.conditions());
+    return new Swarm(
+        LinkConditions.ofDefaults().withLatency(drawn.conditions().latency()), intervals);
+  }
+
+  /** Proposes commands and reads, mostly to the newest leader, sometimes several immediately. */
   private static Runnable propose(
       Simulation simulation,
       SimulatedCluster cluster,
@@ -205,7 +268,7 @@ public final class RaftSimulation {
           if (random.nextInt(4) == 0) {
             cluster.read(target, state -> {});
           }
-          int burst = random.nextInt(400) == 0 ? 400 : random.nextInt(1 << random.nextInt(5));
+          int burst = random.nextInt(300) == 0 ? 400 : random.nextInt(1 << random.nextInt(5));
           for (int left = burst; left >= 0; left--) {
             cluster.propose(target, commands.apply(random), result -> {});
           }
@@ -228,7 +291,9 @@ public final class RaftSimulation {
     while (minority.size() < (cluster.size() - 1) / 2) {
       minority.add(majority.remove(random.nextInt(majority.size())));
     }
-    switch (random.nextInt(5)) {
+    int failure = random.nextInt(5);
+    boolean isCutOff = failure < 3;
+    switch (failure) {
       case 0 -> simulation.network().partition(minority, majority);
       case 1 -> simulation.network().partitionOneWay(majority, minority);
       case 2 -> simulation.network().partitionOneWay(minority, majority);
@@ -241,6 +306,11 @@ public final class RaftSimulation {
     if (!progress || !simulation.runUntil(() -> haveApplied(cluster, majority, last), RECOVERY)) {
       throw new AssertionError(
           majority + " can reach each other, but made no progress for " + RECOVERY);
+    }
+    if (isCutOff
+        && !simulation.runUntil(
+            () -> minority.stream().noneMatch(cluster::claimsLeadership), RECOVERY)) {
+      throw new AssertionError("a leader among " + minority + " has not stepped down");
     }
   }
 

@@ -1,64 +1,67 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.ProposalResult;
+import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.CoreOptions;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The members of one cluster in a simulation, and the audit of what they do. */
 final class SimulatedCluster {
   private final Simulation simulation;
-  private final List<String> names = new ArrayList<>();
-  private final List<SimulatedMember> members = new ArrayList<>();
+  private final List<String> names;
+  private final List<MemberProcess> members = new ArrayList<>();
   private final Audit audit;
   private final Ambush ambush;
+  private LinkConditions conditions = LinkConditions.ofDefaults();
   private long acknowledged;
   private long lastAcknowledged;
 
-  /**
-   * Adds the members to a simulation.
-   *
-   * @param size how many members there are
-   * @param initial the state of a member that starts for the first time
-   * @param settings changes the default settings of a member
-   * @param machines makes a state machine for each life of a member
-   * @param snapshotInterval after how many entries a member takes a snapshot, 0 for never
-   */
-  SimulatedCluster(
-      Simulation simulation,
-      int size,
-      StoredState initial,
-      UnaryOperator<CoreOptions> settings,
-      Supplier<? extends StateMachine> machines,
-      int snapshotInterval) {
+  /** Adds the members to a simulation. */
+  SimulatedCluster(Simulation simulation, ClusterPlan plan) {
     this.simulation = simulation;
+    this.names = plan.names();
     this.ambush = new Ambush(simulation);
+    long start = plan.start();
     this.audit =
-        new Audit(simulation, size, initial, (moment, number) -> ambush.on(node(number), moment));
-    for (int number = 1; number <= size; number++) {
-      names.add("member" + number);
-    }
-    CommandHistory history = new CommandHistory(machines, initial.snapshotIndex());
-    for (int number = 1; number <= size; number++) {
-      CoreOptions options = settings.apply(CoreOptions.of(number, size));
-      SimulatedMember member =
-          new SimulatedMember(
-              options, names, initial, history, snapshotInterval, audit, this::acknowledged);
+        new Audit(
+            simulation,
+            plan.size(),
+            new StoredState(start, 0, start, start, List.of()),
+            plan.tuning().core().apply(CoreOptions.of(1, 1)).maxUncommittedBytes(),
+            (moment, number) -> ambush.on(node(number), moment));
+    for (String name : names) {
+      MemberProcess member = new MemberProcess(members.size() + 1, plan, audit, () -> conditions);
       members.add(member);
-      simulation.addNode(names.get(number - 1), member);
+      simulation.addNode(name, member);
     }
   }
 
-  private void acknowledged(long index) {
-    acknowledged++;
-    lastAcknowledged = Math.max(lastAcknowledged, index);
+  /** Releases the members' directories, after the simulation. */
+  void release() {
+    members.forEach(MemberProcess::release);
+  }
+
+  /** Sets the shares of the algorithm's messages that are lost, duplicated and reordered. */
+  void setConditions(LinkConditions next) {
+    conditions = next;
+  }
+
+  /** Returns whether a member is up and takes itself for the leader. */
+  boolean claimsLeadership(String name) {
+    RaftNode raft = member(names.indexOf(name) + 1).raft();
+    return raft != null && raft.status().isLeader();
   }
 
   int size() {
@@ -74,7 +77,7 @@ final class SimulatedCluster {
     return simulation.node(names.get(number - 1));
   }
 
-  SimulatedMember member(int number) {
+  MemberProcess member(int number) {
     return members.get(number - 1);
   }
 
@@ -95,10 +98,21 @@ final class SimulatedCluster {
   /**
    * Proposes a command at a member.
    *
-   * @param onResult receives the result, unless the member refuses the command or crashes
+   * @param onResult receives the result, if the command is committed and its caller learns that
    */
   void propose(int number, byte[] command, Consumer<byte[]> onResult) {
-    node(number).executor().execute(() -> member(number).propose(command, onResult));
+    inMember(
+        number,
+        raft ->
+            raft.propose(command)
+                .thenAccept(outcome -> {
+                  if (outcome instanceof ProposalResult.Committed committed) {
+                    audit.acknowledged(command, committed.index(), committed.result());
+                    acknowledged++;
+                    lastAcknowledged = Math.max(lastAcknowledged, committed.index());
+                    onResult.accept(committed.result());
+                  }
+                }));
   }
 
   /**
@@ -107,7 +121,39 @@ final class SimulatedCluster {
    * @param query receives the state machine, unless the member reaches no leader or crashes
    */
   void read(int number, Consumer<StateMachine> query) {
-    node(number).executor().execute(() -> member(number).read(query));
+    long committed = audit.committed();
+    inMember(
+        number,
+        raft -> {
+          StateMachine machine = Objects.requireNonNull(member(number).machine());
+          return raft.read(() -> {
+            audit.read(number, committed, audit.applied(number));
+            query.accept(machine);
+            return true;
+          });
+        });
+  }
+
+  /** Makes a call in the process of a member, if that is up. A future must not hide a failure. */
+  private void inMember(int number, Function<RaftNode, CompletableFuture<?>> call) {
+    Runnable task =
+        () -> {
+          RaftNode raft = member(number).raft();
+          if (raft != null) {
+            Object unused = call.apply(raft).whenComplete((result, failure) -> rethrow(failure));
+          }
+        };
+    node(number).executor().execute(task);
+  }
+
+  private void rethrow(@Nullable Throwable failure) {
+    if (failure != null && !(failure instanceof NoLeaderException)) {
+      simulation
+          .executor()
+          .execute(() -> {
+            throw new AssertionError("a call has failed", failure);
+          });
+    }
   }
 
   /** Stops the disk of a member until its next restart. */

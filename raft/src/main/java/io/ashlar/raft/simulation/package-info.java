@@ -2,9 +2,9 @@
  * Whole clusters in one thread, to test your own state machine: {@link
  * io.ashlar.raft.simulation.RaftSimulation}.
  *
- * <p>The members run the algorithm of {@link io.ashlar.raft.core} on simulated disks, over a
- * simulated network and in virtual time. A seed decides everything, so that a failure can be
- * repeated. Needs {@code io.ashlar.testkit}.
+ * <p>The members are {@link io.ashlar.raft.RaftNode}s on simulated disks, over a simulated network
+ * and in virtual time. A seed decides everything, so that a failure can be repeated. Needs {@code
+ * io.ashlar.testkit}.
  */
 @NullMarked
 package io.ashlar.raft.simulation;

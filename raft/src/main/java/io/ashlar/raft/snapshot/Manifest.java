@@ -56,13 +56,13 @@ public record Manifest(long id, long index, long term, List<Item> files) {
   /**
    * Decodes a manifest.
    *
-   * @throws CorruptionException if the bytes are damaged, or were written by a newer version
+   * @throws CorruptionException if the bytes are corrupt, or were written by a newer version
    */
   static Manifest decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int end = bytes.length - Integer.BYTES;
     if (end < HEADER_SIZE || in.getInt() != MAGIC || in.getInt(end) != checksum(bytes, end)) {
-      throw new CorruptionException("the manifest of a snapshot is damaged");
+      throw new CorruptionException("the manifest of a snapshot is corrupt");
     }
     byte version = in.get();
     if (version != VERSION) {

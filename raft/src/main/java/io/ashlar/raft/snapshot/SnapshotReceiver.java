@@ -36,7 +36,7 @@ public final class SnapshotReceiver {
    *
    * @param bytes follow the ones before
    * @throws IOException if the disk fails
-   * @throws CorruptionException if a file is damaged
+   * @throws CorruptionException if a file is corrupt
    */
   public void write(ByteBuffer bytes) throws IOException {
     Manifest known = manifest != null ? manifest : readManifest(bytes);

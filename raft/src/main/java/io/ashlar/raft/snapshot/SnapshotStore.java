@@ -54,7 +54,7 @@ public final class SnapshotStore {
    *
    * @param index the last entry that it covers
    * @return the snapshot
-   * @throws StorageException if it is missing or damaged
+   * @throws StorageException if it is missing or corrupt
    */
   public Snapshot open(long index) {
     Path folder = folder(index);
@@ -105,7 +105,7 @@ public final class SnapshotStore {
   }
 
   /** Makes a snapshot durable whose files are those of a manifest. */
-  Snapshot complete(Path state, Manifest manifest) throws IOException {
+  public Snapshot complete(Path state, Manifest manifest) throws IOException {
     Path unfinished = Objects.requireNonNull(state.getParent(), "state");
     Path folder = folder(manifest.index());
     if (Files.isDirectory(folder)) {
@@ -233,6 +233,6 @@ public final class SnapshotStore {
 
   /** Reports damage of a received snapshot. */
   static CorruptionException damaged(String file) {
-    return new CorruptionException("the file " + file + " of a received snapshot is damaged");
+    return new CorruptionException("the file " + file + " of a received snapshot is corrupt");
   }
 }

@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Used by one thread at a time: first by the one that opens it, then by the disk thread.
  */
 public final class MemberStorage implements AutoCloseable {
-  /** Segments of this size are recovered in a moment, and bound what a release frees at a time. */
-  private static final int SEGMENT_BYTES = 64 << 20;
 
   /** A record of entries is not much longer, unless a single entry is. */
   private static final int RECORD_BYTES = 1 << 18;
@@ -64,24 +62,20 @@ public final class MemberStorage implements AutoCloseable {
     this.segmentBytes = segmentBytes;
     member = recovery.member();
     vote = recovery.vote();
-    base = recovery.base();
+    // Each new segment repeats the base. It must not replace the entries that follow it again.
+    base = new RecordFormat.Base(recovery.base().index(), recovery.base().term(), false);
     stored = recovery.state();
     parts.add(new Part(0, recovery.greatestIndex()));
   }
 
   /**
-   * Opens the disk of a member, or creates it.
+   * Opens the log, and reads what it holds.
    *
-   * @param directory the member's own directory
-   * @return the storage, which has read everything
-   * @throws io.ashlar.storage.log.StorageException if the directory cannot be used, is damaged, or
-   *     was written by a newer version
+   * @param directory created if it does not exist
+   * @param segmentBytes the size at which the next segment begins
+   * @throws io.ashlar.storage.log.StorageException if the directory is in use or corrupt
    */
-  public static MemberStorage open(Path directory) {
-    return open(directory, SEGMENT_BYTES);
-  }
-
-  static MemberStorage open(Path directory, int segmentBytes) {
+  public static MemberStorage open(Path directory, int segmentBytes) {
     Recovery recovery = new Recovery();
     LogOptions usual = LogOptions.synced();
     LogOptions options =

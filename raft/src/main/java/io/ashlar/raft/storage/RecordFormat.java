@@ -2,9 +2,9 @@ package io.ashlar.raft.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.wire.EntryFormat;
-import io.ashlar.raft.wire.MalformedFrameException;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import java.nio.BufferUnderflowException;
@@ -49,8 +49,8 @@ final class RecordFormat {
     ByteBuffer record = body(bytes, offset, length, ENTRIES_HEADER + 1);
     try {
       return EntryFormat.decode(record, record.getLong());
-    } catch (MalformedFrameException e) {
-      throw new CorruptionException("a record of entries is damaged: " + e.getMessage(), e);
+    } catch (CodecException e) {
+      throw new CorruptionException("a record of entries is corrupt: " + e.getMessage(), e);
     }
   }
 

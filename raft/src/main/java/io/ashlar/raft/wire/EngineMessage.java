@@ -1,39 +1,41 @@
 package io.ashlar.raft.wire;
 
+import io.ashlar.network.bytes.CodecException;
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /** Messages that members exchange beside those of the algorithm. */
 public sealed interface EngineMessage
     permits SnapshotFetch, SnapshotPiece, ForwardedCommand, ForwardedResult {
   /**
-   * Returns the kind of the frame.
+   * Returns the kind of the message.
    *
-   * @return one of {@link FrameKind}
+   * @return one of {@link MessageKind}
    */
   byte kind();
 
   /**
-   * Writes the body of the frame.
+   * Writes the body of the message.
    *
-   * @param out the frame
+   * @param out returns a buffer with capacity for so many bytes
    */
-  void encode(FrameWriter out);
+  void encode(IntFunction<ByteBuffer> out);
 
   /**
-   * Decodes the body of a frame.
+   * Decodes the body of a message.
    *
-   * @param kind the kind of the frame
+   * @param kind the kind of the message
    * @param body the body; the message keeps copies
    * @return the message
-   * @throws MalformedFrameException if the kind is unknown or the body does not belong to it
+   * @throws CodecException if the kind is unknown or the body does not belong to it
    */
   static EngineMessage decode(byte kind, ByteBuffer body) {
     return switch (kind) {
-      case FrameKind.FETCH -> SnapshotFetch.decode(body);
-      case FrameKind.PIECE -> SnapshotPiece.decode(body);
-      case FrameKind.COMMAND -> ForwardedCommand.decode(body);
-      case FrameKind.RESULT -> ForwardedResult.decode(body);
-      default -> throw new MalformedFrameException("a frame has the unknown kind " + kind);
+      case MessageKind.FETCH -> SnapshotFetch.decode(body);
+      case MessageKind.PIECE -> SnapshotPiece.decode(body);
+      case MessageKind.COMMAND -> ForwardedCommand.decode(body);
+      case MessageKind.RESULT -> ForwardedResult.decode(body);
+      default -> throw new CodecException("a message has the unknown kind " + kind);
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.raft.wire;
 
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ public final class EntryFormat {
   private EntryFormat() {}
 
   /** Returns the number of bytes that {@link #encode} writes. */
-  static int size(Entry entry) {
+  public static int size(Entry entry) {
     return Math.addExact(HEADER_SIZE, entry.command().length);
   }
 
@@ -31,16 +32,16 @@ public final class EntryFormat {
    * @param in the entries
    * @param firstIndex the index of the first entry
    * @return the entries, with copies of their commands
-   * @throws MalformedFrameException if an entry is incomplete
+   * @throws CodecException if an entry is incomplete
    */
   public static List<Entry> decode(ByteBuffer in, long firstIndex) {
     List<Entry> entries = new ArrayList<>();
     while (in.hasRemaining()) {
-      FrameFormat.need(in, HEADER_SIZE);
+      Fields.need(in, HEADER_SIZE);
       long term = in.getLong();
       int length = in.getInt();
       if (length < 0 || length > in.remaining()) {
-        throw new MalformedFrameException(
+        throw new CodecException(
             "a command has " + length + " bytes, but only " + in.remaining() + " are left");
       }
       byte[] command = new byte[length];

@@ -1,6 +1,7 @@
 package io.ashlar.raft.wire;
 
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /**
  * A command that a follower passes to its leader.
@@ -12,16 +13,16 @@ import java.nio.ByteBuffer;
 public record ForwardedCommand(long number, byte[] command) implements EngineMessage {
   @Override
   public byte kind() {
-    return FrameKind.COMMAND;
+    return MessageKind.COMMAND;
   }
 
   @Override
-  public void encode(FrameWriter out) {
-    out.buffer(Long.BYTES + command.length).putLong(number).put(command);
+  public void encode(IntFunction<ByteBuffer> out) {
+    out.apply(Long.BYTES + command.length).putLong(number).put(command);
   }
 
   static ForwardedCommand decode(ByteBuffer body) {
-    long number = FrameFormat.need(body, Long.BYTES + 1).getLong();
-    return new ForwardedCommand(number, FrameFormat.rest(body));
+    long number = Fields.need(body, Long.BYTES + 1).getLong();
+    return new ForwardedCommand(number, Fields.rest(body));
   }
 }

@@ -1,9 +1,10 @@
 package io.ashlar.raft.wire;
 
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /**
- * The answer to a {@link ForwardedCommand}.
+ * The response to a {@link ForwardedCommand}.
  *
  * @param number the number of the command
  * @param outcome one of the constants of this class
@@ -27,20 +28,20 @@ public record ForwardedResult(long number, byte outcome, long index, byte[] byte
 
   @Override
   public byte kind() {
-    return FrameKind.RESULT;
+    return MessageKind.RESULT;
   }
 
   @Override
-  public void encode(FrameWriter out) {
-    out.buffer(2 * Long.BYTES + 1 + bytes.length)
+  public void encode(IntFunction<ByteBuffer> out) {
+    out.apply(2 * Long.BYTES + 1 + bytes.length)
         .putLong(number)
         .put(outcome)
         .putLong(index)
         .put(bytes);
   }
 
-  static ForwardedResult decode(ByteBuffer body) {
-    FrameFormat.need(body, 2 * Long.BYTES + 1);
-    return new ForwardedResult(body.getLong(), body.get(), body.getLong(), FrameFormat.rest(body));
+  public static ForwardedResult decode(ByteBuffer body) {
+    Fields.need(body, 2 * Long.BYTES + 1);
+    return new ForwardedResult(body.getLong(), body.get(), body.getLong(), Fields.rest(body));
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.raft.wire;
 
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.Entry;
@@ -56,7 +57,7 @@ public final class MessageFormat {
     }
   }
 
-  static void encode(Message message, FrameWriter out) {
+  public static void encode(Message message, MessageWriter out) {
     ByteBuffer body = out.buffer(6 * Long.BYTES + 1).putLong(message.term());
     if (message instanceof AppendRequest append) {
       body.putLong(append.previousIndex())
@@ -98,21 +99,21 @@ public final class MessageFormat {
   /**
    * Decodes a message.
    *
-   * @param kind the kind of the frame
-   * @param body the body of the frame; the message keeps copies
+   * @param kind the kind of the message
+   * @param body the body of the message; the message keeps copies
    * @param from the number of the member that has opened the connection
    * @param to the number of this member
    * @return the message
-   * @throws MalformedFrameException if the kind is unknown or the body does not belong to it
+   * @throws CodecException if the kind is unknown or the body does not belong to it
    */
   public static Message decode(byte kind, ByteBuffer body, int from, int to) {
-    FrameFormat.need(body, Long.BYTES);
+    Fields.need(body, Long.BYTES);
     long term = body.getLong();
     Message message =
         switch (kind) {
           case APPEND_REQUEST -> appendRequest(body, from, to, term);
           case APPEND_RESPONSE -> {
-            FrameFormat.need(body, 1 + 4 * Long.BYTES);
+            Fields.need(body, 1 + 4 * Long.BYTES);
             yield new AppendResponse(
                 from,
                 to,
@@ -124,36 +125,36 @@ public final class MessageFormat {
                 body.getLong());
           }
           case VOTE_REQUEST -> {
-            FrameFormat.need(body, 2 * Long.BYTES + 1);
+            Fields.need(body, 2 * Long.BYTES + 1);
             yield new VoteRequest(from, to, term, body.getLong(), body.getLong(), body.get() != 0);
           }
           case VOTE_RESPONSE -> {
-            FrameFormat.need(body, 2);
+            Fields.need(body, 2);
             yield new VoteResponse(from, to, term, decision(body.get()), body.get() != 0);
           }
           case SNAPSHOT_REQUEST -> {
-            FrameFormat.need(body, 2 * Long.BYTES);
+            Fields.need(body, 2 * Long.BYTES);
             yield new SnapshotRequest(from, to, term, body.getLong(), body.getLong());
           }
           case READ_INDEX_REQUEST -> {
-            FrameFormat.need(body, Long.BYTES);
+            Fields.need(body, Long.BYTES);
             yield new ReadIndexRequest(from, to, term, body.getLong());
           }
           case READ_INDEX_RESPONSE -> {
-            FrameFormat.need(body, 2 * Long.BYTES);
+            Fields.need(body, 2 * Long.BYTES);
             yield new ReadIndexResponse(from, to, term, body.getLong(), body.getLong());
           }
-          default -> throw new MalformedFrameException("a frame has the unknown kind " + kind);
+          default -> throw new CodecException("a message has the unknown kind " + kind);
         };
     if (body.hasRemaining()) {
-      throw new MalformedFrameException(
-          "a frame of kind " + kind + " has " + body.remaining() + " bytes too many");
+      throw new CodecException(
+          "a message of kind " + kind + " has " + body.remaining() + " bytes too many");
     }
     return message;
   }
 
   private static AppendRequest appendRequest(ByteBuffer body, int from, int to, long term) {
-    FrameFormat.need(body, 4 * Long.BYTES);
+    Fields.need(body, 4 * Long.BYTES);
     long previousIndex = body.getLong();
     long previousTerm = body.getLong();
     long commitIndex = body.getLong();
@@ -165,7 +166,7 @@ public final class MessageFormat {
 
   private static VoteDecision decision(byte number) {
     if (number < 0 || number >= DECISIONS.length) {
-      throw new MalformedFrameException("a vote has the unknown decision " + number);
+      throw new CodecException("a vote has the unknown decision " + number);
     }
     return DECISIONS[number];
   }

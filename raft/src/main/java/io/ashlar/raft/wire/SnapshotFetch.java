@@ -1,6 +1,7 @@
 package io.ashlar.raft.wire;
 
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /**
  * A follower asks its leader for the next piece of a snapshot.
@@ -11,16 +12,16 @@ import java.nio.ByteBuffer;
 public record SnapshotFetch(long id, long offset) implements EngineMessage {
   @Override
   public byte kind() {
-    return FrameKind.FETCH;
+    return MessageKind.FETCH;
   }
 
   @Override
-  public void encode(FrameWriter out) {
-    out.buffer(2 * Long.BYTES).putLong(id).putLong(offset);
+  public void encode(IntFunction<ByteBuffer> out) {
+    out.apply(2 * Long.BYTES).putLong(id).putLong(offset);
   }
 
   static SnapshotFetch decode(ByteBuffer body) {
-    FrameFormat.need(body, 2 * Long.BYTES);
+    Fields.need(body, 2 * Long.BYTES);
     return new SnapshotFetch(body.getLong(), body.getLong());
   }
 }

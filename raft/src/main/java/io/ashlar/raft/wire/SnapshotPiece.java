@@ -1,6 +1,7 @@
 package io.ashlar.raft.wire;
 
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /**
  * A piece of a snapshot, on its way to a follower.
@@ -15,17 +16,16 @@ public record SnapshotPiece(long id, long offset, long total, byte[] bytes)
     implements EngineMessage {
   @Override
   public byte kind() {
-    return FrameKind.PIECE;
+    return MessageKind.PIECE;
   }
 
   @Override
-  public void encode(FrameWriter out) {
-    out.buffer(3 * Long.BYTES + bytes.length).putLong(id).putLong(offset).putLong(total).put(bytes);
+  public void encode(IntFunction<ByteBuffer> out) {
+    out.apply(3 * Long.BYTES + bytes.length).putLong(id).putLong(offset).putLong(total).put(bytes);
   }
 
-  static SnapshotPiece decode(ByteBuffer body) {
-    FrameFormat.need(body, 3 * Long.BYTES);
-    return new SnapshotPiece(
-        body.getLong(), body.getLong(), body.getLong(), FrameFormat.rest(body));
+  public static SnapshotPiece decode(ByteBuffer body) {
+    Fields.need(body, 3 * Long.BYTES);
+    return new SnapshotPiece(body.getLong(), body.getLong(), body.getLong(), Fields.rest(body));
   }
 }

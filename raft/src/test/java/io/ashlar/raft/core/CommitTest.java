@@ -58,7 +58,7 @@ class CommitTest {
 
   /** The follower may have replaced these entries since, on behalf of another leader. */
   @Test
-  void answerOfAnOlderTermCountsForNothing() {
+  void responseOfAnOlderTermCountsForNothing() {
     RaftCore leader = Cores.leader(3, Cores.stored(3, "1"));
 
     leader.step(holds(2, 3, 2));
@@ -88,17 +88,17 @@ class CommitTest {
   }
 
   @Test
-  void leaderRefusesProposalsWhileTheStateMachineIsFarBehind() {
+  void leaderRejectsProposalsWhileTheStateMachineIsFarBehind() {
     CoreOptions options = CoreOptions.of(1, 3).withMaxUncommittedBytes(1_000);
     RaftCore leader = Cores.leader(options, StoredState.empty());
     long accepted = leader.propose(new byte[900]);
 
-    long refused = leader.propose(new byte[900]);
+    long rejected = leader.propose(new byte[900]);
     Cores.persist(leader);
     leader.step(holds(2, 1, accepted));
     leader.onApplied(accepted);
 
-    assertThat(refused).isEqualTo(RaftCore.OVERLOADED);
+    assertThat(rejected).isEqualTo(RaftCore.OVERLOADED);
     assertThat(leader.propose(new byte[5_000])).isEqualTo(accepted + 1);
   }
 

@@ -14,13 +14,13 @@ class CoreOptionsTest {
   }
 
   @Test
-  void settingsThatCannotWorkAreRefusedWithTheirValues() {
+  void settingsThatCannotWorkAreRejectedWithTheirValues() {
     CoreOptions options = CoreOptions.of(1, 3);
 
     assertThatThrownBy(() -> CoreOptions.of(4, 3)).hasMessage("self=4, must be in [1, 3]");
-    assertThatThrownBy(() -> options.withTicks(5, 30, 5))
+    assertThatThrownBy(() -> options.withHeartbeatTicks(5).withMinElectionTicks(5))
         .hasMessage("minElectionTicks=5, must be >= 6");
-    assertThatThrownBy(() -> options.withTicks(15, 15, 5))
+    assertThatThrownBy(() -> options.withMaxElectionTicks(15))
         .hasMessage("maxElectionTicks=15, must be >= 16");
     assertThatThrownBy(() -> options.withMaxDiskTicks(0))
         .hasMessage("maxDiskTicks=0, must be >= 1");

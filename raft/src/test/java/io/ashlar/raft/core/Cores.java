@@ -39,9 +39,9 @@ final class Cores {
   static RaftCore leader(CoreOptions options, StoredState stored) {
     RaftCore core = new RaftCore(options, stored, new Random(1));
     tickUntil(core, Role.PRE_CANDIDATE);
-    answer(core, true);
+    respond(core, true);
     persist(core);
-    answer(core, false);
+    respond(core, false);
     persist(core);
     return core;
   }
@@ -57,14 +57,14 @@ final class Cores {
   }
 
   /** Lets all other members agree to a candidacy. */
-  static void answer(RaftCore candidate, boolean preVote) {
+  static void respond(RaftCore candidate, boolean preVote) {
     long term = preVote ? candidate.term() + 1 : candidate.term();
-    for (PeerStatus peer : candidate.status().peers()) {
+    for (MemberStatus peer : candidate.status().peers()) {
       candidate.step(new VoteResponse(peer.member(), 1, term, VoteDecision.GRANTED, preVote));
     }
   }
 
-  /** Drains a core, whose disk finishes at once. */
+  /** Drains a core, whose disk finishes immediately. */
   static Output persist(RaftCore core) {
     Output output = core.drain();
     Persist persist = output.persist();

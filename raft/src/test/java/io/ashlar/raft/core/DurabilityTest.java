@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a member may say at once, and what it may say only when its disk holds it: paper, section
- * 5.1 and Figure 2, "updated on stable storage before responding".
+ * What a member may say immediately, and what it may say only when its disk holds it: paper,
+ * section 5.1 and Figure 2, "updated on stable storage before responding".
  */
 class DurabilityTest {
   @Test
@@ -27,10 +27,10 @@ class DurabilityTest {
   void candidateAsksForVotesAfterItsOwnIsWritten() {
     RaftCore candidate = Cores.follower(1, 3, StoredState.empty());
     Cores.tickUntil(candidate, Role.PRE_CANDIDATE);
-    Cores.answer(candidate, true);
+    Cores.respond(candidate, true);
     candidate.drain();
 
-    Cores.answer(candidate, false);
+    Cores.respond(candidate, false);
 
     // Both others voted for it. Its own vote is missing, but two of three are enough.
     assertThat(candidate.role()).isEqualTo(Role.LEADER);
@@ -40,7 +40,7 @@ class DurabilityTest {
   void ownVoteCountsWhenItIsWritten() {
     RaftCore candidate = Cores.follower(1, 3, StoredState.empty());
     Cores.tickUntil(candidate, Role.PRE_CANDIDATE);
-    Cores.answer(candidate, true);
+    Cores.respond(candidate, true);
     Output output = candidate.drain();
 
     candidate.step(new VoteResponse(2, 1, 1, VoteDecision.GRANTED, false));

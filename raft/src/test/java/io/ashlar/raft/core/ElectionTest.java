@@ -113,7 +113,7 @@ class ElectionTest {
   }
 
   @Test
-  void memberRefusesACandidateWithAnOlderLog() {
+  void memberRejectsACandidateWithAnOlderLog() {
     RaftCore voter = Cores.follower(3, 3, Cores.stored(2, "112"));
 
     voter.step(new VoteRequest(1, 3, 3, 9, 1, true));
@@ -121,7 +121,7 @@ class ElectionTest {
     voter.step(new VoteRequest(1, 3, 3, 3, 2, true));
 
     assertThat(voter.drain().messages())
-        .extracting(answer -> ((VoteResponse) answer).decision())
+        .extracting(response -> ((VoteResponse) response).decision())
         .containsExactly(NEWER_LOG, NEWER_LOG, GRANTED);
   }
 
@@ -151,7 +151,7 @@ class ElectionTest {
 
   /** Otherwise neither could ever win: one has the newer term, the other the longer log. */
   @Test
-  void candidateLearnsANewerTermFromARefusal() {
+  void candidateLearnsANewerTermFromARejection() {
     CoreCluster cluster =
         CoreCluster.of(Cores.stored(1, "111"), Cores.stored(5, "11"), StoredState.empty());
     cluster.isolate(3);
@@ -162,7 +162,7 @@ class ElectionTest {
   }
 
   @Test
-  void refusalsCountForNothingAndAnswersOfOtherTermsNeither() {
+  void rejectionsCountForNothingAndResponsesOfOtherTermsNeither() {
     RaftCore member = Cores.follower(1, 5, Cores.stored(4, "1"));
     Cores.tickUntil(member, Role.PRE_CANDIDATE);
 
@@ -174,7 +174,7 @@ class ElectionTest {
 
     assertThat(member.role()).isEqualTo(Role.PRE_CANDIDATE);
     assertThat(member.status().peers())
-        .extracting(PeerStatus::lastDecision)
+        .extracting(MemberStatus::lastDecision)
         .containsExactly(OLD_TERM, null, null, GRANTED);
   }
 
@@ -318,7 +318,7 @@ class ElectionTest {
   }
 
   @Test
-  void refusedCandidateDoesNotRestartTheTimer() {
+  void rejectedCandidateDoesNotRestartTheTimer() {
     RaftCore member = Cores.follower(1, 3, Cores.stored(1, "11"));
     int ticks = 0;
 
@@ -341,7 +341,7 @@ class ElectionTest {
   }
 
   @Test
-  void messagesOfStrangersAreRefused() {
+  void messagesOfStrangersAreRejected() {
     RaftCore member = Cores.follower(1, 3, StoredState.empty());
 
     assertThatThrownBy(() -> member.step(new VoteRequest(4, 1, 1, 0, 0, true)))

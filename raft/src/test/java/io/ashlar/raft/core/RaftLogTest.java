@@ -23,7 +23,7 @@ class RaftLogTest {
   }
 
   @Test
-  void refusesAGap() {
+  void rejectsAGap() {
     assertThatThrownBy(() -> new RaftLog(0, 0).append(Cores.entry(2, 1)))
         .hasMessageEndingWith("does not follow index 0");
   }

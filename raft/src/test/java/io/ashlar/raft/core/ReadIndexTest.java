@@ -11,7 +11,7 @@ class ReadIndexTest {
   }
 
   @Test
-  void leaderAnswersOnceAMajorityStillFollowsIt() {
+  void leaderRespondsOnceAMajorityStillFollowsIt() {
     RaftCore leader = Cores.leader(3, StoredState.empty());
     leader.step(holds(2, 1, 0));
     leader.drain();
@@ -19,20 +19,20 @@ class ReadIndexTest {
     leader.readIndex(77);
     Output asked = leader.drain();
     leader.step(holds(3, 1, 0));
-    boolean confirmedByAnOldAnswer = !leader.drain().reads().isEmpty();
+    boolean confirmedByAnOldResponse = !leader.drain().reads().isEmpty();
     leader.step(holds(3, 1, 1));
 
     assertThat(asked.messages())
         .hasSize(2)
         .allSatisfy(message -> assertThat(((AppendRequest) message).round()).isEqualTo(1));
     assertThat(asked.reads()).isEmpty();
-    assertThat(confirmedByAnOldAnswer).isFalse();
+    assertThat(confirmedByAnOldResponse).isFalse();
     assertThat(leader.drain().reads()).containsExactly(new ReadReady(77, 1));
   }
 
   /** Until then, the leader may not know what earlier leaders have committed. */
   @Test
-  void newLeaderAnswersAfterItsFirstCommit() {
+  void newLeaderRespondsAfterItsFirstCommit() {
     RaftCore leader = Cores.leader(3, Cores.stored(0, ""));
 
     leader.readIndex(77);
@@ -62,7 +62,7 @@ class ReadIndexTest {
   }
 
   @Test
-  void leaderAnswersFollowers() {
+  void leaderRespondsToFollowers() {
     RaftCore leader = Cores.leader(3, StoredState.empty());
     leader.step(holds(2, 1, 0));
 
@@ -74,23 +74,23 @@ class ReadIndexTest {
   }
 
   @Test
-  void readWithoutALeaderIsRefused() {
+  void readWithoutALeaderIsRejected() {
     RaftCore follower = Cores.follower(2, 3, StoredState.empty());
 
     follower.readIndex(77);
 
-    assertThat(follower.drain().reads()).containsExactly(new ReadReady(77, ReadReady.REFUSED));
-    assertThat(new ReadReady(77, ReadReady.REFUSED).isConfirmed()).isFalse();
+    assertThat(follower.drain().reads()).containsExactly(new ReadReady(77, ReadReady.REJECTED));
+    assertThat(new ReadReady(77, ReadReady.REJECTED).isConfirmed()).isFalse();
   }
 
   @Test
-  void memberThatDoesNotLeadRefusesTheReadsOfOthers() {
+  void memberThatDoesNotLeadRejectsTheReadsOfOthers() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(1, "1"));
 
     follower.step(new ReadIndexRequest(3, 2, 1, 42));
 
     assertThat(follower.drain().messages())
-        .containsExactly(new ReadIndexResponse(2, 3, 1, 42, ReadReady.REFUSED));
+        .containsExactly(new ReadIndexResponse(2, 3, 1, 42, ReadReady.REJECTED));
   }
 
   @Test
@@ -105,7 +105,7 @@ class ReadIndexTest {
 
     assertThat(leader.drain().reads())
         .containsExactlyInAnyOrder(
-            new ReadReady(1, ReadReady.REFUSED), new ReadReady(2, ReadReady.REFUSED));
+            new ReadReady(1, ReadReady.REJECTED), new ReadReady(2, ReadReady.REJECTED));
   }
 
   @Test
@@ -121,6 +121,6 @@ class ReadIndexTest {
       follower.step(new AppendRequest(1, 2, 1, 1, 1, java.util.List.of(), 1, 0));
     }
 
-    assertThat(follower.drain().reads()).containsExactly(new ReadReady(77, ReadReady.REFUSED));
+    assertThat(follower.drain().reads()).containsExactly(new ReadReady(77, ReadReady.REJECTED));
   }
 }

@@ -34,15 +34,15 @@ class ReplicationTest {
 
   /** Thousands of entries that differ, but only two terms: the leader needs few questions. */
   @Test
-  void oneRefusalSkipsAWholeTerm() {
+  void oneRejectionSkipsAWholeTerm() {
     CoreCluster cluster =
         CoreCluster.of(
             Cores.stored(4, "1" + "4".repeat(3_000)),
             Cores.stored(4, "1" + "2".repeat(2_000) + "3".repeat(2_000)),
             Cores.stored(4, "1"));
-    int[] refusals = {0};
+    int[] rejections = {0};
     cluster.connect(message -> {
-      refusals[0] += message instanceof AppendResponse answer && !answer.accepted() ? 1 : 0;
+      rejections[0] += message instanceof AppendResponse response && !response.accepted() ? 1 : 0;
       return true;
     });
 
@@ -50,7 +50,7 @@ class ReplicationTest {
     cluster.tick(10);
 
     assertThat(cluster.log(2)).isEqualTo(cluster.log(1));
-    assertThat(refusals[0]).isLessThan(5);
+    assertThat(rejections[0]).isLessThan(5);
   }
 
   @Test
@@ -71,8 +71,12 @@ class ReplicationTest {
   }
 
   @Test
-  void leaderSendsOnWithoutWaitingForAnswersUntilTheWindowIsFull() {
-    CoreOptions options = CoreOptions.of(1, 3).withWindow(100, 4, 1_000_000);
+  void leaderSendsOnWithoutWaitingForResponsesUntilTheWindowIsFull() {
+    CoreOptions options =
+        CoreOptions.of(1, 3)
+            .withMaxBatchBytes(100)
+            .withMaxInflightEntries(4)
+            .withMaxInflightBytes(1_000_000);
     RaftCore leader = Cores.leader(options, StoredState.empty());
     leader.step(new AppendResponse(2, 1, 1, true, 1, 0, 0, 0));
     leader.drain();
@@ -104,9 +108,9 @@ class ReplicationTest {
     assertThat(cluster.applied(3)).hasSize(21).isEqualTo(cluster.applied(1));
   }
 
-  /** The follower refuses all that follows a lost request, but one answer is enough. */
+  /** The follower rejects all that follows a lost request, but one response is enough. */
   @Test
-  void onlyTheFirstRefusalCausesEntriesToBeSentAgain() {
+  void onlyTheFirstRejectionCausesEntriesToBeSentAgain() {
     RaftCore leader = Cores.leader(CoreOptions.of(1, 3), StoredState.empty());
     leader.step(new AppendResponse(2, 1, 1, true, 1, 0, 0, 0));
     for (int i = 0; i < 10; i++) {
@@ -150,7 +154,7 @@ class ReplicationTest {
   }
 
   @Test
-  void followerRefusesEntriesThatWouldLeaveAGap() {
+  void followerRejectsEntriesThatWouldLeaveAGap() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(1, "11"));
 
     follower.step(new AppendRequest(1, 2, 1, 4, 1, List.of(Cores.entry(5, 1)), 0, 0));
@@ -184,5 +188,31 @@ class ReplicationTest {
     assertThatThrownBy(() -> follower.step(other))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageEndingWith("all up to 2 are committed: a member has lost its log");
+  }
+
+  @Test
+  void emptyFollowerGetsTheLogFromItsFirstEntry() {
+    RaftCore leader = Cores.leader(3, Cores.stored(1, "11"));
+
+    leader.step(new AppendResponse(2, 1, 2, false, 2, 0, 0, 0));
+
+    assertThat(leader.drain().messages())
+        .singleElement()
+        .isInstanceOfSatisfying(AppendRequest.class, request -> assertThat(request.previousIndex()).isZero());
+  }
+
+  @Test
+  void entriesThatWereLostNoLongerFillTheWindow() {
+    RaftCore leader = Cores.leader(CoreOptions.of(1, 3).withMaxInflightBytes(100), StoredState.empty());
+    AppendResponse hasFirstEntry = new AppendResponse(2, 1, 1, true, 1, 0, 0, 0);
+    leader.step(hasFirstEntry);
+    leader.propose(new byte[100]);
+    leader.drain();
+
+    leader.reportUnreachable(2);
+    leader.step(hasFirstEntry);
+
+    assertThat(leader.drain().messages())
+        .anyMatch(message -> message instanceof AppendRequest request && !request.entries().isEmpty());
   }
 }

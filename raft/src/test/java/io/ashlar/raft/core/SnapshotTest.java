@@ -40,6 +40,16 @@ class SnapshotTest {
   }
 
   @Test
+  void lateSnapshotDoesNotReplaceANewerOne() {
+    RaftCore follower = Cores.follower(2, 3, new StoredState(1, 0, 5, 1, List.of()));
+
+    follower.step(new SnapshotRequest(1, 2, 1, 3, 1));
+
+    assertThat(follower.drain().persist()).isNull();
+    assertThat(follower.lastIndex()).isEqualTo(5);
+  }
+
+  @Test
   void snapshotKeepsEntriesThatFollowIt() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(1, "1111"));
 

@@ -2,9 +2,12 @@ package io.ashlar.raft.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.raft.core.RaftCore;
-import io.ashlar.raft.core.Role;
-import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.NodeStatus;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -12,6 +15,7 @@ import io.ashlar.testkit.simulation.Disturbance;
 import io.ashlar.testkit.simulation.Latency;
 import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.Simulation;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,42 +33,58 @@ final class Lab {
   /** Within this time, servers that can reach each other have a leader. */
   static final Duration ELECTION = Duration.ofSeconds(1);
 
+  /** The time that the course allows for an election. It includes new connections. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  private static final Tuning TUNING = new Tuning(UnaryOperator.identity(), 1 << 16, 200, 1 << 10);
+
   private final Simulation simulation;
   private final SimulatedCluster cluster;
   private final SeededRandom random;
   private final Map<Long, String> applied = new HashMap<>();
   private final Map<Integer, Disturbance> disconnected = new HashMap<>();
 
-  private Lab(int servers, int snapshotInterval) {
+  private Lab(int servers, long maxLogBytes) {
     simulation = Simulation.builder(servers).disk(node -> CrashFileSystem.create()).build();
     random = simulation.random("lab");
     cluster =
         new SimulatedCluster(
             simulation,
-            servers,
-            StoredState.empty(),
-            UnaryOperator.identity(),
-            () ->
-                (index, command) -> {
-                  applied.put(index, new String(command, UTF_8));
-                  return command;
-                },
-            snapshotInterval);
+            new ClusterPlan(
+                servers, Recorder::new, Duration.ofMillis(150), 0, maxLogBytes, TUNING, false));
     cluster.ambush().end();
+    runUntil(cluster.audit()::haveJoined, ELECTION);
+  }
+
+  /** Records the commands for the test. Its snapshots are empty. */
+  private final class Recorder implements StateMachine {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      applied.put(index, new String(command, UTF_8));
+      return command;
+    }
+
+    @Override
+    public SnapshotTask snapshot(Path folder) {
+      return () -> {};
+    }
+
+    @Override
+    public void restore(Path folder) {}
   }
 
   static Lab of(int servers) {
-    return new Lab(servers, 0);
+    return new Lab(servers, Long.MAX_VALUE);
   }
 
-  /** Returns servers that take a snapshot after ten entries. */
+  /** Returns servers that take a snapshot after about ten entries. */
   static Lab withSnapshots(int servers) {
-    return new Lab(servers, 10);
+    return new Lab(servers, 10 * (Entry.OVERHEAD_BYTES + 10));
   }
 
   /** Returns servers whose network loses one message in ten and delays the others. */
   static Lab unreliable(int servers) {
-    Lab lab = new Lab(servers, 0);
+    Lab lab = new Lab(servers, Long.MAX_VALUE);
     lab.reorder(0);
     return lab;
   }
@@ -75,11 +95,10 @@ final class Lab {
         .withLoss(0.1);
   }
 
-  /** Holds a share of the messages of an unreliable network back, for up to 2.2 seconds. */
+  /** Holds a share of the messages of an unreliable network back, behind later ones. */
   void reorder(double share) {
-    simulation
-        .network()
-        .conditions(unreliableLinks().withReordering(share, Duration.ofMillis(2_200)));
+    simulation.network().conditions(unreliableLinks().withLoss(0));
+    cluster.setConditions(unreliableLinks().withReordering(share, Duration.ofMillis(2_200)));
   }
 
   SeededRandom random() {
@@ -140,8 +159,9 @@ final class Lab {
     return cluster.node(server).isUp();
   }
 
-  private @Nullable RaftCore core(int server) {
-    return cluster.member(server).core();
+  private @Nullable NodeStatus status(int server) {
+    RaftNode raft = cluster.member(server).raft();
+    return raft == null ? null : raft.status();
   }
 
   /** Returns the connected server that leads the newest term, 0 if there is none. */
@@ -149,10 +169,10 @@ final class Lab {
     int leader = 0;
     long term = -1;
     for (int server = 1; server <= cluster.size(); server++) {
-      RaftCore core = core(server);
-      if (core != null && isConnected(server) && core.role() == Role.LEADER && core.term() > term) {
+      NodeStatus status = status(server);
+      if (status != null && isConnected(server) && status.isLeader() && status.term() > term) {
         leader = server;
-        term = core.term();
+        term = status.term();
       }
     }
     return leader;
@@ -160,24 +180,31 @@ final class Lab {
 
   /** Waits until there is a leader. */
   int awaitLeader() {
-    if (!runUntil(() -> leader() != 0, ELECTION)) {
-      throw new AssertionError("no leader within " + ELECTION + " at " + elapsed());
+    if (!runUntil(() -> leader() != 0, PATIENCE)) {
+      throw new AssertionError("no leader within " + PATIENCE + " at " + elapsed());
     }
     return leader();
   }
 
   /** Returns the term of a server, which must be up. */
   long term(int server) {
-    RaftCore core = core(server);
-    if (core == null) {
+    NodeStatus status = status(server);
+    if (status == null) {
       throw new IllegalStateException("server " + server + " is down");
     }
-    return core.term();
+    return status.term();
   }
 
-  /** Starts the replication of a command; returns its index, or a negative number if refused. */
+  /** Starts the replication of a command; returns its index, or a negative number if rejected. */
   long start(int server, String command) {
-    return cluster.member(server).propose(command.getBytes(UTF_8), result -> {});
+    NodeStatus status = status(server);
+    if (status == null || !status.isLeader()) {
+      return -1;
+    }
+    long before = cluster.audit().lastIndex(server);
+    cluster.propose(server, command.getBytes(UTF_8), result -> {});
+    run(Duration.ZERO);
+    return cluster.audit().lastIndex(server) > before ? cluster.audit().lastIndex(server) : -1;
   }
 
   /** Returns how many servers have applied an index. */

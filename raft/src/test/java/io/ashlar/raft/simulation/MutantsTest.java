@@ -23,8 +23,8 @@ public class MutantsTest {
   private static final String ELECTIONS = "core/Elections";
   private static final String STATE = "core/MemberState";
   private static final String PEER = "core/PeerProgress";
-  private static final String MEMBER = "simulation/SimulatedMember";
-  private static final int SEEDS = 20;
+  private static final String DISK = "engine/DiskWriter";
+  private static final int SEEDS = Integer.getInteger("ashlar.raft.search", 20);
 
   static List<Mutant> mutants() {
     return List.of(
@@ -62,17 +62,16 @@ public class MutantsTest {
             "1"),
         new Mutant(
             "a vote is written and not forced",
-            MEMBER,
-            "        if (number > 0 || mark != null) {\n          disk.force();",
-            "        if (outputs.stream().anyMatch(o -> o.persist() != null"
-                + " && !o.persist().entries().isEmpty())) {\n          disk.force();",
+            "storage/MemberStorage",
+            "  public void sync() {\n    log.sync(written);",
+            "  private long synced;\n  public void sync() {\n    long last = parts.getLast().greatestIndex;\n    if (last == synced && vote.term() > base.term()) return;\n    synced = last;\n    log.sync(written);",
             "1"),
         new Mutant(
             "a vote is forgotten when a leader of the same term appears",
             STATE,
             "    if (newTerm > term) {\n      enter(newTerm, 0);",
             "    if (newTerm >= term) {\n      enter(newTerm, 0);",
-            "2"),
+            "1"),
         new Mutant(
             "a vote is forgotten in a restart",
             STATE,
@@ -81,8 +80,8 @@ public class MutantsTest {
             "1"),
         new Mutant(
             "a member with an empty disk takes part again",
-            "Enrolment",
-            "} else if (known == null || hello.enrolled()) {",
+            "engine/Enrolment",
+            "} else if (known == null || handshake.enrolled()) {",
             "} else if (record != null) {",
             "EnrolmentTest.memberThatHasLostItsDiskTakesNoFurtherPart"),
         new Mutant(
@@ -90,13 +89,13 @@ public class MutantsTest {
             "core/RaftCore",
             "    state.hear(message.from());",
             "    state.hear(message.from());\n    state.timer.restart();",
-            "core.ElectionTest.refusedCandidateDoesNotRestartTheTimer"),
+            "core.ElectionTest.rejectedCandidateDoesNotRestartTheTimer"),
         new Mutant(
             "answers of older terms count",
             "core/RaftCore",
             "    return message.term() == state.term();",
             "    return true;",
-            "core.CommitTest.answerOfAnOlderTermCountsForNothing"),
+            "core.CommitTest.responseOfAnOlderTermCountsForNothing"),
         new Mutant(
             "answers to pre-votes count as votes",
             ELECTIONS,
@@ -138,24 +137,24 @@ public class MutantsTest {
             "probe(Math.min(common, response.index() - 1));",
             "1"),
         new Mutant(
-            "a refused candidate does not learn the newer term",
+            "a rejected candidate does not learn the newer term",
             ELECTIONS,
             "long term = granted ? request.term() : state.term();",
             "long term = granted ? request.term() : 0;",
-            "core.ElectionTest.candidateLearnsANewerTermFromARefusal"),
+            "core.ElectionTest.candidateLearnsANewerTermFromARejection"),
         new Mutant(
             "a leader without a majority never resigns",
             LEADER,
             "} else if (!hearsMajority()) {",
             "} else if (peers.isEmpty() && !hearsMajority()) {",
-            "17"),
+            "1"),
         new Mutant(
             "a finished write confirms entries that were replaced meanwhile",
             "core/DiskProgress",
             "index = Math.min(index, later.firstIndex - 1);",
             "index = Math.min(index, later.lastIndex);",
             "core.DurabilityTest.finishedWriteConfirmsNothingThatALaterOneReplaces"),
-        new Mutant("lost entries stay in the window", PEER, "    inflightBytes = 0;\n", "", "5"),
+        new Mutant("lost entries stay in the window", PEER, "    inflightBytes = 0;\n", "", "1"),
         new Mutant(
             "lost entries are not sent again",
             PEER,
@@ -173,7 +172,7 @@ public class MutantsTest {
             ELECTIONS,
             "if (request.term() < state.term()) {",
             "if ((int) request.term() < (int) state.term()) {",
-            "9"),
+            "1"),
         new Mutant(
             "a leader accepts commands without limit",
             LEADER,
@@ -205,24 +204,19 @@ public class MutantsTest {
             "Entry[] entries = recent.size() == length ? recent.entries : new Entry[length];",
             "1"),
         new Mutant(
-            "a failed force is repeated",
-            MEMBER,
-            "        node.crash(CrashKind.POWER_LOSS);\n        node.restart();\n        return;\n",
-            "        try {\n          disk.force();\n        } catch (IOException again) {\n"
-                + "          throw new IllegalStateException(again);\n        }\n",
-            "2"),
+            "entries are acknowledged without an fsync", DISK, "        storage.sync();", "", "1"),
         new Mutant(
             "a failed force is ignored",
-            MEMBER,
-            "        node.crash(CrashKind.POWER_LOSS);\n        node.restart();\n        return;\n",
-            "",
-            "2"),
+            DISK,
+            "        storage.sync();",
+            "try { storage.sync(); } catch (RuntimeException ignored) {}",
+            "1"),
         new Mutant(
             "a leader whose disk hangs keeps its office",
             LEADER,
             "if (state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks()) {",
             "if (state.disk.waitingTicks(state.now()) < 0) {",
-            "39"),
+            "1"),
         new Mutant(
             "entries are applied before the own disk holds them",
             STATE,
@@ -234,43 +228,43 @@ public class MutantsTest {
             "core/Reads",
             "        batch.round = asked;",
             "        batch.round = asked - 1;",
-            "3"),
+            "1"),
         new Mutant(
             "a read does not wait until its index is applied",
-            MEMBER,
-            "if (confirmedReads.get(i).index() <= applied) {",
-            "if (confirmedReads.get(i).index() > 0) {",
-            "3"),
+            "engine/Queries",
+            "if (next.index <= handedOut) {",
+            "if (next.index > 0) {",
+            "1"),
         new Mutant(
             "the leader looks for entries that its snapshot has replaced",
             PEER,
             "return next <= log.startIndex();",
             "return next < 1;",
-            "3"),
+            "1"),
         new Mutant(
             "a snapshot that is older than the log replaces it",
             FOLLOWER,
             "if (request.index() > state.commitIndex()) {",
             "if (request.index() > 0) {",
-            "4"),
+            "1"),
         new Mutant(
             "a command that is sent again is executed again",
-            "kv/Sessions",
+            "map/Sessions",
             ": session.results.get(command.sequence());",
             ": null;",
-            "simulation.KvHistoryTest.firstSeeds"),
+            "simulation.MapHistoryTest.firstSeeds"),
         new Mutant(
             "a snapshot lacks the sessions of clients",
-            "kv/KvStore",
+            "map/MapStateMachine",
             "    sessions.save(writer);",
             "    new Sessions().save(writer);",
-            "kv.KvStoreSimulationTest.firstSeeds"),
+            "map.MapSimulationTest.firstSeeds"),
         new Mutant(
             "a snapshot lacks the locks",
-            "kv/KvStore",
+            "map/MapStateMachine",
             "    locks.save(writer);",
             "    new Locks().save(writer);",
-            "kv.KvStoreSimulationTest.firstSeeds"),
+            "map.MapSimulationTest.firstSeeds"),
         new Mutant(
             "a snapshot discards entries that follow it",
             FOLLOWER,
@@ -279,16 +273,40 @@ public class MutantsTest {
             "core.SnapshotTest.snapshotKeepsEntriesThatFollowIt"),
         new Mutant(
             "a restart restores an older state than the log continues",
-            MEMBER,
-            "this.machine = history.restore(snapshot.index());",
-            "this.machine = history.restore(initial.snapshotIndex());",
-            "3"),
+            "engine/Snapshots",
+            "      applier.restore(stored);\n",
+            "",
+            "1"),
         new Mutant(
             "entries after a received snapshot are applied to the old state",
-            MEMBER,
-            "      machine = history.restore(received.index());\n",
+            "engine/Snapshots",
+            "    applier.restore(snapshot);\n",
             "",
-            "3"),
+            "1"),
+        new Mutant(
+            "each restart repeats that a snapshot has replaced the log",
+            "storage/MemberStorage",
+            "recovery.base().term(), false);",
+            "recovery.base().term(), recovery.base().isWholeLog());",
+            "1"),
+        new Mutant(
+            "a follower takes the result of another forwarded command",
+            "engine/Forwarding",
+            "    lastNumber++;\n",
+            "    lastNumber = (lastNumber + 1) % 4;\n",
+            "1"),
+        new Mutant(
+            "a restarted follower numbers its forwarded commands from the beginning",
+            "engine/Forwarding",
+            "this.lastNumber = firstNumber;",
+            "this.lastNumber = 0;",
+            "1"),
+        new Mutant(
+            "a segment is deleted although entries in it follow the snapshot",
+            "storage/MemberStorage",
+            "parts.getFirst().greatestIndex <= base.index()",
+            "parts.getFirst().greatestIndex <= base.index() + 10",
+            "1"),
         new Mutant(
             "a second snapshot of an entry replaces the first",
             "snapshot/SnapshotStore",
@@ -298,22 +316,22 @@ public class MutantsTest {
             "snapshot.SnapshotStoreTest.secondSnapshotOfAnEntryDoesNotReplaceTheFirst"),
         new Mutant(
             "the pieces of all snapshots are taken for those of one",
-            "SnapshotDownload",
+            "engine/SnapshotDownload",
             "piece.id() == id ? piece.offset() == offset : piece.offset() == 0;",
             "piece.offset() == offset;",
-            "SnapshotDownloadTest.neverMixesThePiecesOfTwoSnapshots"),
+            "engine.SnapshotDownloadTest.neverMixesThePiecesOfTwoSnapshots"),
         new Mutant(
             "a new snapshot replaces the one that a follower is getting",
-            "SnapshotMaker",
+            "engine/SnapshotMaker",
             "if (allowed && supported && ",
             "if (supported && ",
-            "SnapshotMakerTest.waitsWhileAFollowerGetsTheLastSnapshot"),
+            "engine.SnapshotMakerTest.waitsWhileAFollowerGetsTheLastSnapshot"),
         new Mutant(
             "a former leader forgets entries that it no longer has",
             "core/RaftCore",
             "      if (state.isLeader()) {\n        replication.onForgotten();\n      }",
             "      replication.onForgotten();",
-            "11"),
+            "1"),
         new Mutant(
             "a leader answers reads before it has committed an entry",
             STATE,
@@ -380,7 +398,7 @@ public class MutantsTest {
 
     @Override
     public String apply(long seed) {
-      return failureOf(RaftSimulationExampleTest.counter(), seed);
+      return failureOf(Tally.simulation(), seed);
     }
 
     /** Returns how a seed fails, without a search for the faults that matter. */

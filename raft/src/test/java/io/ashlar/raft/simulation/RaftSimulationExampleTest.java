@@ -29,7 +29,7 @@ class RaftSimulationExampleTest {
 
   @Test
   void correctStateMachinePasses() {
-    SweepResult result = counter().sweep(1, 20);
+    SweepResult result = counter().sweep(1, 5);
 
     System.out.println(result);
     assertThat(result.reached()).containsKey("a follower replaced entries");

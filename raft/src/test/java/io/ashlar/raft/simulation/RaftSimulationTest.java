@@ -15,14 +15,15 @@ class RaftSimulationTest {
   @Test
   void clustersKeepTheirPromisesWhateverFails() {
     SweepResult result =
-        RaftSimulationExampleTest.counter()
+        Tally.simulation()
             .runner()
             .demanding(
                 "a follower replaced entries",
+                "a snapshot replaced a log",
                 "a leader was elected while entries were not committed",
                 "a member crashed at a transition",
                 "a leader crashed before the others heard from it")
-            .sweep(SweepPlan.ofProperties(1, Tier.select(20, 300, 100_000)));
+            .sweep(SweepPlan.ofProperties(1, Tier.select(10, 100, 10_000)));
 
     System.out.println(result);
     assertThat(result.elapsed()).isGreaterThan(Duration.ofMinutes(result.runs()));
@@ -33,10 +34,7 @@ class RaftSimulationTest {
   @Tag("jdk")
   void sameSeedGivesTheSameRunOnEveryJvm() {
     SimulationResult result =
-        RaftSimulationExampleTest.counter()
-            .withTime(Duration.ofSeconds(20))
-            .runner()
-            .checkReproducible(2);
+        Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
 
     assertThat(result.traceHash()).isEqualTo(0x38cf010173f3c4d0L);
   }

@@ -88,7 +88,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void refusesADamagedSnapshot() throws IOException {
+  void rejectsADamagedSnapshot() throws IOException {
     Snapshot sent = write(store, 7, "seven");
     byte[] bytes = sent.read(0, (int) sent.length());
     List<Integer> accepted = new ArrayList<>();
@@ -108,7 +108,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void refusesFilesOutsideOfTheSnapshot() throws IOException {
+  void rejectsFilesOutsideOfTheSnapshot() throws IOException {
     Manifest manifest = new Manifest(1, 7, 2, List.of(new Manifest.Item("../../evil", 1, 0)));
     byte[] encoded = manifest.encode();
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + encoded.length + 1);

@@ -43,7 +43,7 @@ class MemberStorageTest {
 
   @Test
   void findsWhatWasWrittenLast() {
-    try (MemberStorage storage = MemberStorage.open(directory)) {
+    try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       assertThat(storage.member()).isNull();
       storage.write(ALPHA);
       persist(storage, new Persist(1, 3, 2, null, List.of(entry(1, 1), entry(2, 2))));
@@ -51,7 +51,7 @@ class MemberStorageTest {
       storage.sync();
     }
 
-    try (MemberStorage storage = MemberStorage.open(directory)) {
+    try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       assertThat(storage.member()).isEqualTo(ALPHA);
       assertThat(storage.stored())
           .isEqualTo(new StoredState(4, 0, 0, 0, List.of(entry(1, 1), entry(2, 2))));
@@ -60,15 +60,30 @@ class MemberStorageTest {
 
   @Test
   void anEntryReplacesAllFromItsIndexOn() {
-    try (MemberStorage storage = MemberStorage.open(directory)) {
+    try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       persist(
           storage,
           new Persist(1, 1, 0, null, List.of(entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 1))));
       persist(storage, new Persist(2, 2, 0, null, List.of(entry(2, 2))));
     }
 
-    try (MemberStorage storage = MemberStorage.open(directory)) {
+    try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       assertThat(storage.stored().entries()).containsExactly(entry(1, 1), entry(2, 2));
+    }
+  }
+
+  /** Found by the simulation: the second restart after a received snapshot lost the entries. */
+  @Test
+  void entriesAfterAReceivedSnapshotSurviveSeveralRestarts() {
+    try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
+      persist(storage, new Persist(1, 1, 0, new SnapshotMark(5, 1), List.of(entry(6, 1))));
+    }
+
+    for (int term = 2; term <= 4; term++) {
+      try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
+        assertThat(storage.stored().entries()).containsExactly(entry(6, 1));
+        persist(storage, new Persist(1, term, 0, null, List.of()));
+      }
     }
   }
 
@@ -85,7 +100,7 @@ class MemberStorageTest {
       storage.sync();
     }
 
-    try (MemberStorage storage = MemberStorage.open(directory)) {
+    try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       assertThat(storage.member()).isEqualTo(ALPHA);
       assertThat(storage.stored()).isEqualTo(new StoredState(7, 1, 0, 0, entries));
     }
@@ -205,7 +220,7 @@ class MemberStorageTest {
 
   @Test
   void reportsThatTheDiskHasFailedAndWritesNothingAfterwards() {
-    try (MemberStorage storage = MemberStorage.open(directory)) {
+    try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       storage.write(ALPHA);
       disk.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
 
@@ -215,37 +230,37 @@ class MemberStorageTest {
   }
 
   @Test
-  void refusesALogOfANewerVersion() {
+  void rejectsALogOfANewerVersion() {
     byte[] record = RecordFormat.encode(ALPHA);
     record[1] = 2;
     write(record);
 
-    assertThatThrownBy(() -> MemberStorage.open(directory))
+    assertThatThrownBy(() -> MemberStorage.open(directory, 64 << 20))
         .isInstanceOf(StorageException.class)
         .hasMessage("the log was written in version 2 of its format, this is 1");
   }
 
   @Test
-  void refusesRecordsThatNoMemberWrites() {
+  void rejectsRecordsThatNoMemberWrites() {
     List<Entry> late = List.of(entry(9, 1));
     ByteBuffer bytes = EncodedEntries.of(late).part(late);
     byte[] gap = new byte[RecordFormat.size(bytes)];
     RecordFormat.encode(9, bytes, gap);
-    assertRefused(gap, "the log has entry 9 where 1 was expected");
-    assertRefused(new byte[0], "a record is empty");
-    assertRefused(new byte[] {99}, "a record has the kind 99");
-    assertRefused(new byte[] {RecordFormat.VOTE, 1}, "a record of kind 2 has 2 bytes, needs 13");
-    assertRefused(new byte[] {RecordFormat.MEMBER, 1, 1}, "a member's record of 3 bytes");
-    assertRefused(new byte[9 + 3], "a record has the kind 0");
+    assertRejected(gap, "the log has entry 9 where 1 was expected");
+    assertRejected(new byte[0], "a record is empty");
+    assertRejected(new byte[] {99}, "a record has the kind 99");
+    assertRejected(new byte[] {RecordFormat.VOTE, 1}, "a record of kind 2 has 2 bytes, needs 13");
+    assertRejected(new byte[] {RecordFormat.MEMBER, 1, 1}, "a member's record of 3 bytes");
+    assertRejected(new byte[9 + 3], "a record has the kind 0");
     byte[] cut = new byte[9 + 3];
     cut[0] = RecordFormat.ENTRIES;
-    assertRefused(cut, "a record of entries is damaged");
+    assertRejected(cut, "a record of entries is corrupt");
   }
 
-  private static void assertRefused(byte[] record, String message) {
+  private static void assertRejected(byte[] record, String message) {
     MemberStorageTest other = new MemberStorageTest();
     other.write(record);
-    assertThatThrownBy(() -> MemberStorage.open(other.directory))
+    assertThatThrownBy(() -> MemberStorage.open(other.directory, 64 << 20))
         .isInstanceOf(CorruptionException.class)
         .hasMessageContaining(message);
   }

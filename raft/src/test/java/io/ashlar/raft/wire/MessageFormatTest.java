@@ -1,9 +1,9 @@
 package io.ashlar.raft.wire;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.Entry;
@@ -18,7 +18,6 @@ import io.ashlar.testkit.random.SeededRandom;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,31 +49,15 @@ class MessageFormatTest {
   @ParameterizedTest
   @MethodSource("messages")
   void messagesArriveAsTheyWereSent(Message message) {
-    byte[] frame = encode(new FrameWriter(), message);
+    byte[] bytes = encode(new MessageWriter(), message);
 
-    assertThat(decode(frame)).containsExactly(message);
-  }
-
-  @ParameterizedTest
-  @MethodSource("messages")
-  void damagedMessagesAreNeverTakenForOthers(Message message) {
-    byte[] frame = encode(new FrameWriter(), message);
-
-    for (int bit = 0; bit < 8 * frame.length; bit++) {
-      byte[] damaged = frame.clone();
-      damaged[bit / 8] ^= (byte) (1 << bit % 8);
-      try {
-        assertThat(decode(damaged)).isEmpty(); // it waits for the rest of a longer frame
-      } catch (MalformedFrameException e) {
-        assertThat(e).hasMessageStartingWith("a frame has ");
-      }
-    }
+    assertThat(decode(bytes)).containsExactly(message);
   }
 
   @Test
-  void bodiesThatNoMemberSendsAreRefused() {
+  void bodiesThatNoMemberSendsAreRejected() {
     SeededRandom random = SeededRandom.of(5);
-    int refused = 0;
+    int rejected = 0;
     for (int i = 0; i < 20_000; i++) {
       byte[] body = new byte[random.nextInt(80)];
       if (random.nextBoolean()) {
@@ -82,17 +65,17 @@ class MessageFormatTest {
       }
       try {
         MessageFormat.decode((byte) random.nextInt(14, 25), ByteBuffer.wrap(body), 2, 1);
-      } catch (MalformedFrameException e) {
-        refused++;
+      } catch (CodecException e) {
+        rejected++;
       }
     }
-    assertThat(refused).isGreaterThan(10_000);
+    assertThat(rejected).isGreaterThan(10_000);
   }
 
   /** The disk and all messages share the bytes, so a change of them would arrive everywhere. */
   @Test
   void newEntriesAreEncodedOnceForTheDiskAndAllFollowers() {
-    FrameWriter writer = new FrameWriter();
+    MessageWriter writer = new MessageWriter();
     EncodedEntries forDisk = writer.encode(ENTRIES);
 
     byte[] shared = forDisk.part(ENTRIES).array();
@@ -108,7 +91,7 @@ class MessageFormatTest {
 
   @Test
   void entriesThatAreNotNewAreEncodedAgain() {
-    FrameWriter writer = new FrameWriter();
+    MessageWriter writer = new MessageWriter();
     List<Entry> replaced = List.of(new Entry(9, 5, new byte[] {4}));
     writer.encode(replaced);
     writer.encode(ENTRIES);
@@ -123,12 +106,12 @@ class MessageFormatTest {
   /** The example of {@code docs/formats/raft.md}. */
   @Test
   void hasTheLayoutOfTheSpecification() {
-    byte[] frame =
+    byte[] bytes =
         encode(
-            new FrameWriter(),
+            new MessageWriter(),
             new AppendRequest(1, 2, 5, 7, 3, List.of(new Entry(8, 5, new byte[] {65})), 6, 0));
 
-    assertThat(HexFormat.of().formatHex(frame, 8, frame.length))
+    assertThat(HexFormat.of().formatHex(bytes))
         .isEqualTo(
             "12"
                 + "0000000000000005"
@@ -142,65 +125,32 @@ class MessageFormatTest {
   }
 
   @Test
-  void anIntroductionArrivesAsItWasSent() {
-    Hello hello = new Hello("raft", "alpha", "beta", List.of("alpha", "beta"), -5, true);
-    byte[] frame = frame(new FrameWriter().hello(hello));
-    List<Hello> received = new ArrayList<>();
+  void handshakeArrivesAsItWasSent() {
+    Handshake handshake = new Handshake(List.of("alpha", "beta"), -5, true);
 
-    FrameFormat.read(
-        ByteBuffer.wrap(frame),
-        FrameFormat.MAX_UNKNOWN,
-        (kind, body) -> received.add(Hello.decode(body)));
-
-    assertThat(received).containsExactly(hello);
+    assertThat(Handshake.decode(handshake.encode())).isEqualTo(handshake);
   }
 
   @Test
-  void refusesOtherProtocolsAndVersions() {
-    byte[] hello = frame(new FrameWriter().hello(new Hello("c", "a", "b", List.of(), 1, false)));
-    ByteBuffer body = ByteBuffer.wrap(hello).position(FrameFormat.HEADER_SIZE).slice();
-    body.put(4, (byte) 2);
-
-    assertThatThrownBy(() -> Hello.decode(body.duplicate()))
-        .hasMessage("the sender speaks version 2 of the protocol, this is 1");
-    body.put(0, (byte) 'G');
-    assertThatThrownBy(() -> Hello.decode(body.duplicate()))
-        .hasMessage("the first bytes are 47535246, not those of a member");
+  void rejectsOtherVersions() {
+    assertThatThrownBy(() -> Handshake.decode(new byte[] {3}))
+        .hasMessage("version 3 of the raft protocol was offered, 2 is supported");
   }
 
-  @Test
-  void refusesLongFramesBeforeTheyHaveArrived() {
-    byte[] request = "GET / HTTP/1.1\r\n".getBytes(US_ASCII);
-
-    assertThatThrownBy(() -> decode(request))
-        .isInstanceOf(MalformedFrameException.class)
-        .hasMessage("a frame has 1195725856 bytes, allowed are 16777216");
+  private static byte[] encode(MessageWriter writer, Message message) {
+    return bytes(writer.message(message));
   }
 
-  @Test
-  void aFrameInPiecesWaitsForItsEnd() {
-    byte[] frame = encode(new FrameWriter(), messages().get(0));
-    for (int length = 0; length < frame.length; length++) {
-      assertThat(decode(Arrays.copyOf(frame, length))).isEmpty();
+  private static byte[] bytes(MessageWriter writer) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (ByteBuffer part : writer.parts()) {
+      bytes.write(part.array(), part.position(), part.remaining());
     }
+    return bytes.toByteArray();
   }
 
-  private static byte[] encode(FrameWriter writer, Message message) {
-    return frame(writer.message(message));
-  }
-
-  private static byte[] frame(FrameWriter writer) {
-    ByteArrayOutputStream frame = new ByteArrayOutputStream();
-    writer.writeTo(frame::write);
-    return frame.toByteArray();
-  }
-
-  private static List<Message> decode(byte[] frame) {
-    List<Message> messages = new ArrayList<>();
-    FrameFormat.read(
-        ByteBuffer.wrap(frame),
-        FrameFormat.MAX_BODY,
-        (kind, body) -> messages.add(MessageFormat.decode(kind, body, 2, 1)));
-    return messages;
+  private static List<Message> decode(byte[] bytes) {
+    ByteBuffer message = ByteBuffer.wrap(bytes);
+    return List.of(MessageFormat.decode(message.get(), message, 2, 1));
   }
 }

@@ -1,0 +1,19 @@
+package io.ashlar.kv;
+
+/** Where each node keeps its replicas of a bucket, and which failures of the node they survive. */
+public enum BucketStorage {
+  /**
+   * In memory. A node that restarts copies everything from the other nodes. If all nodes stop, the
+   * data is gone.
+   */
+  MEMORY,
+
+  /**
+   * On disk, acknowledged when the operating system has the data. Survives the end of all
+   * processes. If all nodes lose power at once, the last writes may be lost.
+   */
+  OS_BUFFERED,
+
+  /** On disk, acknowledged when the disk has the data. Survives a loss of power of all nodes. */
+  SYNC
+}

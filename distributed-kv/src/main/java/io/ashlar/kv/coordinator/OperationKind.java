@@ -1,0 +1,14 @@
+package io.ashlar.kv.coordinator;
+
+/** The kinds of calls, as metrics show them. */
+public enum OperationKind {
+  READ(0),
+  WRITE(1);
+
+  /** The place among the constants. */
+  final int index;
+
+  OperationKind(int index) {
+    this.index = index;
+  }
+}

@@ -1,0 +1,16 @@
+package io.ashlar.raft.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's view of another one.
+ *
+ * @param member the other member
+ * @param silentTicks how many ticks have passed since the last message from it, -1 if none came
+ * @param matchIndex the last entry of this leader that the other member is known to hold; 0 if this
+ *     member does not lead
+ * @param lastDecision how the other member answered this member's last candidacy, null if it has
+ *     not answered
+ */
+public record MemberStatus(
+    int member, long silentTicks, long matchIndex, @Nullable VoteDecision lastDecision) {}

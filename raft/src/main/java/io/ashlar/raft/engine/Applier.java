@@ -1,0 +1,293 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.ProposalResult;
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.snapshot.Snapshot;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the state machine in a thread of its own: commands, queries and the beginnings of snapshots,
+ * in the order in which the event loop has added them.
+ *
+ * <p>A state machine that has thrown an exception is never used again. Its state lacks a command,
+ * so every later result, query and snapshot would be wrong.
+ *
+ * <p>Many callers propose their next command as soon as one is answered, in the thread that answers
+ * them. A turn of the event loop for each would send each command alone. So these calls wait until
+ * all callers of the same task are answered, and then share a turn: one message to each follower
+ * and one write.
+ */
+final class Applier {
+  private static final byte[] NO_RESULT = new byte[0];
+
+  private final StateMachine stateMachine;
+  private final Executor stateThread;
+  private final Executor loop;
+  private final Consumer<SnapshotMark> onApplied;
+  private final Consumer<Throwable> onFailure;
+  private final Runnable onCalls;
+  private final EngineObserver observer;
+
+  /** The tasks that are not finished, whose callers {@link #close} answers. For any thread. */
+  private final Queue<Task> open = new ConcurrentLinkedQueue<>();
+
+  /** Why the state machine is not used any more. For any thread. */
+  private volatile @Nullable String end;
+
+  /** The thread that answers callers at the moment. Read by any thread. */
+  private volatile @Nullable Thread answering;
+
+  /** Whether the callers have made further calls. Confined to the thread of the state machine. */
+  private boolean hasCalls;
+
+  /** Counts commands. For any thread. */
+  private final LongAdder commands = new LongAdder();
+
+  /** The last entry that was applied. Confined to the thread of the state machine. */
+  private SnapshotMark applied = new SnapshotMark(0, 0);
+
+  /** Work for the thread of the state machine. */
+  @FunctionalInterface
+  interface Task {
+    /** Does the work. */
+    void run();
+
+    /**
+     * Answers those that wait for the work, which is not done any more. Can be called after {@link
+     * #run} has begun, and by any thread.
+     *
+     * @param reason that the state machine has failed, or that this member is closed
+     */
+    default void reject(String reason) {}
+  }
+
+  /** Begins a snapshot of the state as it is after some entry. */
+  interface SnapshotStart {
+    /**
+     * Called in the thread of the state machine.
+     *
+     * @param stateMachine the state
+     * @param applied the last entry that was applied to it
+     */
+    void begin(StateMachine stateMachine, SnapshotMark applied);
+  }
+
+  /**
+   * Creates an applier.
+   *
+   * @param stateThread runs one task at a time
+   * @param loop the event loop
+   * @param onApplied is called in the event loop with the last entry that was applied
+   * @param onFailure is called in the event loop if the state machine fails
+   * @param onCalls is called in the thread of the state machine after calls that were gathered
+   */
+  Applier(
+      StateMachine stateMachine,
+      Executor stateThread,
+      Executor loop,
+      Consumer<SnapshotMark> onApplied,
+      Consumer<Throwable> onFailure,
+      Runnable onCalls,
+      EngineObserver observer) {
+    this.observer = observer;
+    this.stateMachine = stateMachine;
+    this.stateThread = stateThread;
+    this.loop = loop;
+    this.onApplied = onApplied;
+    this.onFailure = onFailure;
+    this.onCalls = onCalls;
+  }
+
+  /** Returns whether {@link #onCalls} will follow the present call. Called by any thread. */
+  boolean gathersCalls() {
+    if (Thread.currentThread() != answering) {
+      return false;
+    }
+    hasCalls = true;
+    return true;
+  }
+
+  /** Returns whether the calling thread is running the state machine or its callbacks. */
+  boolean isCurrent() {
+    return Thread.currentThread() == answering;
+  }
+
+  /** Runs a task after all that were added before. Called by any thread. */
+  void execute(Task task) {
+    open.add(task);
+    try {
+      stateThread.execute(() -> run(task));
+    } catch (RejectedExecutionException e) {
+      open.remove(task);
+      task.reject("this member is closed");
+    }
+  }
+
+  private void run(Task task) {
+    answering = Thread.currentThread();
+    try {
+      String reason = end;
+      if (reason == null) {
+        task.run();
+      } else {
+        task.reject(reason);
+      }
+    } finally {
+      answering = null;
+      open.remove(task);
+    }
+    if (hasCalls) {
+      hasCalls = false;
+      onCalls.run();
+    }
+  }
+
+  /**
+   * Answers a caller in the thread of the state machine, where its further stages cannot delay the
+   * event loop. Called by any thread.
+   */
+  void respond(Runnable response) {
+    execute(
+        new Task() {
+          @Override
+          public void run() {
+            response.run();
+          }
+
+          @Override
+          public void reject(String reason) {
+            response.run(); // does not need the state machine
+          }
+        });
+  }
+
+  /**
+   * Uses the state machine no more, and answers all callers that still wait. Called by the thread
+   * that closes this member, when the one of the state machine has ended or hangs.
+   */
+  void close(String reason) {
+    end = reason;
+    for (Task next = open.poll(); next != null; next = open.poll()) {
+      next.reject(reason);
+    }
+  }
+
+  /** Returns how many commands were applied. Called by any thread. */
+  long commands() {
+    return commands.sum();
+  }
+
+  /**
+   * Applies entries.
+   *
+   * @param callers those that have proposed some of the entries, in the same order
+   */
+  void apply(List<Entry> entries, List<Proposal.Appended> callers) {
+    execute(new Batch(entries, callers));
+  }
+
+  private final class Batch implements Task {
+    private final List<Entry> entries;
+    private final List<Proposal.Appended> callers;
+
+    Batch(List<Entry> entries, List<Proposal.Appended> callers) {
+      this.entries = entries;
+      this.callers = callers;
+    }
+
+    @Override
+    public void run() {
+      int next = 0;
+      for (Entry entry : entries) {
+        if (end != null) {
+          return; // closed meanwhile, which has answered the callers
+        }
+        byte[] result;
+        try {
+          result = apply(entry);
+        } catch (Throwable e) { // also an undeclared checked exception
+          fail(e);
+          reject("the state machine has failed: " + e);
+          return;
+        }
+        observer.applied(entry, result);
+        if (next < callers.size() && callers.get(next).index() == entry.index()) {
+          respond(callers.get(next++), entry, result);
+        }
+      }
+      Entry last = entries.get(entries.size() - 1);
+      reach(new SnapshotMark(last.index(), last.term()));
+    }
+
+    @Override
+    public void reject(String reason) {
+      callers.forEach(caller -> caller.result().complete(new ProposalResult.Unknown(reason)));
+    }
+  }
+
+  private byte[] apply(Entry entry) {
+    if (!entry.hasCommand()) {
+      return NO_RESULT;
+    }
+    byte[] result = stateMachine.apply(entry.index(), entry.command());
+    commands.increment();
+    return result == null ? NO_RESULT : result;
+  }
+
+  private static void respond(Proposal.Appended caller, Entry entry, byte[] result) {
+    caller
+        .result()
+        .complete(
+            caller.term() == entry.term()
+                ? new ProposalResult.Committed(entry.index(), result)
+                : new ProposalResult.Dropped("another leader has replaced the command"));
+  }
+
+  private void reach(SnapshotMark last) {
+    applied = last;
+    inLoop(() -> onApplied.accept(last));
+  }
+
+  private void fail(Throwable cause) {
+    end = "the state machine has failed: " + cause;
+    inLoop(() -> onFailure.accept(cause));
+  }
+
+  private void inLoop(Runnable report) {
+    try {
+      loop.execute(report);
+    } catch (RejectedExecutionException e) {
+      // The member was closed while the state machine was busy.
+    }
+  }
+
+  /** Replaces the state by that of a snapshot. */
+  void restore(Snapshot snapshot) {
+    execute(() -> {
+      Path folder = snapshot.state();
+      try {
+        stateMachine.restore(folder);
+      } catch (Throwable e) {
+        fail(e);
+        return;
+      }
+      observer.restored(snapshot.mark());
+      reach(snapshot.mark());
+    });
+  }
+
+  /** Begins a snapshot after everything that was added before. */
+  void snapshot(SnapshotStart start) {
+    execute(() -> start.begin(stateMachine, applied));
+  }
+}

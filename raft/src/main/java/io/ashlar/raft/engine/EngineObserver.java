@@ -1,0 +1,43 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Message;
+import io.ashlar.raft.core.Output;
+import io.ashlar.raft.core.Persist;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.storage.MemberStorage;
+
+/**
+ * Watches a member, for the audit of a simulation. It changes nothing. Methods are called in the
+ * event loop unless they say otherwise.
+ */
+public interface EngineObserver {
+  /** Ignores everything. */
+  EngineObserver NONE = new EngineObserver() {};
+
+  /** The log was opened. Called by the thread that builds the node. */
+  default void opened(MemberStorage storage) {}
+
+  /** The algorithm starts with what the disk holds. */
+  default void joined(StoredState stored) {}
+
+  /** The algorithm has produced an output, which is carried out next. */
+  default void drained(RaftCore core, Output output) {}
+
+  /** The oldest outstanding {@link Persist} is durable. */
+  default void persisted() {}
+
+  /** A message of the algorithm is sent. */
+  default void sent(Message message, int bytes) {}
+
+  /** An entry was applied. Called in the thread of the state machine. */
+  default void applied(Entry entry, byte[] result) {}
+
+  /** A snapshot was restored. Called in the thread of the state machine. */
+  default void restored(SnapshotMark snapshot) {}
+
+  /** The member stops because of a failure. */
+  default void failed(Throwable cause) {}
+}

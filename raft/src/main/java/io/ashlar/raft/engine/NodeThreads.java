@@ -1,0 +1,81 @@
+package io.ashlar.raft.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The threads of a node beside its event loop, each with a queue. */
+final class NodeThreads {
+  /** The purpose of the thread that writes to the disk. */
+  static final String DISK = "disk";
+
+  private static final long PATIENCE_SECONDS = 2;
+
+  private final String name;
+  private final @Nullable Function<String, Executor> given;
+  private final List<OwnThread> own = new ArrayList<>();
+
+  NodeThreads(String name, @Nullable Function<String, Executor> given) {
+    this.name = name;
+    this.given = given;
+  }
+
+  /** Returns the thread for a purpose: the given one, or a new daemon. */
+  Executor executor(String purpose) {
+    if (given != null) {
+      return given.apply(purpose);
+    }
+    OwnThread thread = new OwnThread(name + "-" + purpose, !purpose.equals(DISK));
+    own.add(thread);
+    return thread;
+  }
+
+  /** Ends the threads after their work, or interrupts them after a while. */
+  void close() {
+    own.forEach(ThreadPoolExecutor::shutdown);
+    own.forEach(OwnThread::awaitEnd);
+  }
+
+  private static final class OwnThread extends ThreadPoolExecutor {
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    /** An interrupt would close the files in which the disk thread writes. */
+    private final boolean isInterruptible;
+
+    private volatile @Nullable Thread thread;
+
+    OwnThread(String name, boolean isInterruptible) {
+      super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+      this.isInterruptible = isInterruptible;
+      setThreadFactory(work -> {
+        Thread created = new Thread(work, name);
+        created.setDaemon(true);
+        thread = created;
+        return created;
+      });
+    }
+
+    @Override
+    protected void terminated() {
+      end.complete(true);
+    }
+
+    /**
+     * Waits for the end, also if the caller is interrupted: it may be the task of a leader that
+     * steps down by this. A callback that closes its node does not wait for itself.
+     */
+    void awaitEnd() {
+      if (Thread.currentThread() != thread
+          && !end.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join()
+          && isInterruptible) {
+        shutdownNow();
+      }
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.snapshot.Snapshot;
+import io.ashlar.raft.snapshot.SnapshotReceiver;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.wire.SnapshotFetch;
+import io.ashlar.raft.wire.SnapshotPiece;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets a snapshot from the leader, because the leader no longer has the entries that this member
+ * needs next.
+ *
+ * <p>This member asks for one piece after the other. So the leader keeps no state for it, at most
+ * one piece is in memory, and after a lost connection the transfer continues where it was. The
+ * leader repeats its offer until it gets a response, and an offer without progress since the last
+ * one repeats the question.
+ *
+ * <p>Confined to the event loop.
+ */
+final class SnapshotDownload {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
+
+  private final String name;
+  private final SnapshotStore store;
+  private final Executor snapshotThread;
+  private final Executor loop;
+  private final Owner owner;
+  private @Nullable SnapshotRequest offer;
+
+  /** The snapshot whose beginning was written, 0 if none. */
+  private long id;
+
+  private long offset;
+  private boolean writing;
+  private boolean progress;
+
+  /** Confined to the snapshot thread. */
+  private @Nullable SnapshotReceiver receiver;
+
+  /** The engine. */
+  interface Owner {
+    /** Asks a member for a piece. */
+    void fetch(int member, SnapshotFetch fetch);
+
+    /**
+     * A snapshot is complete and durable.
+     *
+     * @param request the leader's offer, with what the snapshot covers
+     */
+    void arrived(SnapshotRequest request, Snapshot snapshot);
+  }
+
+  SnapshotDownload(
+      String name, SnapshotStore store, Executor snapshotThread, Executor loop, Owner owner) {
+    this.name = name;
+    this.store = store;
+    this.snapshotThread = snapshotThread;
+    this.loop = loop;
+    this.owner = owner;
+  }
+
+  /** A leader offers its snapshot. */
+  void offered(SnapshotRequest next) {
+    boolean isUnderWay = writing || progress;
+    offer = next;
+    progress = false;
+    if (!isUnderWay) {
+      owner.fetch(next.from(), new SnapshotFetch(id, offset));
+    }
+  }
+
+  /** A piece has arrived. */
+  void received(Member from, SnapshotPiece piece) {
+    SnapshotRequest current = offer;
+    boolean isNext = piece.id() == id ? piece.offset() == offset : piece.offset() == 0;
+    if (current == null || current.from() != from.id() || writing || !isNext) {
+      return;
+    }
+    boolean isFirst = piece.offset() == 0;
+    id = piece.id();
+    offset = piece.offset();
+    progress = true;
+    writing = true;
+    snapshotThread.execute(() -> write(isFirst, piece));
+  }
+
+  /** Runs in the snapshot thread. */
+  private void write(boolean isFirst, SnapshotPiece piece) {
+    try {
+      if (isFirst) {
+        discard();
+      }
+      SnapshotReceiver current = receiver == null ? store.receive() : receiver;
+      receiver = current;
+      current.write(ByteBuffer.wrap(piece.bytes()));
+      long written = piece.offset() + piece.bytes().length;
+      if (written < piece.total()) {
+        loop.execute(() -> fetchNext(written));
+      } else {
+        Snapshot snapshot = current.complete();
+        receiver = null;
+        loop.execute(() -> end(snapshot));
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      try {
+        discard(); // the disk may be full
+      } catch (IOException | RuntimeException f) {
+        e.addSuppressed(f);
+      }
+      loop.execute(() -> {
+        LOG.warn("{} could not store a snapshot and begins again", name, e);
+        reset();
+      });
+    }
+  }
+
+  /** Deletes what was written. Runs in the snapshot thread. */
+  private void discard() throws IOException {
+    SnapshotReceiver old = receiver;
+    receiver = null;
+    if (old != null) {
+      old.abandon();
+    }
+  }
+
+  private void reset() {
+    id = 0;
+    offset = 0;
+    writing = false;
+    progress = false;
+  }
+
+  private void fetchNext(long written) {
+    offset = written;
+    writing = false;
+    if (offer != null) {
+      owner.fetch(offer.from(), new SnapshotFetch(id, offset));
+    }
+  }
+
+  private void end(Snapshot snapshot) {
+    SnapshotRequest current = offer;
+    reset();
+    offer = null;
+    if (current != null) {
+      SnapshotRequest request =
+          new SnapshotRequest(
+              current.from(),
+              current.to(),
+              current.term(),
+              snapshot.mark().index(),
+              snapshot.mark().term());
+      owner.arrived(request, snapshot);
+    }
+  }
+}

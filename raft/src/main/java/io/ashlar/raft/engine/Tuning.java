@@ -1,0 +1,21 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.core.CoreOptions;
+import java.util.function.UnaryOperator;
+
+/**
+ * Sizes that applications do not choose. A simulation shrinks them, so that a short run fills
+ * windows, rolls segments and transfers snapshots.
+ *
+ * @param core changes the default options of the algorithm
+ * @param segmentBytes the size of a segment of the log
+ * @param keptBytes about so many bytes of entries stay in memory after a snapshot, for followers
+ *     that are a little behind
+ * @param pieceBytes the size of the pieces in which a snapshot is transferred
+ */
+public record Tuning(
+    UnaryOperator<CoreOptions> core, int segmentBytes, long keptBytes, int pieceBytes) {
+  /** The sizes of production. */
+  public static final Tuning DEFAULTS =
+      new Tuning(UnaryOperator.identity(), 64 << 20, 4 << 20, 1 << 20);
+}

@@ -1,0 +1,219 @@
+package io.ashlar.raft.simulation;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Message;
+import io.ashlar.raft.core.Output;
+import io.ashlar.raft.core.Persist;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.engine.EngineObserver;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.raft.wire.EncodedEntries;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.LinkConditions;
+import io.ashlar.testkit.simulation.NodeProgram;
+import io.ashlar.testkit.simulation.SimulatedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The process of one member: builds a {@link RaftNode} at each start, and reports what it does to
+ * the {@link Audit}. Like a supervisor, it restarts the machine after an I/O error.
+ */
+final class MemberProcess implements NodeProgram {
+  private final int number;
+  private final ClusterPlan plan;
+  private final Audit audit;
+  private final Supplier<LinkConditions> conditions;
+
+  /** Of all incarnations: a dead process closes nothing, but this JVM must release its locks. */
+  private final List<MemberStorage> logs = new ArrayList<>();
+
+  private @Nullable Incarnation current;
+
+  MemberProcess(int number, ClusterPlan plan, Audit audit, Supplier<LinkConditions> conditions) {
+    this.conditions = conditions;
+    this.number = number;
+    this.plan = plan;
+    this.audit = audit;
+  }
+
+  @Override
+  public void start(SimulatedNode node) throws IOException {
+    Path directory = node.fileSystem().getPath("/");
+    if (plan.start() > 0 && !Files.exists(directory.resolve("raft"))) {
+      prepare(directory.resolve("raft"));
+    }
+    Incarnation started = new Incarnation(node);
+    current = started;
+    started.raft =
+        RaftNode.builder(Cluster.of(node.name(), plan.members()).withDirectory(directory))
+            .stateMachine(started.machine)
+            .electionTimeout(plan.electionTimeout())
+            .maxLogBytes(plan.maxLogBytes())
+            .transport(new LossyTransport(SimulatedTransport.of(node), conditions, node.random()))
+            .executors(started::executor)
+            .ticker(node.clock().ticker())
+            .random(node.random())
+            .instrument(plan.tuning(), started)
+            .build();
+    SeededRandom random = node.random().fork("disk errors");
+    if (plan.diskErrors()
+        && random.nextInt(8) == 0
+        && node.fileSystem() instanceof CrashFileSystem disk) {
+      started.hasFaultyDisk = true;
+      disk.injectAt(1 + random.nextInt(300), FileFault.ioError(), OperationKind.FORCE);
+    }
+  }
+
+  /** Writes the directory of a member whose log begins after an empty snapshot. */
+  private void prepare(Path directory) throws IOException {
+    try (MemberStorage storage = MemberStorage.open(directory, plan.tuning().segmentBytes())) {
+      SnapshotStore snapshots = new SnapshotStore(directory.resolve("snapshots"));
+      Path folder = snapshots.begin();
+      Objects.requireNonNull(plan.machines().get().snapshot(folder)).write();
+      SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start()).mark();
+      storage.write(new Persist(1, plan.start(), 0, mark, List.of()), EncodedEntries.of(List.of()));
+      storage.sync();
+    }
+  }
+
+  @Override
+  public void crashed(SimulatedNode node, CrashKind kind) {
+    current = null;
+  }
+
+  /** Returns the member, or null if it is down. */
+  @Nullable RaftNode raft() {
+    return current == null ? null : current.raft;
+  }
+
+  /** Returns the state machine, or null if the member is down. */
+  @Nullable StateMachine machine() {
+    return current == null ? null : current.machine;
+  }
+
+  /** Stops the disk until the next restart. */
+  void hangDisk() {
+    if (current != null) {
+      current.hasHungDisk = true;
+    }
+  }
+
+  /** Releases the directory, after the simulation. */
+  void release() {
+    for (MemberStorage log : logs) {
+      try {
+        log.close();
+      } catch (StorageException e) {
+        // The disk of a dead process accepts nothing more.
+      }
+    }
+  }
+
+  /** One run of the process. What it does after its crash, within the same event, is ignored. */
+  private final class Incarnation implements EngineObserver {
+    final SimulatedNode node;
+    final StateMachine machine = plan.machines().get();
+    @Nullable RaftNode raft;
+    boolean hasFaultyDisk;
+    boolean hasHungDisk;
+
+    Incarnation(SimulatedNode node) {
+      this.node = node;
+    }
+
+    Executor executor(String purpose) {
+      Executor thread = node.executor(purpose);
+      return !purpose.equals("disk")
+          ? thread
+          : task -> {
+            if (!hasHungDisk) {
+              thread.execute(task);
+            }
+          };
+    }
+
+    private boolean isAlive() {
+      return current == this && node.isUp();
+    }
+
+    @Override
+    public void opened(MemberStorage storage) {
+      logs.add(storage);
+    }
+
+    @Override
+    public void joined(StoredState stored) {
+      if (isAlive()) {
+        audit.started(number, stored);
+      }
+    }
+
+    @Override
+    public void drained(RaftCore core, Output output) {
+      if (isAlive()) {
+        audit.drained(number, core, output);
+      }
+    }
+
+    @Override
+    public void persisted() {
+      if (isAlive()) {
+        audit.persisted(number);
+      }
+    }
+
+    @Override
+    public void sent(Message message, int bytes) {
+      if (isAlive()) {
+        audit.sent(number, message, bytes);
+      }
+    }
+
+    @Override
+    public void applied(Entry entry, byte[] result) {
+      if (isAlive()) {
+        audit.applied(number, entry, result);
+      }
+    }
+
+    @Override
+    public void restored(SnapshotMark snapshot) {
+      if (isAlive()) {
+        audit.restored(number, snapshot);
+      }
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      node.executor()
+          .execute(() -> {
+            if (!hasFaultyDisk || !(cause instanceof StorageException)) {
+              throw new AssertionError(node.name() + " has stopped: " + cause, cause);
+            }
+            // The disk may have dropped what it could not write.
+            node.crash(CrashKind.POWER_LOSS);
+            node.restart();
+          });
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.ashlar.raft.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.raft.core.AppendRequest;
+import io.ashlar.raft.core.CoreOptions;
+import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Message;
+import io.ashlar.raft.core.Output;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.Role;
+import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.core.VoteRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** A follower whose state machine is slower than that of its leader. */
+class BacklogTest {
+  private static final int MAX_BYTES = 2_000;
+  private static final int COMMANDS = 200;
+  private static final int COMMAND_BYTES = 100 - Entry.OVERHEAD_BYTES;
+
+  private final RaftCore leader =
+      new RaftCore(
+          CoreOptions.of(1, 2)
+              .withMaxBatchBytes(500)
+              .withMaxInflightEntries(4)
+              .withMaxInflightBytes(1 << 20),
+          StoredState.empty(),
+          new Random(1));
+  private final RaftCore follower =
+      new RaftCore(CoreOptions.of(2, 2), StoredState.empty(), new Random(2));
+  private final Backlog backlog = new Backlog(MAX_BYTES, 0);
+
+  /** The entries that the follower's state machine has not applied yet. */
+  private final Queue<Entry> waiting = new ArrayDeque<>();
+
+  /** Carries out what both members want done. Their disks finish immediately. */
+  private void exchange() {
+    while (leader.hasOutput() || follower.hasOutput()) {
+      carryOut(leader, follower);
+      carryOut(follower, leader);
+    }
+  }
+
+  private void carryOut(RaftCore from, RaftCore to) {
+    Output output = from.drain();
+    if (output.persist() != null) {
+      from.onPersisted(output.persist().number());
+    }
+    List<Message> messages = new ArrayList<>(output.messages());
+    messages.addAll(output.messagesAfterPersist());
+    messages.forEach(message -> to.step(to == follower ? backlog.limit(message) : message));
+    for (Entry entry : output.committed()) {
+      if (from == leader) {
+        leader.onApplied(entry.index());
+      } else {
+        waiting.add(entry);
+        backlog.add(entry.index(), entry.bytes());
+      }
+    }
+  }
+
+  private void tick() {
+    leader.tick();
+    follower.tick();
+    exchange();
+  }
+
+  @Test
+  void followerTakesEntriesOnlyAsFastAsItsStateMachineAppliesThem() {
+    for (int ticks = 0; leader.role() != Role.LEADER && ticks < 100; ticks++) {
+      leader.tick();
+      exchange();
+    }
+    for (int i = 0; i < COMMANDS; i++) {
+      assertThat(leader.propose(new byte[COMMAND_BYTES])).isPositive();
+    }
+    for (int ticks = 0; ticks < 100; ticks++) {
+      tick();
+    }
+    long taken = follower.lastIndex();
+
+    List<Long> applied = new ArrayList<>();
+    for (int ticks = 0; ticks < 5_000 && applied.size() <= COMMANDS; ticks++) {
+      Entry next = waiting.poll();
+      if (next != null) {
+        applied.add(next.index());
+        backlog.remove(next.index());
+      }
+      tick();
+    }
+
+    assertThat(taken).isLessThan(COMMANDS / 2);
+    assertThat(applied).hasSize(COMMANDS + 1).isSorted(); // one entry begins the leader's term
+    assertThat(follower.term()).isEqualTo(1); // it has heard its leader all the time
+  }
+
+  @Test
+  void limitsOnlyRequestsOfTheLeader() {
+    Backlog restarted = new Backlog(MAX_BYTES, 7);
+    SnapshotRequest offer = new SnapshotRequest(1, 2, 5, 40, 4);
+    VoteRequest candidacy = new VoteRequest(1, 2, 6, 40, 4, false);
+    restarted.add(7, MAX_BYTES + 1); // was in the log at the start
+    assertThat(restarted.limit(offer)).isSameAs(offer);
+
+    restarted.add(9, MAX_BYTES + 1);
+
+    assertThat(restarted.limit(offer)).isEqualTo(new AppendRequest(1, 2, 5, 0, 0, List.of(), 0, 0));
+    assertThat(restarted.limit(candidacy)).isSameAs(candidacy);
+    restarted.remove(8);
+    assertThat(restarted.limit(offer)).isNotSameAs(offer);
+    restarted.remove(9);
+    assertThat(restarted.limit(offer)).isSameAs(offer);
+  }
+}

@@ -1,0 +1,72 @@
+package io.ashlar.raft.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.raft.core.Role;
+import io.ashlar.raft.core.RoleChange;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** How a member explains its role in the log. */
+class RolesTest {
+  private final Members members = Members.of(List.of("alpha", "beta"));
+  private final Roles roles =
+      new Roles(members, members.get(1), new LeaderListeners("alpha", Runnable::run));
+  private final Logger logger = (Logger) LoggerFactory.getLogger(Roles.class);
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+  @BeforeEach
+  void readLog() {
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(Level.INFO);
+    logger.setAdditive(false);
+  }
+
+  @AfterEach
+  void leaveLog() {
+    logger.detachAppender(log);
+    logger.setLevel(null);
+    logger.setAdditive(true);
+  }
+
+  @Test
+  void eachChangeOfRoleOrTermIsLoggedWithItsReason() {
+    roles.change(new RoleChange(Role.PRE_CANDIDATE, 0, 0, "no leader for 21 ticks"));
+    roles.change(new RoleChange(Role.PRE_CANDIDATE, 0, 0, "no leader for 43 ticks"));
+    roles.change(new RoleChange(Role.CANDIDATE, 1, 0, "a majority would vote for it"));
+    roles.change(new RoleChange(Role.LEADER, 1, 1, "a majority voted for it"));
+    roles.change(new RoleChange(Role.FOLLOWER, 1, 0, "no majority answers"));
+    roles.change(new RoleChange(Role.FOLLOWER, 2, 2, "member 2 leads"));
+
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly(
+            "alpha asks whether it would get votes in term 0: no leader for 21 ticks",
+            "alpha asks for votes in term 1: a majority would vote for it",
+            "alpha leads in term 1: a majority voted for it",
+            "alpha waits for a leader in term 1: no majority answers",
+            "alpha follows beta in term 2: beta leads");
+  }
+
+  /** There are two checks in a second. */
+  @Test
+  void missingLeaderIsExplainedOnceAfterFiveSeconds() {
+    List<Integer> explained = new ArrayList<>();
+    for (int check = 1; check <= 100; check++) {
+      if (roles.lacksLeader()) {
+        explained.add(check);
+      }
+    }
+
+    assertThat(explained).containsExactly(10);
+  }
+}

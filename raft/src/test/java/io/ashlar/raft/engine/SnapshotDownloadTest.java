@@ -1,0 +1,166 @@
+package io.ashlar.raft.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.snapshot.Snapshot;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.wire.SnapshotFetch;
+import io.ashlar.raft.wire.SnapshotPiece;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A follower that gets a snapshot over a bad network. */
+class SnapshotDownloadTest implements SnapshotDownload.Owner {
+  private static final Member LEADER = new Member(1, "alpha");
+  private static final Member OTHER = new Member(3, "gamma");
+  private static final SnapshotRequest OFFER = new SnapshotRequest(1, 2, 5, 40, 4);
+  private static final int PIECE = 30;
+
+  private final CrashFileSystem disk = CrashFileSystem.create();
+  private final SnapshotDownload download =
+      new SnapshotDownload(
+          "beta", new SnapshotStore(disk.getPath("/beta")), Runnable::run, Runnable::run, this);
+  private final List<SnapshotFetch> fetches = new ArrayList<>();
+  private final List<SnapshotRequest> arrivals = new ArrayList<>();
+  private Snapshot sent;
+
+  @BeforeEach
+  void makeSnapshot() throws IOException {
+    sent = snapshot(42, 99);
+  }
+
+  private Snapshot snapshot(long index, long id) throws IOException {
+    SnapshotStore store = new SnapshotStore(disk.getPath("/alpha"));
+    Path folder = store.begin();
+    Files.writeString(folder.resolve("text"), "the state after entry " + index);
+    return store.complete(folder, id, index, 5);
+  }
+
+  @Override
+  public void fetch(int member, SnapshotFetch fetch) {
+    assertThat(member).isEqualTo(1);
+    fetches.add(fetch);
+  }
+
+  @Override
+  public void arrived(SnapshotRequest request, Snapshot snapshot) {
+    assertThat(snapshot.manifest()).isEqualTo(sent.manifest());
+    arrivals.add(request);
+  }
+
+  /** Answers the newest request, as the leader does. */
+  private void respond() throws IOException {
+    SnapshotFetch fetch = fetches.get(fetches.size() - 1);
+    long id = sent.manifest().id();
+    download.received(LEADER, piece(fetch.id() == id ? fetch.offset() : 0));
+  }
+
+  private SnapshotPiece piece(long offset) throws IOException {
+    return new SnapshotPiece(sent.manifest().id(), offset, sent.length(), sent.read(offset, PIECE));
+  }
+
+  private void answerUntilItHasArrived() throws IOException {
+    for (int i = 0; arrivals.isEmpty(); i++) {
+      assertThat(i).isLessThan(100);
+      respond();
+    }
+  }
+
+  @Test
+  void handsTheOfferToTheAlgorithmWithWhatTheSnapshotCovers() throws IOException {
+    download.offered(OFFER);
+
+    answerUntilItHasArrived();
+
+    assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 42, 5));
+  }
+
+  @Test
+  void continuesWhereItWasAfterALostPiece() throws IOException {
+    download.offered(OFFER);
+    respond();
+    respond();
+    SnapshotFetch lost = fetches.get(fetches.size() - 1);
+    download.offered(OFFER); // there was progress since the last offer
+    assertThat(fetches).hasSize(3);
+
+    download.offered(OFFER);
+
+    assertThat(fetches).hasSize(4).last().isEqualTo(lost);
+    assertThat(lost).isEqualTo(new SnapshotFetch(99, 2 * PIECE));
+    answerUntilItHasArrived();
+  }
+
+  @Test
+  void ignoresPiecesThatItHasNotAskedFor() throws IOException {
+    download.received(LEADER, piece(0));
+    assertThat(fetches).isEmpty();
+    download.offered(OFFER);
+    respond();
+
+    download.received(LEADER, piece(0));
+    download.received(LEADER, piece(3 * PIECE));
+    download.received(OTHER, piece(PIECE));
+
+    assertThat(fetches).hasSize(2);
+    answerUntilItHasArrived();
+  }
+
+  @Test
+  void neverMixesThePiecesOfTwoSnapshots() throws IOException {
+    download.offered(OFFER);
+    respond();
+    respond();
+    sent = snapshot(50, 100);
+
+    answerUntilItHasArrived();
+
+    assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 50, 5));
+  }
+
+  @Test
+  void beginsAgainAfterDamage() throws IOException {
+    download.offered(OFFER);
+    SnapshotPiece piece = piece(0);
+    piece.bytes()[20] ^= 1;
+    download.received(LEADER, piece);
+    respond();
+    respond();
+    respond();
+    respond();
+    assertThat(arrivals).isEmpty();
+
+    download.offered(OFFER);
+    download.offered(OFFER);
+
+    assertThat(fetches).last().isEqualTo(new SnapshotFetch(0, 0));
+    answerUntilItHasArrived();
+  }
+
+  /** Each attempt would otherwise leave a whole snapshot behind, until the disk is full. */
+  @Test
+  void leavesNothingBehindWhenTheDiskFails() throws IOException {
+    download.offered(OFFER);
+    disk.injectAt(
+        1,
+        FileFault.ioError(),
+        operation ->
+            operation.kind() == OperationKind.FORCE && operation.path().startsWith("/beta"));
+    int pieces = (int) ((sent.length() + PIECE - 1) / PIECE);
+    for (int i = 0; i < pieces; i++) {
+      respond();
+    }
+
+    assertThat(arrivals).isEmpty();
+    assertThat(Files.list(disk.getPath("/beta"))).isEmpty();
+  }
+}

@@ -1,0 +1,413 @@
+package io.ashlar.raft.map;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.FencedResource;
+import io.ashlar.raft.FreePorts;
+import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.ProposalResult;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.testkit.history.HistoryRecorder;
+import io.ashlar.testkit.history.LinearizabilityChecker;
+import io.ashlar.testkit.history.RegisterModel;
+import io.ashlar.testkit.history.Reply;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The replicated map and its locks, with three members in one process. */
+class ReplicatedMapTest {
+  private static final String[] NAMES = {"alpha", "beta", "gamma"};
+
+  @TempDir Path directory;
+
+  private final String[] members = FreePorts.members(NAMES);
+  private final Map<String, RaftNode> nodes = new TreeMap<>();
+  private final Map<String, ReplicatedMap> clients = new TreeMap<>();
+  private final Map<String, MapStateMachine> stores = new TreeMap<>();
+
+  @BeforeEach
+  void startAll() {
+    for (String name : NAMES) {
+      start(name);
+    }
+  }
+
+  private void start(String name) {
+    // snippet: kv
+    MapStateMachine store = new MapStateMachine();
+    RaftNode node =
+        RaftNode.builder(Cluster.of(name, members).withDirectory(directory.resolve(name)))
+            .stateMachine(store)
+            .build();
+    ReplicatedMap client = ReplicatedMap.of(node, store);
+    // end
+    nodes.put(name, node);
+    clients.put(name, client);
+    stores.put(name, store);
+  }
+
+  private void stop(String name) {
+    clients.remove(name).close();
+    nodes.remove(name).close();
+  }
+
+  @AfterEach
+  void stopAll() {
+    List.of(NAMES).stream().filter(nodes::containsKey).forEach(this::stop);
+  }
+
+  private String awaitLeader() {
+    await().until(() -> nodes.values().stream().anyMatch(ReplicatedMapTest::leads));
+    return nodes.values().stream()
+        .filter(ReplicatedMapTest::leads)
+        .findFirst()
+        .orElseThrow()
+        .name();
+  }
+
+  private static boolean leads(RaftNode node) {
+    return node.leadership().token().isPresent();
+  }
+
+  private static <T> T result(CompletableFuture<T> future) {
+    return future.orTimeout(30, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void everyMemberUsesTheSameMap() {
+    ReplicatedMap alpha = clients.get("alpha");
+    ReplicatedMap beta = clients.get("beta");
+
+    // snippet: kv operations
+    alpha.put("color", "red".getBytes(UTF_8));
+    byte[] color = beta.get("color"); // red
+    beta.compareAndSet("color", color, "blue".getBytes(UTF_8)); // true
+    // end
+
+    assertThat(color).asString(UTF_8).isEqualTo("red");
+    assertThat(alpha.get("color")).asString(UTF_8).isEqualTo("blue");
+    assertThat(alpha.append("color", "!".getBytes(UTF_8))).isTrue();
+    assertThat(beta.get("color")).asString(UTF_8).isEqualTo("blue!");
+    assertThat(beta.delete("color")).isTrue();
+    assertThat(alpha.get("color")).isNull();
+  }
+
+  @Test
+  void everyChangeTakesEffectOnceWhileLeadersAreStopped() {
+    List<CompletableFuture<Boolean>> changes = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
+      String leader = awaitLeader();
+      String other = leader.equals("alpha") ? "beta" : "alpha";
+      for (int i = 0; i < 200; i++) {
+        changes.add(clients.get(other).appendAsync("log", new byte[] {'x'}));
+      }
+      stop(leader);
+      changes.forEach(ReplicatedMapTest::result);
+      start(leader);
+    }
+
+    String leader = awaitLeader();
+    assertThat(result(clients.get(leader).getAsync("log"))).hasSize(600);
+  }
+
+  @Test
+  void concurrentClientsSeeOneOrder() {
+    awaitLeader();
+    var recorder = new HistoryRecorder<RegisterModel.Input<String>, Reply<String>>();
+    SplittableRandom random = new SplittableRandom(4);
+    for (int round = 0; round < 60; round++) {
+      List<CompletableFuture<?>> together = new ArrayList<>();
+      for (String name : NAMES) {
+        int process = List.of(NAMES).indexOf(name);
+        ReplicatedMap client = clients.get(name);
+        if (random.nextInt(3) == 0) {
+          String value = name + round;
+          var call = recorder.invoke(process, new RegisterModel.Write<>(value));
+          together.add(
+              client.putAsync("key", value.getBytes(UTF_8)).thenRun(() -> call.ok(Reply.done())));
+        } else {
+          var call = recorder.invoke(process, new RegisterModel.Read<>());
+          together.add(
+              client
+                  .getAsync("key")
+                  .thenAccept(value ->
+                      call.ok(Reply.value(value == null ? "" : new String(value, UTF_8)))));
+        }
+      }
+      together.forEach(ReplicatedMapTest::result);
+    }
+
+    LinearizabilityChecker.ofDefaults(new RegisterModel<>(""))
+        .assertLinearizable(recorder.history());
+  }
+
+  @Test
+  void aClientWhoseSessionHasExpiredLearnsItAndGetsANewOne() {
+    String leader = awaitLeader();
+    SessionMap client = (SessionMap) clients.get(leader);
+    result(client.putAsync("color", new byte[] {1}));
+    long now = System.nanoTime();
+    client.tick(now); // begins to measure the time of this leader
+    client.tick(now);
+    result(nodes.get(leader).propose(Command.tick(MapStateMachine.LEASE_MILLIS + 1).encode()));
+
+    CompletableFuture<Boolean> late = client.putAsync("color", new byte[] {2});
+
+    assertThatThrownBy(() -> result(late)).hasCauseInstanceOf(SessionExpiredException.class);
+    assertThat(result(client.getAsync("color"))).containsExactly(1);
+    assertThat(result(client.putAsync("color", new byte[] {3}))).isTrue();
+  }
+
+  @Test
+  void aClientWithoutALeaderGivesUpAfterAWhile() {
+    awaitLeader();
+    stop("beta");
+    stop("gamma");
+    RaftNode alpha = nodes.get("alpha");
+    await().until(() -> alpha.leadership().leader().isEmpty());
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    try {
+      long patience = TimeUnit.MILLISECONDS.toNanos(120);
+
+      assertThatThrownBy(() -> result(ClientSession.open(alpha, timer, System::nanoTime, patience)))
+          .hasCauseInstanceOf(UnknownOutcomeException.class)
+          .hasMessageContaining("no response in time, the command may be executed");
+    } finally {
+      timer.shutdown();
+    }
+  }
+
+  @Test
+  void aLockWhoseSessionEndsWhileItWaitsIsNotGranted() {
+    String leader = awaitLeader();
+    SessionMap client = (SessionMap) clients.get(leader);
+    result(client.lock("door").acquire());
+    CompletableFuture<FencedLock.Hold> waiting = client.lock("door").acquire();
+    result(client.putAsync("key", new byte[0])); // by now the lock was asked for
+
+    client.close();
+
+    assertThatThrownBy(() -> result(waiting)).hasCauseInstanceOf(SessionExpiredException.class);
+    assertThat(client.lock("door")).hasToString("FencedLock[door, " + leader + "]");
+  }
+
+  @Test
+  void aLockGoesFromMemberToMemberWithAGreaterToken() {
+    FencedResource<StringBuilder> report = FencedResource.of(new StringBuilder());
+    FencedLock.Hold first = result(clients.get("alpha").lock("report").acquire());
+    CompletableFuture<FencedLock.Hold> waiting = clients.get("beta").lock("report").acquire();
+    report.use(first.token(), text -> text.append("alpha"));
+    assertThat(first.isHeld()).isTrue();
+    assertThat(waiting).isNotDone();
+
+    first.close();
+
+    FencedLock.Hold second = result(waiting);
+    assertThat(second.token()).isGreaterThan(first.token());
+    assertThat(first.isHeld()).isFalse();
+    report.use(second.token(), text -> text.append(", beta"));
+    second.close();
+    ReplicatedMap client = clients.get("gamma");
+    // snippet: fenced lock
+    try (FencedLock.Hold hold = client.lock("report").acquire().join()) {
+      report.use(hold.token(), text -> text.append(", gamma"));
+    }
+    // end
+    report.use(Long.MAX_VALUE, text -> assertThat(text).hasToString("alpha, beta, gamma"));
+  }
+
+  /** A session for each would be renewed every second, also while its request waits. */
+  @Test
+  void locksOfOneClientShareASession() {
+    awaitLeader();
+    ReplicatedMap client = clients.get("alpha");
+    MapStateMachine store = stores.get("alpha");
+    List<String> doors = List.of("front", "back", "garage", "cellar", "garden");
+    for (String door : doors) {
+      assertThat(result(client.lock(door).acquire()).isHeld()).isTrue();
+    }
+
+    int sessions = result(nodes.get("alpha").read(store::sessions));
+
+    assertThat(sessions).isBetween(1, doors.size() - 1); // a response can be lost in an election
+  }
+
+  /** As {@link CompletableFuture#orTimeout} does. */
+  @Test
+  void callerThatNoLongerWaitsForALockLeavesTheLine() {
+    FencedLock.Hold first = result(clients.get("alpha").lock("door").acquire());
+    CompletableFuture<FencedLock.Hold> impatient = clients.get("beta").lock("door").acquire();
+    result(clients.get("beta").putAsync("key", new byte[0])); // by now the lock was asked for
+    impatient.completeExceptionally(new TimeoutException("the caller has no time"));
+
+    first.close();
+
+    assertThat(result(clients.get("gamma").lock("door").acquire()).token()).isPositive();
+  }
+
+  /** Their clients may have been suspended, too, and could not renew their sessions. */
+  @Test
+  void sessionsDoNotExpireBecauseTheLeaderWasSuspended() {
+    String leader = awaitLeader();
+    SessionMap client = (SessionMap) clients.get(leader);
+    result(client.putAsync("color", new byte[] {1}));
+    long now = System.nanoTime();
+    client.tick(now);
+
+    client.tick(now + TimeUnit.MINUTES.toNanos(5));
+
+    assertThat(result(client.putAsync("color", new byte[] {2}))).isTrue();
+  }
+
+  @Test
+  void operationsWaitForALeader() {
+    result(clients.get("alpha").putAsync("color", new byte[] {1}));
+    stop("beta");
+    stop("gamma");
+    await().until(() -> nodes.get("alpha").leadership().leader().isEmpty());
+    CompletableFuture<byte[]> read = clients.get("alpha").getAsync("color");
+    CompletableFuture<Boolean> change = clients.get("alpha").putAsync("size", new byte[1]);
+
+    start("beta");
+
+    assertThat(result(read)).containsExactly(1);
+    assertThat(result(change)).isFalse();
+  }
+
+  @Test
+  void closedClientRespondsToItsCallers() {
+    ReplicatedMap client = clients.get("alpha");
+    result(client.putAsync("color", new byte[] {1}));
+    stop("beta");
+    stop("gamma");
+    await().until(() -> nodes.get("alpha").leadership().leader().isEmpty());
+    CompletableFuture<Boolean> waiting = client.putAsync("color", new byte[] {2});
+    result(nodes.get("alpha").propose(new byte[1])); // by now the first attempt has failed
+
+    client.close();
+
+    assertThatThrownBy(() -> result(waiting))
+        .hasRootCauseInstanceOf(RejectedExecutionException.class);
+    assertThatThrownBy(() -> result(client.putAsync("color", new byte[] {3})))
+        .hasMessageContaining("the client of alpha is closed");
+  }
+
+  @Test
+  void valueThatIsTooLongIsRejected() {
+    ReplicatedMap client = clients.get("alpha");
+
+    assertThatThrownBy(() -> result(client.putAsync("key", new byte[8 << 20])))
+        .hasCauseInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("must be from 1 to 8388608");
+    assertThat(result(client.putAsync("key", new byte[1]))).isFalse();
+  }
+
+  @Test
+  void renewalsDoNotPileUpWithoutALeader() {
+    AtomicInteger pauses = new AtomicInteger();
+    var timer =
+        new ScheduledThreadPoolExecutor(1) {
+          @Override
+          public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
+            pauses.incrementAndGet(); // the pause never ends
+            return null;
+          }
+        };
+    String leader = awaitLeader();
+    RaftNode node = nodes.get(leader);
+    ClientSession session =
+        result(ClientSession.open(node, timer, System::nanoTime, TimeUnit.MINUTES.toNanos(1)));
+    List.of(NAMES).stream().filter(name -> !name.equals(leader)).forEach(this::stop);
+    await().until(() -> node.leadership().leader().isEmpty());
+
+    session.renew();
+    session.renew();
+    session.renew();
+
+    assertThat(result(node.propose(new byte[1]))).isInstanceOf(ProposalResult.NotLeader.class);
+    assertThat(pauses).hasValue(1);
+    timer.shutdown();
+  }
+
+  /** The change was tried for ten seconds after its caller had left. */
+  @Test
+  void callsEndAtTheDeadlineOfTheirCaller() {
+    ReplicatedMap client = clients.get("alpha");
+    client.put("color", new byte[1]);
+    stop("beta");
+    stop("gamma");
+    await().until(() -> nodes.get("alpha").leadership().leader().isEmpty());
+    ReplicatedMap fresh = ReplicatedMap.of(nodes.get("alpha"), stores.get("alpha"));
+    Duration time = Duration.ofMillis(300);
+
+    assertThatThrownBy(() -> Deadline.after(time).call(() -> client.delete("color")))
+        .isInstanceOfSatisfying(
+            UnknownOutcomeException.class, e -> assertThat(e.isRetryable()).isFalse());
+    assertThatThrownBy(() -> Deadline.after(time).call(() -> fresh.delete("color")))
+        .isInstanceOfSatisfying(
+            NoLeaderException.class, e -> assertThat(e.maybeExecuted()).isFalse());
+    assertThatThrownBy(() -> Deadline.after(time).call(() -> client.get("color")))
+        .isInstanceOfAny(NoLeaderException.class, DeadlineExceededException.class);
+    fresh.close();
+  }
+
+  @Test
+  void blockingCallInTheThreadOfTheStateMachineFailsInsteadOfHanging() {
+    ReplicatedMap client = clients.get("alpha");
+    client.put("color", new byte[1]);
+
+    assertThatThrownBy(() -> result(nodes.get("alpha").read(() -> client.get("color"))))
+        .hasMessageContaining("use the asynchronous method");
+  }
+
+  @Test
+  void fakeNeedsOnlyTheBlockingMethods() {
+    ReplicatedMap fake =
+        (ReplicatedMap)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ReplicatedMap.class},
+                (proxy, method, arguments) ->
+                    method.isDefault()
+                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                        : method.getName().equals("get") ? new byte[1] : true);
+
+    assertThat(fake.getAsync("key").join()).hasSize(1);
+    assertThat(
+            List.of(
+                fake.putAsync("key", new byte[0]),
+                fake.deleteAsync("key"),
+                fake.appendAsync("key", new byte[0]),
+                fake.compareAndSetAsync("key", null, null)))
+        .allMatch(CompletableFuture::join);
+    assertThatThrownBy(() -> fake.lock("door")).hasMessageContaining("has no locks");
+    fake.close();
+  }
+}
