@@ -18,12 +18,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateExpiredException;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -366,13 +369,30 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       Throwable cause =
           reason instanceof NotSslRecordException
               ? new IOException(remoteAddress + " does not speak TLS", reason)
-              : reason;
+              : explained(reason);
       String kind = reason instanceof NotSslRecordException ? "" : reason.toString();
       if (tls == null || tls.shouldLog(remoteAddress.getHostString() + kind)) {
         LOG.warn("no secure connection with {}: {}", remoteAddress, cause.toString());
       }
       failed(cause);
     }
+  }
+
+  /** Says what is wrong with the other side's certificate; the JDK names only its own classes. */
+  private static Throwable explained(Throwable reason) {
+    for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
+      String problem;
+      if (cause instanceof CertificateExpiredException) {
+        problem = "has expired (" + cause.getMessage() + ")";
+      } else if (cause instanceof CertPathBuilderException) {
+        problem = "was issued by no trusted authority; name the authority with Tls.withTrust";
+      } else {
+        continue;
+      }
+      return new SSLHandshakeException("the certificate of the other side " + problem)
+          .initCause(reason);
+    }
+    return reason;
   }
 
   /** A name with several addresses needs one channel after the other. */

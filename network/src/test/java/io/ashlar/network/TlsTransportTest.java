@@ -151,7 +151,9 @@ class TlsTransportTest extends TransportContractTest {
   void certificateOfAnUnknownAuthorityIsRejected() throws Exception {
     Transport stranger = transport(identity("stranger", authority("their"), "localhost"));
 
-    assertThat(rejection(client, stranger)).hasStackTraceContaining("PKIX path");
+    assertThat(rejection(client, stranger))
+        .hasMessageContaining("Tls.withTrust")
+        .hasStackTraceContaining("PKIX path");
   }
 
   @Test

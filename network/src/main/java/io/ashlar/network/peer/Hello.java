@@ -3,6 +3,7 @@ package io.ashlar.network.peer;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.time.Duration;
 
 /**
  * The first frame in each direction. It has no member list, so that nodes can connect while their
@@ -14,11 +15,21 @@ import io.ashlar.network.bytes.CodecException;
  * @param to the name that the sender expects the receiver to have
  * @param incarnation changes whenever the sender starts
  * @param serial increases with each hello of the sender, which exposes a delayed one
+ * @param timeout after this time of silence the sender ends the connection
  */
 record Hello(
-    String cluster, long clusterId, String from, String to, long incarnation, long serial) {
+    String cluster,
+    long clusterId,
+    String from,
+    String to,
+    long incarnation,
+    long serial,
+    Duration timeout) {
   static final int MIN_VERSION = 1;
   static final int MAX_VERSION = 1;
+
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
+  static final Duration MIN_TIMEOUT = Duration.ofMillis(120);
 
   boolean isFromClient() {
     return from.startsWith("#");
@@ -34,6 +45,9 @@ record Hello(
     out.writeText(to);
     out.writeLong(incarnation);
     out.writeLong(serial);
+    if (!timeout.equals(DEFAULT_TIMEOUT)) {
+      out.writeInt((int) timeout.toMillis());
+    }
     return out;
   }
 
@@ -52,6 +66,13 @@ record Hello(
         FrameFormat.readText(in),
         FrameFormat.readText(in),
         in.readLong(),
-        in.readLong());
+        in.readLong(),
+        readTimeout(in));
+  }
+
+  private static Duration readTimeout(ByteInput in) {
+    return in.remaining() < Integer.BYTES
+        ? DEFAULT_TIMEOUT
+        : Duration.ofMillis(Math.max(in.readInt(), MIN_TIMEOUT.toMillis()));
   }
 }

@@ -7,10 +7,13 @@ import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +89,10 @@ final class Link implements ConnectionHandler, Session.Carrier {
   private boolean hasMagic;
   private int silentChecks;
   private int checks;
+  private int spareId;
+
+  /** Additional heartbeats for a peer with a shorter timeout. */
+  private @Nullable Future<?> heartbeats;
 
   /** Whether the connection is closed. The sessions may learn that in a later task. */
   private boolean closed;
@@ -140,6 +147,19 @@ final class Link implements ConnectionHandler, Session.Carrier {
     }
   }
 
+  /** Sends heartbeats as often as a peer needs them whose timeout is shorter than the own one. */
+  void beatFor(Duration timeout) {
+    long period = timeout.toNanos() / MAX_SILENT_CHECKS;
+    Runnable beat =
+        () -> {
+          if (!closed && connection.isWritable()) {
+            sendHeartbeat();
+          }
+        };
+    heartbeats =
+        connection.executor().scheduleWithFixedDelay(beat, period, period, TimeUnit.NANOSECONDS);
+  }
+
   /** Returns whether the peer has missed several heartbeats. */
   boolean isSilent() {
     return silentChecks > RETRY_CHECKS;
@@ -166,7 +186,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
                   : "cannot be reached: the connection attempt timed out");
     } else if (peer != null && checkCapacity()) {
       if (checks % RETRY_CHECKS == 0) {
-        guarded(() -> List.copyOf(sessions).forEach(Session::retry));
+        List.copyOf(sessions).forEach(Session::retry);
       }
       if (outbox.takeIdle() && connection.isWritable()) {
         sendHeartbeat();
@@ -180,14 +200,18 @@ final class Link implements ConnectionHandler, Session.Carrier {
 
   void open(Channel channel) {
     if (!closed) {
-      guarded(() -> session(channel.name).open(channel));
+      try {
+        session(channel.name).open(channel);
+      } catch (CodecException e) {
+        resetLater("is disconnected: " + e.getMessage());
+      }
       outbox.flush();
     }
   }
 
   void close(Channel channel) {
     for (Session session : sessions) {
-      if (session.hasLocalId(channel.id)) {
+      if (session.carries(channel)) {
         session.close();
       }
     }
@@ -232,22 +256,13 @@ final class Link implements ConnectionHandler, Session.Carrier {
   }
 
   @Override
-  public void guarded(Runnable callback) {
-    try {
-      callback.run();
-    } catch (Throwable e) {
-      handlerFailed(e);
-    }
-  }
-
-  private void handlerFailed(Throwable failure) {
-    owner.warn(this, "has made a handler fail", failure);
-    resetLater("was disconnected because a handler failed: " + failure);
+  public int spareId() {
+    return --spareId; // the ids of registrations are positive
   }
 
   @Override
-  public void warn(String text) {
-    owner.warn(this, text, null);
+  public void warn(String text, @Nullable Throwable failure) {
+    owner.warn(this, text, failure);
   }
 
   // Reading
@@ -266,8 +281,6 @@ final class Link implements ConnectionHandler, Session.Carrier {
       }
     } catch (CodecException e) {
       reject(String.valueOf(e.getMessage()));
-    } catch (Throwable e) {
-      handlerFailed(e);
     }
   }
 
@@ -346,12 +359,8 @@ final class Link implements ConnectionHandler, Session.Carrier {
 
   @Override
   public void onReadComplete() {
-    try {
-      for (int i = 0; i < sessions.size(); i++) {
-        sessions.get(i).onReadComplete();
-      }
-    } catch (Throwable e) {
-      handlerFailed(e);
+    for (int i = 0; i < sessions.size(); i++) {
+      sessions.get(i).onReadComplete();
     }
     owner.flush();
   }
@@ -429,6 +438,9 @@ final class Link implements ConnectionHandler, Session.Carrier {
   private void end(@Nullable String cause) {
     if (!ended) {
       ended = true;
+      if (heartbeats != null) {
+        heartbeats.cancel(false);
+      }
       owner.onEnd(this, cause);
       sessions.forEach(Session::onClose);
       owner.flush();

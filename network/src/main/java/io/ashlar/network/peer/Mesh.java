@@ -214,7 +214,8 @@ final class Mesh implements Link.Owner {
 
   @Override
   public Hello helloTo(String peer) {
-    return new Hello(cluster.name(), clusterId, self, peer, incarnation, ++serial);
+    return new Hello(
+        cluster.name(), clusterId, self, peer, incarnation, ++serial, settings.timeout());
   }
 
   @Override
@@ -335,6 +336,9 @@ final class Mesh implements Link.Owner {
   private void establish(Link link, PeerId peer, Hello hello) {
     handshaking.remove(link);
     link.establish(peer, hello, audiencesOf(link, peer), peer.isClient() || cluster.isClient());
+    if (hello.timeout().compareTo(settings.timeout()) < 0) {
+      link.beatFor(hello.timeout());
+    }
     established = Stream.concat(established.stream(), Stream.of(link)).toList();
     if (link.dialled == null) {
       link.sendHello(hello.from());

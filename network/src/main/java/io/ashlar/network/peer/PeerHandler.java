@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
  * between; the last ones before a disconnection may be lost.
  *
  * <p>All methods run in the {@linkplain Peers#executor event loop} and must not block. An exception
- * is logged and ends the connection, which is then opened again.
+ * is logged and disconnects this channel from the peer for up to a second. Other channels are not
+ * affected.
  */
 @FunctionalInterface
 public interface PeerHandler {

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of {@link Peers}. All have defaults. Not thread-safe. */
 public final class PeersBuilder {
-  private static final Duration MIN_TIMEOUT = Duration.ofMillis(120);
+  private static final Duration MIN_TIMEOUT = Hello.MIN_TIMEOUT;
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
   private static final int MIN_UNSENT = 1 << 16;
 
   private final Cluster cluster;
   private @Nullable Transport transport;
   private UnaryOperator<TcpTransportBuilder> tcp = UnaryOperator.identity();
-  private Duration timeout = Duration.ofSeconds(3);
+  private Duration timeout = Hello.DEFAULT_TIMEOUT;
   private long maxUnsentBytes = 128 << 20;
   private Set<String> administrators = Set.of();
   private @Nullable RandomGenerator random;
@@ -73,7 +73,7 @@ public final class PeersBuilder {
    * Sets the silence after which a connection is replaced, and the time for a handshake. An idle
    * connection carries twelve heartbeats in this time. Default: 3 seconds.
    *
-   * @param timeout from 120 milliseconds to an hour, the same on all nodes
+   * @param timeout from 120 milliseconds to an hour; nodes may differ
    * @return this builder
    */
   public PeersBuilder timeout(Duration timeout) {

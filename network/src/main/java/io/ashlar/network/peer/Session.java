@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * its channel with OPEN, and responds to the other's with ACCEPT or REJECT. A side is connected
  * once it has sent and received an ACCEPT. An ACCEPT names the ids of both channels, so that one
  * for an earlier registration is ignored, and with it the messages that were still in flight.
+ *
+ * <p>If the handler throws, the channel is closed on this connection and opened again under a new
+ * id. The other channels are not affected.
  */
 final class Session {
   private static final int MAX_HANDSHAKE = 1 << 15;
@@ -28,11 +31,11 @@ final class Session {
     /** Returns whether messages can still be sent, and ends the connection if too many wait. */
     boolean checkCapacity();
 
-    /** Calls a handler outside of a read; a failure ends the connection. */
-    void guarded(Runnable callback);
+    /** Returns a channel id that this connection has not seen. */
+    int spareId();
 
     /** Logs a line about the peer, unless that was done recently. */
-    void warn(String text);
+    void warn(String text, @Nullable Throwable failure);
   }
 
   private enum Verdict {
@@ -49,6 +52,12 @@ final class Session {
 
   /** This side's channel, or null. */
   private @Nullable Channel channel;
+
+  /** Its id on this connection. */
+  private int localId;
+
+  /** Whether its handler has failed, and it waits for the next {@link #retry}. */
+  private boolean failed;
 
   /** The id of the other side's channel, or 0. */
   private int remoteId;
@@ -80,7 +89,7 @@ final class Session {
       if (pairing == this && own == Verdict.PENDING) {
         own = Verdict.ACCEPTED;
         respond(FrameFormat.ACCEPT, "");
-        carrier.guarded(Session.this::connectIfAccepted);
+        connectIfAccepted();
         outbox.flush();
       }
     }
@@ -108,7 +117,11 @@ final class Session {
   }
 
   boolean hasLocalId(int id) {
-    return channel != null && channel.id == id;
+    return channel != null && localId == id;
+  }
+
+  boolean carries(Channel registered) {
+    return channel == registered;
   }
 
   /** Returns whether neither side has the channel. */
@@ -117,15 +130,21 @@ final class Session {
   }
 
   private @Nullable Channel active() {
-    return channel == null || channel.isClosed() ? null : channel;
+    return channel == null || channel.isClosed() || failed ? null : channel;
   }
 
   // This side
 
   void open(Channel registered) {
     channel = registered;
+    begin(registered.id);
+  }
+
+  private void begin(int id) {
+    localId = id;
+    failed = false;
     restart();
-    announce();
+    guarded(this::announce);
     admit();
   }
 
@@ -134,7 +153,7 @@ final class Session {
     if (local == null || !carrier.permits(local.audience)) {
       return;
     }
-    byte[] handshake = local.handler.handshake(peer);
+    byte[] handshake = Objects.requireNonNull(local.handler.handshake(peer), "handshake");
     if (handshake.length > MAX_HANDSHAKE) {
       throw new IllegalArgumentException(
           "handshake size " + handshake.length + " exceeds the maximum of " + MAX_HANDSHAKE);
@@ -142,14 +161,20 @@ final class Session {
     ByteOutput body = new ByteOutput(16 + handshake.length);
     body.writeText(name);
     body.writeArray(handshake);
-    outbox.control(FrameFormat.OPEN, local.id, body);
+    outbox.control(FrameFormat.OPEN, localId, body);
   }
 
-  /** Repeats a handshake that the peer has rejected. Its reason may have passed. */
+  /** Repeats a handshake that has failed or was rejected. Its reason may have passed. */
   void retry() {
-    if (pairing.remote == Verdict.REJECTED) {
+    if (failed) {
+      begin(carrier.spareId());
+    } else if (pairing.remote == Verdict.REJECTED) {
       pairing.remote = Verdict.NONE;
-      announce();
+      guarded(this::announce);
+    } else if (pairing.own == Verdict.PENDING) {
+      setState("waits for this node to admit it on the channel " + name);
+    } else if (pairing.own == Verdict.ACCEPTED && !pairing.connected) {
+      setStateIfNone("has not yet admitted this node on the channel " + name);
     }
   }
 
@@ -160,7 +185,7 @@ final class Session {
     }
     pairing.own = Verdict.PENDING;
     if (carrier.permits(local.audience)) {
-      local.handler.admit(peer, remoteHandshake.clone(), pairing);
+      guarded(() -> local.handler.admit(peer, remoteHandshake.clone(), pairing));
     } else if (local.audience == Audience.MEMBERS) {
       pairing.reject("the channel is for members only");
     } else {
@@ -172,7 +197,7 @@ final class Session {
     ByteOutput body = new ByteOutput(16);
     body.writeInt(remoteId);
     body.writeText(FrameFormat.shortened(reason));
-    outbox.control(kind, Objects.requireNonNull(channel).id, body);
+    outbox.control(kind, localId, body);
   }
 
   private void connectIfAccepted() {
@@ -182,16 +207,42 @@ final class Session {
       pairing.connected = true;
       local.sessions.put(peer.name(), this);
       setState(PeerStatus.CONNECTED);
-      local.handler.onConnected(peer);
+      guarded(() -> local.handler.onConnected(peer));
     }
   }
 
   /** This side has closed its channel. */
   void close() {
-    outbox.flush();
-    outbox.control(FrameFormat.CLOSE, Objects.requireNonNull(channel).id, new ByteOutput(0));
+    sendClose();
     restart();
     channel = null;
+    failed = false;
+  }
+
+  private void sendClose() {
+    outbox.flush();
+    outbox.control(FrameFormat.CLOSE, localId, new ByteOutput(0));
+  }
+
+  private void guarded(Runnable callback) {
+    try {
+      callback.run();
+    } catch (Throwable e) {
+      fail(e);
+    }
+  }
+
+  private void fail(Throwable failure) {
+    String state = "has made the handler of the channel " + name + " fail: " + failure;
+    carrier.warn(state, failure);
+    if (active() != null) {
+      failed = true;
+      sendClose();
+      respond(FrameFormat.REJECT, "its handler has thrown " + failure.getClass().getName());
+      restart();
+      setState(state);
+      outbox.flush();
+    }
   }
 
   boolean send(ByteBuffer... parts) {
@@ -281,7 +332,11 @@ final class Session {
     }
     if (last) {
       pairing.hasRead = true;
-      local.handler.onMessage(peer, message);
+      try {
+        local.handler.onMessage(peer, message);
+      } catch (Throwable e) {
+        fail(e);
+      }
     }
   }
 
@@ -289,7 +344,7 @@ final class Session {
     Channel local = active();
     if (local != null && pairing.hasRead) {
       pairing.hasRead = false;
-      local.handler.onReadComplete();
+      guarded(local.handler::onReadComplete);
     }
   }
 
@@ -297,21 +352,31 @@ final class Session {
   private void restart() {
     Pairing ended = pairing;
     Channel local = channel;
-    pairing = new Pairing(local == null ? 0 : local.id);
+    pairing = new Pairing(localId);
     outbox.discard(ended.ordinary);
     outbox.discard(ended.bulk);
     if (local != null) {
       local.states.remove(peer.name());
       local.sessions.remove(peer.name(), this);
       if (ended.connected && !local.isClosed()) {
-        carrier.guarded(() -> local.handler.onDisconnected(peer));
+        try {
+          local.handler.onDisconnected(peer);
+        } catch (Throwable e) {
+          carrier.warn("has made the handler of the channel " + name + " fail: " + e, e);
+        }
       }
     }
   }
 
   private void report(String state) {
     setState(state);
-    carrier.warn(state);
+    carrier.warn(state, null);
+  }
+
+  private void setStateIfNone(String state) {
+    if (channel != null && !channel.states.containsKey(peer.name())) {
+      setState(state);
+    }
   }
 
   private void setState(String state) {

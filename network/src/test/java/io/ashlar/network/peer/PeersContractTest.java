@@ -355,7 +355,7 @@ abstract class PeersContractTest {
   }
 
   @Test
-  void handlerThatThrowsEndsTheConnectionWhichIsOpenedAgain() {
+  void handlerThatThrowsEndsItsChannelWhichIsOpenedAgain() {
     Numbering ada = record(start("ada", "ada", "bob"));
     start("bob", "ada", "bob")
         .register(

@@ -22,12 +22,16 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract in virtual time, and what needs the faults or the patience of a simulation. */
 class SimulatedPeersTest extends PeersContractTest {
@@ -72,6 +76,84 @@ class SimulatedPeersTest extends PeersContractTest {
     simulation.network().halfOpenConnections("ada", "bob");
 
     waitUntil(() -> ada.disconnections.get() == 1 && ada.isConnectedWith("bob"));
+  }
+
+  @Test
+  void idleConnectionLastsBetweenNodesWithDifferentTimeouts() {
+    Cluster patient = Cluster.of("ada", members("ada", "bob"));
+    Numbering ada = record(start("ada", patient, peers -> peers.timeout(Duration.ofMinutes(1))));
+    record(start("bob", "ada", "bob"));
+    waitUntil(() -> ada.isConnectedWith("bob"));
+
+    simulation.runFor(Duration.ofMinutes(2));
+
+    assertThat(ada.disconnections).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"handshake", "admit", "onConnected"})
+  void failingHandlerDisturbsNoOtherChannel(String method) {
+    Peers ada = start("ada", "ada", "bob");
+    Peers bob = start("bob", "ada", "bob");
+    Numbering healthy = record(ada);
+    record(bob);
+    waitUntil(() -> healthy.isConnectedWith("bob"));
+    Set<String> broken = new HashSet<>(Set.of(method));
+    Channel other = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
+    Channel own =
+        bob.register(
+            "chat",
+            Audience.MEMBERS,
+            new PeerHandler() {
+              @Override
+              public byte[] handshake(PeerId peer) {
+                assertThat(broken).doesNotContain("handshake");
+                return new byte[0];
+              }
+
+              @Override
+              public void admit(PeerId peer, byte[] handshake, Admission admission) {
+                assertThat(broken).doesNotContain("admit");
+                admission.accept();
+              }
+
+              @Override
+              public void onConnected(PeerId peer) {
+                assertThat(broken).doesNotContain("onConnected");
+              }
+
+              @Override
+              public void onMessage(PeerId peer, ByteBuffer message) {}
+            });
+
+    waitUntil(() -> bob.status(own).toString().contains("the handler of the channel chat"));
+    waitUntil(() -> ada.status(other).toString().contains("chat: its handler has thrown"));
+    simulation.runFor(Duration.ofSeconds(10));
+    broken.clear();
+
+    waitUntil(() -> ada.status(other).get(0).connected() && bob.status(own).get(0).connected());
+    assertThat(healthy.disconnections).hasValue(0);
+  }
+
+  @Test
+  void bothSidesSayWhoseAdmissionIsPending() {
+    Peers ada = start("ada", "ada", "bob");
+    Peers bob = start("bob", "ada", "bob");
+    Channel waiting = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
+    Channel undecided =
+        bob.register(
+            "chat",
+            Audience.MEMBERS,
+            new PeerHandler() {
+              @Override
+              public void admit(PeerId peer, byte[] handshake, Admission admission) {}
+
+              @Override
+              public void onMessage(PeerId peer, ByteBuffer message) {}
+            });
+
+    waitUntil(() -> ada.status(waiting).toString().contains("has not yet admitted this node"));
+    waitUntil(() -> bob.status(undecided).toString().contains("waits for this node to admit it"));
   }
 
   /** If each side kept a different one of the two connections, both would be closed. */
@@ -217,7 +299,7 @@ class SimulatedPeersTest extends PeersContractTest {
   }
 
   private static Hello hello(String from) {
-    return new Hello("default", 0, from, "ada", 1, 1);
+    return new Hello("default", 0, from, "ada", 1, 1, Hello.DEFAULT_TIMEOUT);
   }
 
   private static byte[] frame(byte kind, int channel, ByteOutput body) {
