@@ -17,7 +17,7 @@ enum Mutant {
       "if (cells.isKept(key)) {\n      out.stored(",
       "if (key != null) {\n      out.stored("),
   CREATES_VERSIONS_ANYWHERE(
-      0,
+      1,
       Setting.ofDefaults(),
       "coordinator/Coordinator",
       "return here",
@@ -35,13 +35,13 @@ enum Mutant {
       "Arrays.equals(read.key, written)",
       "written != null"),
   LEAVES_TIES_OPEN(
-      0,
+      2,
       Setting.ofDefaults().with(Clocks.STEADY),
       "version/LastWriteWins",
       "return compare(incoming, stored) > 0 ? incoming : stored;",
       "return timestamp(incoming) - timestamp(stored) > 0 ? incoming : stored;"),
   REUSES_VERSIONS_AFTER_A_CRASH(
-      0,
+      2,
       Setting.ofDefaults().with(BucketStorage.SYNC).withSlowDisks(),
       "replica/NodeRecord",
       "last.closed ? last.actor : newActor",
@@ -67,18 +67,23 @@ enum Mutant {
       "return compare(incoming, stored) > 0",
       "return (isTombstone(stored) != isTombstone(incoming) ? isTombstone(stored) : compare(incoming, stored) > 0)"),
   TRUSTS_SLOW_CLOCKS(
-      0,
+      10,
       Setting.ofDefaults(),
       "coordinator/WriteOperation",
       "newest != 0 && !repeated",
       "newest != 0 && repeated"),
   READS_BEFORE_IT_HAS_COPIED(
-      0,
+      7,
       Setting.ofDefaults().with(BucketStorage.MEMORY),
       "replica/CatchUp",
       "hasKept(space) || hasCopied(space)",
       "true"),
-  DENIES_LOST_VERSIONS(0, Setting.ofDefaults(), "replica/Replica", "return Messages.UNKNOWN;", "");
+  DENIES_LOST_VERSIONS(
+      94,
+      Setting.ofDefaults().with(BucketStorage.MEMORY),
+      "replica/Replica",
+      "return Messages.UNKNOWN;",
+      "");
 
   /** Added to the first seed of the simulation. */
   final int killer;

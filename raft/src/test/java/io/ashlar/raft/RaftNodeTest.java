@@ -331,7 +331,7 @@ class RaftNodeTest {
 
       RaftNode beta = cluster.start("beta");
 
-      await().until(() -> beta.describe().contains("rejects this member"));
+      await().until(() -> beta.describe().contains("rejects this node"));
       assertThat(beta.describe())
           .contains("the disk of beta was replaced by an empty one")
           .contains("Restore its directory");

@@ -57,6 +57,10 @@ class ScriptedLeaderTest {
   @BeforeEach
   void followBeta() throws Exception {
     beta = Peers.open(Cluster.of("beta", members));
+    startAlpha();
+  }
+
+  private void startAlpha() {
     alpha =
         RaftNode.builder(Cluster.of("alpha", members).withDirectory(directory.resolve("alpha")))
             .stateMachine(new TestCluster.Texts())
@@ -170,6 +174,22 @@ class ScriptedLeaderTest {
     channel.close();
 
     assertThat(result(result)).isInstanceOf(ProposalResult.Unknown.class);
+  }
+
+  /** The leader may still send the result of a command from before the restart. */
+  @Test
+  void restartedFollowerNumbersItsCommandsDifferently() throws Exception {
+    CompletableFuture<ProposalResult> lost = alpha.propose(new byte[] {2});
+    long before = awaitMessage(MessageKind.COMMAND).getLong(1);
+    alpha.close();
+    channel.close();
+    assertThat(result(lost)).isInstanceOf(ProposalResult.Unknown.class);
+
+    startAlpha();
+    CompletableFuture<ProposalResult> waiting = alpha.propose(new byte[] {3});
+
+    assertThat(awaitMessage(MessageKind.COMMAND).getLong(1)).isNotEqualTo(before);
+    assertThat(waiting).isNotDone();
   }
 
   @Test

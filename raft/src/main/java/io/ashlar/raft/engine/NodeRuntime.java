@@ -146,7 +146,7 @@ public final class NodeRuntime {
             stored.members().keySet());
       }
       SortedMap<String, String> addresses = new TreeMap<>(stored.members());
-      addresses.replaceAll(configured::getOrDefault);
+      addresses.replaceAll((name, address) -> configured.getOrDefault(name, address));
       record = stored.withMembers(addresses);
     }
     if (!record.equals(stored)) {

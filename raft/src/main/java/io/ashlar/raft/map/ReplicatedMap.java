@@ -31,6 +31,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param node a member
    * @param store the state machine of this member
    * @return a new client
+   * @throws IllegalArgumentException if the member has another {@code MapStateMachine}
    */
   static ReplicatedMap of(RaftNode node, MapStateMachine store) {
     return new SessionMap(

@@ -56,6 +56,10 @@ final class SessionMap implements ReplicatedMap {
     this.node = node;
     this.store = store;
     this.runtime = node.runtime();
+    if (runtime.settings().stateMachine() instanceof MapStateMachine own && own != store) {
+      throw new IllegalArgumentException(
+          "store must be the state machine with which " + node.name() + " was built");
+    }
     this.ticker = runtime.settings().ticker();
     timer =
         new ScheduledThreadPoolExecutor(
@@ -88,18 +92,33 @@ final class SessionMap implements ReplicatedMap {
 
   @Override
   public CompletableFuture<byte @Nullable []> getAsync(String key) {
-    Objects.requireNonNull(key, "key");
+    requireUnicode(key, "key");
     return read(key, ticker.getAsLong() + runtime.timeLeftNanos());
   }
 
   private CompletableFuture<byte @Nullable []> read(String key, long deadline) {
     return Deadline.at(deadline, ticker)
-        .callAsync(() -> node.<byte @Nullable []>read(() -> store.get(key)))
+        .callAsync(() -> node.<byte @Nullable []>read(() -> copyOf(store.get(key))))
         .exceptionallyCompose(failure ->
             causeOf(failure) instanceof NoLeaderException
                     && deadline - ticker.getAsLong() > 2 * ClientSession.PAUSE_NANOS
                 ? ClientSession.pause(timer).thenCompose(end -> read(key, deadline))
                 : CompletableFuture.failedFuture(failure));
+  }
+
+  /** A caller that changed the replica's own array would make the replicas differ. */
+  private static byte @Nullable [] copyOf(byte @Nullable [] value) {
+    return value == null ? null : value.clone();
+  }
+
+  /** UTF-8 would turn an unpaired surrogate into a question mark, and two keys into one. */
+  private static String requireUnicode(String text, String name) {
+    if (Objects.requireNonNull(text, name)
+        .codePoints()
+        .anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+      throw new IllegalArgumentException(name + "=" + text + ", must have no unpaired surrogate");
+    }
+    return text;
   }
 
   private static Throwable causeOf(Throwable failure) {
@@ -135,7 +154,7 @@ final class SessionMap implements ReplicatedMap {
       String key,
       byte @Nullable [] value,
       byte @Nullable [] expected) {
-    Objects.requireNonNull(key, "key");
+    requireUnicode(key, "key");
     long left = runtime.timeLeftNanos();
     if (left <= 0) {
       return CompletableFuture.failedFuture(new DeadlineExceededException(node.name()));
@@ -245,7 +264,7 @@ final class SessionMap implements ReplicatedMap {
 
   @Override
   public FencedLock lock(String name) {
-    return new FencedLock(Objects.requireNonNull(name, "name"), this, node, store);
+    return new FencedLock(requireUnicode(name, "name"), this, node, store);
   }
 
   @Override

@@ -198,12 +198,14 @@ class ReplicationTest {
 
     assertThat(leader.drain().messages())
         .singleElement()
-        .isInstanceOfSatisfying(AppendRequest.class, request -> assertThat(request.previousIndex()).isZero());
+        .isInstanceOfSatisfying(
+            AppendRequest.class, request -> assertThat(request.previousIndex()).isZero());
   }
 
   @Test
   void entriesThatWereLostNoLongerFillTheWindow() {
-    RaftCore leader = Cores.leader(CoreOptions.of(1, 3).withMaxInflightBytes(100), StoredState.empty());
+    RaftCore leader =
+        Cores.leader(CoreOptions.of(1, 3).withMaxInflightBytes(100), StoredState.empty());
     AppendResponse hasFirstEntry = new AppendResponse(2, 1, 1, true, 1, 0, 0, 0);
     leader.step(hasFirstEntry);
     leader.propose(new byte[100]);
@@ -213,6 +215,7 @@ class ReplicationTest {
     leader.step(hasFirstEntry);
 
     assertThat(leader.drain().messages())
-        .anyMatch(message -> message instanceof AppendRequest request && !request.entries().isEmpty());
+        .anyMatch(
+            message -> message instanceof AppendRequest request && !request.entries().isEmpty());
   }
 }

@@ -101,6 +101,24 @@ class ReplicatedMapTest {
   }
 
   @Test
+  void callerGetsACopyOfTheValue() {
+    ReplicatedMap map = clients.get(awaitLeader());
+    map.put("key", new byte[] {5});
+
+    map.get("key")[0] = 7;
+
+    assertThat(map.get("key")).containsExactly(5);
+  }
+
+  @Test
+  void rejectsAnotherStateMachineAndMalformedKeys() {
+    assertThatThrownBy(() -> ReplicatedMap.of(nodes.get("alpha"), stores.get("beta")))
+        .hasMessage("store must be the state machine with which alpha was built");
+    assertThatThrownBy(() -> clients.get("alpha").put("u\ud800", new byte[1]))
+        .hasMessageEndingWith("must have no unpaired surrogate");
+  }
+
+  @Test
   void everyMemberUsesTheSameMap() {
     ReplicatedMap alpha = clients.get("alpha");
     ReplicatedMap beta = clients.get("beta");

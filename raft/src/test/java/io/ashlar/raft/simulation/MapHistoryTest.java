@@ -1,6 +1,5 @@
 package io.ashlar.raft.simulation;
 
-import io.ashlar.resilience.Call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.map.MapCommands;

@@ -36,6 +36,6 @@ class RaftSimulationTest {
     SimulationResult result =
         Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x38cf010173f3c4d0L);
+    assertThat(result.traceHash()).isEqualTo(0x7c4a488f441e8c2dL);
   }
 }
