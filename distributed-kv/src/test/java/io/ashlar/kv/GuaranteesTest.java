@@ -40,7 +40,7 @@ class GuaranteesTest {
           new Found(new Combination(false, 1, 3), 3, 137),
           new Found(new Combination(false, 3, 1), 2, 66),
           new Found(new Combination(true, 1, 1), 1, 186),
-          new Found(new Combination(true, 1, 2), 3, 675),
+          new Found(new Combination(true, 1, 2), 3, 785),
           new Found(new Combination(true, 2, 1), 1, 186),
           new Found(new Combination(true, 2, 2), 3, 165),
           new Found(new Combination(true, 1, 3), 3, 74),

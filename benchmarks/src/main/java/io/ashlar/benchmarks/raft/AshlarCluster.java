@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks.raft;
 
-import io.ashlar.network.Cluster;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.SnapshotTask;
@@ -54,7 +53,8 @@ public final class AshlarCluster implements Cluster {
       String name = address.substring(0, address.indexOf('='));
       Counter state = new Counter();
       members.put(
-          RaftNode.builder(Cluster.of(name, addresses).withDirectory(folder.resolve(name)))
+          RaftNode.builder(
+                  io.ashlar.network.Cluster.of(name, addresses).withDirectory(folder.resolve(name)))
               .stateMachine(state)
               .build(),
           state);

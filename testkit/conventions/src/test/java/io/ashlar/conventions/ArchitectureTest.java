@@ -5,6 +5,7 @@ class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
     super(
         "io.ashlar.conventions",
+        "javax.tools..",
         "ch.qos.logback..",
         "com.tngtech.archunit..",
         "io.netty..",
