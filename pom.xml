@@ -92,11 +92,17 @@
     <picocli.version>4.7.7</picocli.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
+    <kafka.version>4.1.1</kafka.version>
+    <postgresql.version>42.7.13</postgresql.version>
 
     <!-- Tests and measurements -->
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <embedded-redis.version>1.4.3</embedded-redis.version>
+    <postgres-binaries.version>17.5.0</postgres-binaries.version>
+    <!-- The system for which PostgreSQL is downloaded; profiles below set it for others. -->
+    <ashlar.postgres.platform>linux-amd64</ashlar.postgres.platform>
+    <xz.version>1.12</xz.version>
     <netty-pkitesting.version>4.2.18.Final</netty-pkitesting.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
@@ -290,6 +296,50 @@
             <!-- Of the library only the binaries are used. -->
             <groupId>redis.clients</groupId>
             <artifactId>jedis</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.zonky.test.postgres</groupId>
+        <artifactId>embedded-postgres-binaries-${ashlar.postgres.platform}</artifactId>
+        <version>${postgres-binaries.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>${xz.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <!-- The broker. It logs through SLF4J here, and needs one class of commons-validator. -->
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka_2.13</artifactId>
+        <version>${kafka.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>commons-beanutils</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-digester</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-logging</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.logging.log4j</groupId>
+            <artifactId>log4j-core</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -795,6 +845,58 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <profile>
+      <id>postgres-linux-arm64v8</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <ashlar.postgres.platform>linux-arm64v8</ashlar.postgres.platform>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>postgres-darwin-arm64v8</id>
+      <activation>
+        <os>
+          <family>mac</family>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <ashlar.postgres.platform>darwin-arm64v8</ashlar.postgres.platform>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>postgres-darwin-amd64</id>
+      <activation>
+        <os>
+          <family>mac</family>
+          <arch>x86_64</arch>
+        </os>
+      </activation>
+      <properties>
+        <ashlar.postgres.platform>darwin-amd64</ashlar.postgres.platform>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>postgres-windows-amd64</id>
+      <activation>
+        <os>
+          <family>windows</family>
+          <arch>amd64</arch>
+        </os>
+      </activation>
+      <properties>
+        <ashlar.postgres.platform>windows-amd64</ashlar.postgres.platform>
+      </properties>
     </profile>
 
     <profile>

@@ -24,7 +24,6 @@
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
 
     <!-- Libraries that only this module uses. peers.txt refers to these versions, too. -->
-    <xz.version>1.12</xz.version>
     <jmh.version>1.37</jmh.version>
     <cache2k.version>2.6.1.Final</cache2k.version>
     <fastutil.version>8.5.19</fastutil.version>
@@ -142,7 +141,6 @@
     <dependency>
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
-      <version>${xz.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -9,6 +9,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "com.sun.management", // exported by the JDK's module jdk.management
         "org.junit.jupiter.api..",
         "org.junit.platform.commons.annotation",
-        "org.opentest4j..");
+        "org.opentest4j..",
+        "org.tukaani.xz");
   }
 }

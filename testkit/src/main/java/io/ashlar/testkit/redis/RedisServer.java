@@ -1,5 +1,8 @@
 package io.ashlar.testkit.redis;
 
+import static io.ashlar.testkit.server.ServerProcess.unchecked;
+
+import io.ashlar.testkit.server.ServerProcess;
 import io.ashlar.testkit.process.ChildProcessException;
 import java.io.File;
 import java.io.IOException;
@@ -40,29 +43,14 @@ public final class RedisServer implements AutoCloseable {
   /** Servers of a cluster talk to each other on the port this far above their own. */
   private static final int CLUSTER_PORT_OFFSET = 10_000;
 
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final int REPLY_LIMIT_MILLIS = 1_000;
 
-  /** Servers to be closed when this JVM shuts down. */
-  private static final Set<RedisServer> OPEN = ConcurrentHashMap.newKeySet();
-
-  static {
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> OPEN.forEach(RedisServer::close), "Redis server killer"));
-  }
-
   private final int port;
-  private final Path folder;
-  private final List<String> command;
-  private @Nullable Process process;
+  private final ServerProcess process;
 
-  /** Ends the guard of the running server. */
-  private Runnable dismissal = () -> {};
-
-  private RedisServer(int port, Path folder, List<String> command) {
+  private RedisServer(int port, ServerProcess process) {
     this.port = port;
-    this.folder = folder;
-    this.command = command;
+    this.process = process;
   }
 
   /**
@@ -146,15 +134,10 @@ public final class RedisServer implements AutoCloseable {
     Path folder = unchecked(() -> Files.createTempDirectory("redis-" + port + "-"));
     List<String> command = new ArrayList<>(List.of(binary));
     command.addAll(unchecked(() -> arguments.of(port, folder)));
-    RedisServer server = new RedisServer(port, folder, command);
-    OPEN.add(server);
-    try {
-      server.restart();
-      return server;
-    } catch (ChildProcessException e) {
-      server.close();
-      throw e;
-    }
+    List<String> litter = RedisBinary.unpackedInto(binary).stream().toList();
+    ServerProcess.Launch launch =
+        new ServerProcess.Launch(command, folder, () -> answers(port), TIME_LIMIT, "KILL", litter);
+    return new RedisServer(port, ServerProcess.start(launch));
   }
 
   /** Returns a port that is free together with its cluster port. */
@@ -178,63 +161,10 @@ public final class RedisServer implements AutoCloseable {
    * @throws ChildProcessException as {@link #start}
    */
   public void restart() {
-    if (process != null || !Files.exists(folder)) {
-      throw new IllegalStateException("already running, or closed: " + this);
-    }
-    Path log = folder.resolve("log");
-    Process started =
-        unchecked(
-            new ProcessBuilder(command)
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                ::start);
-    process = started;
-    dismissal = guard(started);
-    long begin = System.nanoTime();
-    while (!answers()) {
-      if (!started.isAlive() || System.nanoTime() - begin > TIME_LIMIT.toNanos()) {
-        throw new ChildProcessException(
-            "did not answer: "
-                + String.join(" ", command)
-                + System.lineSeparator()
-                + unchecked(() -> Files.readString(log)));
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-    }
+    process.restart();
   }
 
-  /**
-   * Starts a shell that kills a server and deletes its files when this JVM has ended, even if that
-   * was killed. The shell waits for input from this JVM, which never comes.
-   *
-   * @return ends the shell; does nothing on Windows, which has none
-   */
-  private Runnable guard(Process server) {
-    if (File.separatorChar != '/') {
-      return () -> {};
-    }
-    String script = "read -r line; kill -9 \"$0\"; rm -rf \"$@\"";
-    List<String> arguments = new ArrayList<>(List.of("sh", "-c", script));
-    arguments.addAll(List.of(Long.toString(server.pid()), folder.toString()));
-    RedisBinary.unpackedInto(command.get(0)).ifPresent(arguments::add);
-    return unchecked(new ProcessBuilder(arguments)::start)::destroyForcibly;
-  }
-
-  /** A step that touches files or processes. */
-  private interface Step<T> {
-    T run() throws IOException;
-  }
-
-  private static <T> T unchecked(Step<T> step) {
-    try {
-      return step.run();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private boolean answers() {
+  private static boolean answers(int port) {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(REPLY_LIMIT_MILLIS);
       socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -248,31 +178,17 @@ public final class RedisServer implements AutoCloseable {
 
   /** Kills this server, as {@code kill -9} does, and waits until it has ended. */
   public void kill() {
-    Process killed = process;
-    if (killed == null) {
-      return;
-    }
-    process = null;
-    dismissal.run(); // first, or the guard might kill another process with the same number
-    killed.destroyForcibly().onExit().orTimeout(TIME_LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    process.kill();
   }
 
   /** Suspends this server: it keeps its connections and answers nothing. Unix only. */
   public void suspend() {
-    signal("STOP");
+    process.signal("STOP");
   }
 
   /** Resumes this server after {@link #suspend}. */
   public void resume() {
-    signal("CONT");
-  }
-
-  private void signal(String name) {
-    Process target = process;
-    if (target == null) {
-      throw new IllegalStateException("not running: " + this);
-    }
-    unchecked(new ProcessBuilder("kill", "-" + name, "" + target.pid())::start).onExit().join();
+    process.signal("CONT");
   }
 
   /**
@@ -296,22 +212,11 @@ public final class RedisServer implements AutoCloseable {
   /** Kills this server and deletes its files. A second call has no effect. */
   @Override
   public void close() {
-    kill();
-    OPEN.remove(this);
-    delete(folder.toFile());
-  }
-
-  /** Deletes a file, or a folder with all that a server has made in it; does nothing if absent. */
-  private static void delete(File file) {
-    File[] files = file.listFiles();
-    if (files != null) {
-      Stream.of(files).forEach(RedisServer::delete);
-    }
-    file.delete();
+    process.close();
   }
 
   @Override
   public String toString() {
-    return "RedisServer[" + uri() + (process == null ? ", stopped]" : "]");
+    return "RedisServer[" + uri() + (process.isRunning() ? "]" : ", stopped]");
   }
 }

@@ -1,0 +1,219 @@
+package io.ashlar.testkit.postgres;
+
+import static io.ashlar.testkit.server.ServerProcess.unchecked;
+
+import io.ashlar.testkit.process.ChildProcessException;
+import io.ashlar.testkit.server.ServerProcess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A real PostgreSQL server on a free loopback port, with {@code fsync} and {@code
+ * synchronous_commit} on.
+ *
+ * <p>It needs three libraries on the class path: {@code org.postgresql:postgresql}, {@code
+ * org.tukaani:xz}, and {@code io.zonky.test.postgres:embedded-postgres-binaries-PLATFORM} for this
+ * system. It keeps its files in a temporary folder, and ends with this JVM at the latest, on Unix
+ * even if that is killed. PostgreSQL refuses to run as root, so for root it runs as {@code nobody}.
+ *
+ * <p>A server can be killed and started again on the same port, by one thread at a time. The other
+ * methods are thread-safe.
+ */
+public final class PostgresServer implements AutoCloseable {
+  /** The longest wait for a server to answer, or to end. */
+  public static final Duration TIME_LIMIT = Duration.ofSeconds(90);
+
+  private static final String NOBODY = "65534";
+
+  /** Guarded by the class. */
+  private static @Nullable PostgresServer shared;
+
+  private final int port;
+  private final ServerProcess process;
+  private final AtomicInteger databases = new AtomicInteger();
+
+  private PostgresServer(int port, ServerProcess process) {
+    this.port = port;
+    this.process = process;
+  }
+
+  /**
+   * Returns why no server can run on this machine.
+   *
+   * @return a sentence for a skipped test, or empty if a server can run
+   */
+  public static Optional<String> missing() {
+    return PostgresBinaries.archive().isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "no PostgreSQL runs here: add io.zonky.test.postgres:embedded-postgres-binaries-PLATFORM"
+                + " for this system to the class path");
+  }
+
+  /**
+   * Returns the one server that the tests of this JVM share, and starts it at the first call. Each
+   * test {@linkplain #createDatabase creates a database} of its own. A test that kills the server
+   * restarts it, and no test closes it.
+   *
+   * @return the running server
+   */
+  public static synchronized PostgresServer shared() {
+    if (shared == null) {
+      shared = start();
+    }
+    return shared;
+  }
+
+  /**
+   * Starts a server and waits until it answers.
+   *
+   * @param settings such as {@code "max_connections=20"}; they override the defaults
+   * @return the running server
+   * @throws IllegalStateException if no server can run on this machine: see {@link #missing}
+   * @throws ChildProcessException if the server ends or does not answer within {@link #TIME_LIMIT}
+   */
+  public static PostgresServer start(String... settings) {
+    URL archive =
+        PostgresBinaries.archive()
+            .orElseThrow(() -> new IllegalStateException(missing().orElse("")));
+    int port = ServerProcess.freePort();
+    return new PostgresServer(
+        port, ServerProcess.start(unchecked(() -> initialize(archive, port, settings))));
+  }
+
+  private static ServerProcess.Launch initialize(URL archive, int port, String... settings)
+      throws IOException {
+    Path programs = PostgresBinaries.unpack(archive, Path.of(System.getProperty("java.io.tmpdir")));
+    Path folder = Files.createTempDirectory("postgres-" + port + "-");
+    String data = folder.resolve("data").toString();
+    List<String> launcher = launcher(System.getProperty("user.name"), folder, "unshare");
+
+    List<String> initdb = new ArrayList<>(launcher);
+    initdb.addAll(List.of(programs.resolve("initdb").toString(), "-D", data, "--no-sync"));
+    initdb.addAll(List.of("-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale"));
+    PostgresBinaries.run(initdb, folder, InputStream.nullInputStream());
+
+    List<String> command = new ArrayList<>(launcher);
+    command.addAll(List.of(programs.resolve("postgres").toString(), "-D", data));
+    command.addAll(List.of("--port=" + port, "--listen_addresses=127.0.0.1"));
+    command.addAll(List.of("--unix_socket_directories=", "--max_connections=200"));
+    command.addAll(List.of("--fsync=on", "--synchronous_commit=on"));
+    for (String setting : settings) {
+      command.add("--" + setting);
+    }
+    // SIGQUIT is an immediate shutdown. Unlike SIGKILL, it frees the shared memory.
+    return new ServerProcess.Launch(
+        command, folder, () -> answers(port), TIME_LIMIT, "QUIT", List.of());
+  }
+
+  /**
+   * Returns the prefix of a command that must not run as root. A user namespace is preferred,
+   * because it keeps root's access to its own folders. Many containers forbid it.
+   */
+  static List<String> launcher(String user, Path folder, String unshare) throws IOException {
+    if (!user.equals("root")) {
+      return List.of();
+    }
+    try {
+      PostgresBinaries.run(List.of(unshare, "-U", "true"), folder, InputStream.nullInputStream());
+      return List.of(unshare, "-U");
+    } catch (IOException | ChildProcessException forbidden) {
+      folder.toFile().setReadable(true, false);
+      folder.toFile().setWritable(true, false);
+      folder.toFile().setExecutable(true, false);
+      return List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups");
+    }
+  }
+
+  private static boolean answers(int port) {
+    String url = url(port, "postgres");
+    try {
+      DriverManager.getConnection(url + "&loginTimeout=10").close();
+      return true;
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  private static String url(int port, String database) {
+    return "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?user=postgres";
+  }
+
+  /** {@return the JDBC URL of the database {@code postgres}, including the user} */
+  public String jdbcUrl() {
+    return url(port, "postgres");
+  }
+
+  /**
+   * Creates an empty database.
+   *
+   * @return its JDBC URL, including the user
+   * @throws IllegalStateException if the server is not running
+   */
+  public String createDatabase() {
+    String name = "test" + databases.incrementAndGet();
+    try (Connection connection = DriverManager.getConnection(jdbcUrl());
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE DATABASE " + name);
+    } catch (SQLException e) {
+      throw new IllegalStateException("cannot create a database in " + this, e);
+    }
+    return url(port, name);
+  }
+
+  /** Kills all processes of this server, as {@code kill -9} does. */
+  public void kill() {
+    process.kill();
+  }
+
+  /**
+   * Starts this server again after {@link #kill}, and waits until it has recovered.
+   *
+   * @throws IllegalStateException if it is running or closed
+   * @throws ChildProcessException as {@link #start}
+   */
+  public void restart() {
+    long begin = System.nanoTime();
+    while (true) {
+      try {
+        process.restart();
+        return;
+      } catch (ChildProcessException e) {
+        // A killed backend may still hold the shared memory, and PostgreSQL then refuses to start.
+        process.kill();
+        if (System.nanoTime() - begin > TIME_LIMIT.toNanos()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** {@return the port on the loopback address} */
+  public int port() {
+    return port;
+  }
+
+  /** Ends this server and deletes its files. A second call has no effect. */
+  @Override
+  public void close() {
+    process.close();
+  }
+
+  @Override
+  public String toString() {
+    return "PostgresServer[127.0.0.1:" + port + (process.isRunning() ? "]" : ", stopped]");
+  }
+}

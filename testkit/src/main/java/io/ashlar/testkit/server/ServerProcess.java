@@ -1,0 +1,231 @@
+package io.ashlar.testkit.server;
+
+import io.ashlar.testkit.process.ChildProcessException;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The process of a server and its temporary folder. Both end with this JVM at the latest, on Unix
+ * even if that is killed. Used by one thread at a time.
+ */
+public final class ServerProcess implements AutoCloseable {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Servers to be closed when this JVM shuts down. */
+  private static final Set<ServerProcess> OPEN = ConcurrentHashMap.newKeySet();
+
+  static {
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> OPEN.forEach(ServerProcess::close), "server killer"));
+  }
+
+  private final Launch launch;
+  private volatile @Nullable Process process;
+
+  /** Ends the guard of the running server. */
+  private Runnable dismissal = () -> {};
+
+  /**
+   * How a server is started and ended.
+   *
+   * @param command the program and its arguments
+   * @param folder its working directory, which is deleted in the end
+   * @param ready returns whether the server accepts requests
+   * @param timeLimit the longest wait for it to become ready, or to end
+   * @param finalSignal the name of the signal that ends it for good, such as {@code KILL}
+   * @param litter further folders to delete if this JVM is killed
+   */
+  public record Launch(
+      List<String> command,
+      Path folder,
+      BooleanSupplier ready,
+      Duration timeLimit,
+      String finalSignal,
+      List<String> litter) {}
+
+  /**
+   * A step that touches files or processes.
+   *
+   * @param <T> the type of its result
+   */
+  public interface Step<T> {
+    /**
+     * Runs the step.
+     *
+     * @return its result
+     * @throws IOException if it fails
+     */
+    T run() throws IOException;
+  }
+
+  private ServerProcess(Launch launch) {
+    this.launch = launch;
+  }
+
+  /**
+   * Starts a server and waits until it is ready.
+   *
+   * @param launch how to start it
+   * @return the running server
+   * @throws ChildProcessException if it ends or is not ready in time
+   */
+  public static ServerProcess start(Launch launch) {
+    ServerProcess server = new ServerProcess(launch);
+    OPEN.add(server);
+    try {
+      server.restart();
+      return server;
+    } catch (ChildProcessException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  /** Starts the server again after {@link #kill}, and waits until it is ready. */
+  public void restart() {
+    if (process != null || !Files.exists(launch.folder())) {
+      throw new IllegalStateException("already running, or closed: " + launch.folder());
+    }
+    Path log = launch.folder().resolve("log");
+    Process started =
+        unchecked(
+            new ProcessBuilder(launch.command())
+                    .directory(launch.folder().toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                ::start);
+    process = started;
+    dismissal = guard(started);
+    long begin = System.nanoTime();
+    while (!launch.ready().getAsBoolean()) {
+      if (!started.isAlive() || System.nanoTime() - begin > launch.timeLimit().toNanos()) {
+        throw new ChildProcessException(
+            "did not answer: "
+                + String.join(" ", launch.command())
+                + System.lineSeparator()
+                + unchecked(() -> Files.readString(log)));
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  /**
+   * Starts a shell that kills a server and deletes its files when this JVM has ended, even if that
+   * was killed. The shell waits for input from this JVM, which never comes.
+   *
+   * @return ends the shell; does nothing on Windows, which has none
+   */
+  private Runnable guard(Process server) {
+    if (File.separatorChar != '/') {
+      return () -> {};
+    }
+    String script = "read -r line; kill -" + launch.finalSignal() + " \"$0\"; rm -rf \"$@\"";
+    List<String> arguments = new ArrayList<>(List.of("sh", "-c", script));
+    arguments.addAll(List.of(Long.toString(server.pid()), launch.folder().toString()));
+    arguments.addAll(launch.litter());
+    return unchecked(new ProcessBuilder(arguments)::start)::destroyForcibly;
+  }
+
+  /** Kills the server and its child processes, and waits until it has ended. */
+  public void kill() {
+    Process killed = process;
+    if (killed == null) {
+      return;
+    }
+    process = null;
+    dismissal.run(); // first, or the guard might kill another process with the same number
+    List<ProcessHandle> children = killed.descendants().toList();
+    killed.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
+    awaitEnd(killed);
+  }
+
+  private void awaitEnd(Process ending) {
+    ending.onExit().orTimeout(launch.timeLimit().toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  /**
+   * Sends a signal to the server. Unix only.
+   *
+   * @param name such as {@code STOP}
+   */
+  public void signal(String name) {
+    Process target = process;
+    if (target == null) {
+      throw new IllegalStateException("the server is stopped: " + launch.folder());
+    }
+    awaitEnd(
+        unchecked(new ProcessBuilder("sh", "-c", "kill -" + name + " " + target.pid())::start));
+  }
+
+  /** {@return whether the server was started and not killed since} */
+  public boolean isRunning() {
+    return process != null;
+  }
+
+  /** Ends the server and deletes its files. A second call has no effect. */
+  @Override
+  public synchronized void close() {
+    Process running = process;
+    if (running != null && File.separatorChar == '/') {
+      signal(launch.finalSignal());
+      awaitEnd(running);
+    }
+    kill();
+    OPEN.remove(this);
+    delete(launch.folder().toFile());
+  }
+
+  /**
+   * Deletes a file, or a folder with its content. Does nothing if it is absent.
+   *
+   * @param file the file or folder
+   */
+  public static void delete(File file) {
+    File[] files = file.listFiles();
+    if (files != null) {
+      Stream.of(files).forEach(ServerProcess::delete);
+    }
+    file.delete();
+  }
+
+  /** {@return a loopback port that is free now} */
+  public static int freePort() {
+    return unchecked(() -> {
+      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        return socket.getLocalPort();
+      }
+    });
+  }
+
+  /**
+   * Runs a step.
+   *
+   * @param <T> the type of its result
+   * @param step the step
+   * @return its result
+   * @throws UncheckedIOException if it fails
+   */
+  public static <T> T unchecked(Step<T> step) {
+    try {
+      return step.run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

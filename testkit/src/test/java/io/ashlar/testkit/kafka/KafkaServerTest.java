@@ -1,0 +1,37 @@
+package io.ashlar.testkit.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The quick tier starts Kafka in the tests of {@code messaging}. */
+@Tag("ci")
+class KafkaServerTest {
+  @Test
+  void topicSurvivesAKill() throws Exception {
+    try (KafkaServer server = KafkaServer.shared()) {
+      Map<String, Object> settings = Map.of("bootstrap.servers", server.bootstrapServers());
+      try (Admin admin = Admin.create(settings)) {
+        admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+      }
+
+      server.suspend();
+      server.resume();
+      server.kill();
+      assertThat(server.toString()).endsWith("stopped]");
+      server.restart();
+
+      try (Admin admin = Admin.create(settings)) {
+        assertThat(admin.listTopics().names().get()).containsExactly("orders");
+      }
+      assertThat(KafkaServer.shared())
+          .isSameAs(server)
+          .hasToString("KafkaServer[" + server.bootstrapServers() + "]");
+    }
+  }
+}

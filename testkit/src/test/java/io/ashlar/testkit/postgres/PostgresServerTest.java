@@ -1,0 +1,106 @@
+package io.ashlar.testkit.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.testkit.process.ChildProcessException;
+import java.io.IOException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The quick tier starts PostgreSQL in the tests of {@code messaging}. */
+@Tag("ci")
+class PostgresServerTest {
+  @Test
+  void committedRowSurvivesAKill() throws SQLException {
+    PostgresServer server = PostgresServer.shared();
+    String url = server.createDatabase();
+    query(url, "CREATE TABLE t AS SELECT 'kept' AS v; SELECT 1");
+
+    server.kill();
+    assertThatIllegalStateException().isThrownBy(server::createDatabase);
+    assertThat(server).hasToString("PostgresServer[127.0.0.1:" + server.port() + ", stopped]");
+    server.restart();
+
+    assertThat(query(url, "SELECT v FROM t")).isEqualTo("kept");
+    assertThat(query(url, "SHOW fsync")).isEqualTo("on");
+    assertThat(query(url, "SHOW synchronous_commit")).isEqualTo("on");
+    assertThat(PostgresServer.shared()).isSameAs(server);
+    assertThat(PostgresServer.missing()).isEmpty();
+  }
+
+  @Test
+  void settingsOverrideTheDefaults() throws SQLException {
+    try (PostgresServer server = PostgresServer.start("max_connections=17")) {
+      assertThat(query(server.jdbcUrl(), "SHOW max_connections")).isEqualTo("17");
+      assertThat(server.toString()).doesNotContain("stopped");
+    }
+  }
+
+  @Test
+  void unknownSettingIsReportedWithTheLogOfTheServer() {
+    assertThatThrownBy(() -> PostgresServer.start("max_conections=17"))
+        .isInstanceOf(ChildProcessException.class)
+        .hasMessageContaining("unrecognized configuration parameter");
+  }
+
+  @Test
+  void unpacksTheArchiveOnce(@TempDir Path folder) throws IOException {
+    URL archive = PostgresBinaries.archive().orElseThrow();
+
+    Path programs = PostgresBinaries.unpack(archive, folder);
+    Files.createFile(programs.resolve("marker"));
+
+    assertThat(PostgresBinaries.unpack(archive, folder).resolve("marker")).exists();
+  }
+
+  @Test
+  void brokenArchiveLeavesNothingBehind(@TempDir Path folder) throws IOException {
+    URL archive = Files.writeString(folder.resolve("broken"), "no archive").toUri().toURL();
+
+    assertThatThrownBy(() -> PostgresBinaries.unpack(archive, folder))
+        .isInstanceOf(IOException.class);
+
+    assertThat(folder.toFile().list()).containsExactly("broken");
+  }
+
+  @Test
+  void namesTheArchiveOfEachSystem() {
+    assertThat(PostgresBinaries.archiveName("Mac OS X", "aarch64"))
+        .isEqualTo("postgres-darwin-arm_64.txz");
+    assertThat(PostgresBinaries.archiveName("Windows 11", "amd64"))
+        .isEqualTo("postgres-windows-x86_64.txz");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void rootBecomesNobody(@TempDir Path folder) throws IOException {
+    assertThat(PostgresServer.launcher("ann", folder, "true")).isEmpty();
+    assertThat(PostgresServer.launcher("root", folder, "true")).containsExactly("true", "-U");
+    assertThat(PostgresServer.launcher("root", folder, "false")).startsWith("setpriv");
+  }
+
+  private static String query(String url, String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      if (!statement.execute(sql)) {
+        statement.getMoreResults();
+      }
+      ResultSet rows = statement.getResultSet();
+      rows.next();
+      return rows.getString(1);
+    }
+  }
+}
