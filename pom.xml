@@ -34,6 +34,7 @@
     <module>storage-lsm</module>
     <module>storage-lsm/tool</module>
     <module>network</module>
+    <module>messaging</module>
     <module>rpc</module>
     <module>raft</module>
     <module>distributed-kv</module>
@@ -93,12 +94,14 @@
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
     <kafka.version>4.1.1</kafka.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <postgresql.version>42.7.13</postgresql.version>
 
     <!-- Tests and measurements -->
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <embedded-redis.version>1.4.3</embedded-redis.version>
+    <hikaricp.version>6.3.3</hikaricp.version>
     <postgres-binaries.version>17.5.0</postgres-binaries.version>
     <!-- The system for which PostgreSQL is downloaded; profiles below set it for others. -->
     <ashlar.postgres.platform>linux-amd64</ashlar.postgres.platform>
@@ -303,6 +306,16 @@
         <groupId>io.zonky.test.postgres</groupId>
         <artifactId>embedded-postgres-binaries-${ashlar.postgres.platform}</artifactId>
         <version>${postgres-binaries.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikaricp.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>

@@ -1,0 +1,47 @@
+package io.ashlar.messaging;
+
+
+/**
+ * Topics that store messages, and consumer groups that read them. Thread-safe.
+ *
+ * <p>A topic consists of partitions, each an append-only log. Messages with equal keys go to one
+ * partition, so they keep their order. Every group gets every message of a topic. Within a group,
+ * each partition is assigned to one subscription at a time, and the assignment is rebalanced when a
+ * subscription joins or leaves.
+ *
+ * <p>Delivery is at-least-once: what a subscription has not committed is delivered again. An outbox
+ * and an inbox on top of a bus make the effects exactly-once.
+ */
+public interface Bus extends Sender, AutoCloseable {
+  /**
+   * Creates a topic. Does nothing if it exists, whatever its number of partitions.
+   *
+   * @param topic up to 249 letters, digits, dots, underscores and hyphens
+   * @param partitions from 1 to 64; the most subscriptions of one group that can work in parallel
+   * @throws MessagingException if the topic cannot be created
+   */
+  void createTopic(String topic, int partitions);
+
+  /**
+   * Joins a consumer group. A new group begins with the oldest message that the topic retains.
+   *
+   * @param topic the topic
+   * @param group the group, named like a topic
+   * @return the subscription, which the caller closes
+   */
+  Subscription subscribe(String topic, String group);
+
+  /**
+   * Returns the number of retained messages that a group has not committed.
+   *
+   * @param topic the topic
+   * @param group the group
+   * @return at least 0
+   * @throws MessagingException if the broker does not respond
+   */
+  long lag(String topic, String group);
+
+  /** Closes this bus. Close the outboxes, inboxes and subscriptions first. Idempotent. */
+  @Override
+  void close();
+}

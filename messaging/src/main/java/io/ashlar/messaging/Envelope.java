@@ -1,0 +1,78 @@
+package io.ashlar.messaging;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+/** A message as a bus carries it: a key, headers and bytes. Immutable. */
+public final class Envelope {
+  /** The header with the unique id of a message. */
+  public static final String ID = "message-id";
+
+  /** The header with the time at which a message was written, in ISO 8601. */
+  public static final String PRODUCED_AT = "produced-at";
+
+  /** The header with the W3C trace context. */
+  public static final String TRACEPARENT = "traceparent";
+
+  private final @Nullable String key;
+  private final Map<String, String> headers;
+  private final byte[] payload;
+
+  /**
+   * Creates an envelope from copies of its arguments.
+   *
+   * @param key messages with equal keys keep their order; null if the order does not matter
+   * @param headers names and values
+   * @param payload the content
+   */
+  public Envelope(@Nullable String key, Map<String, String> headers, byte[] payload) {
+    this.key = key;
+    this.headers = Map.copyOf(headers);
+    this.payload = payload.clone();
+  }
+
+  /** {@return the key, or null if there is none} */
+  public @Nullable String key() {
+    return key;
+  }
+
+  /** {@return the headers, unmodifiable} */
+  public Map<String, String> headers() {
+    return headers;
+  }
+
+  /** {@return a copy of the content} */
+  public byte[] payload() {
+    return payload.clone();
+  }
+
+  /** {@return the length of the key, the headers and the payload together, in bytes of UTF-8} */
+  public long sizeBytes() {
+    long size = payload.length + (key == null ? 0 : key.getBytes(UTF_8).length);
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      size += header.getKey().getBytes(UTF_8).length + header.getValue().getBytes(UTF_8).length;
+    }
+    return size;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Envelope that
+        && Objects.equals(key, that.key)
+        && headers.equals(that.headers)
+        && Arrays.equals(payload, that.payload);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(key, headers, Arrays.hashCode(payload));
+  }
+
+  @Override
+  public String toString() {
+    return "Envelope[key=" + key + ", " + new TreeMap<>(headers) + ", " + payload.length + " bytes]";
+  }
+}

@@ -1,0 +1,64 @@
+package io.ashlar.messaging;
+
+import java.util.List;
+import java.util.function.Supplier;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Serializers on Jackson 2 and 3. Each version has a class that is loaded only if it is used. */
+final class Jackson {
+  private Jackson() {}
+
+  /** Returns the first serializer whose library is present, or one that names the way out. */
+  static Serializer firstOf(List<Supplier<Serializer>> candidates) {
+    for (Supplier<Serializer> candidate : candidates) {
+      try {
+        return candidate.get();
+      } catch (LinkageError absent) {
+        // Try the next version.
+      }
+    }
+    return Serializer.of(value -> { throw missing(); }, (bytes, type) -> { throw missing(); });
+  }
+
+  private static IllegalStateException missing() {
+    return new IllegalStateException(
+        "Jackson is missing: add jackson-databind 2 or 3, or set the option serializer");
+  }
+
+  static Serializer two() {
+    return Two.create();
+  }
+
+  static Serializer three() {
+    return Three.create();
+  }
+
+  private static final class Two {
+    static Serializer create() {
+      ObjectMapper mapper =
+          new ObjectMapper()
+              .findAndRegisterModules()
+              .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+              .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+              .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
+      return Serializer.of(mapper::writeValueAsBytes, mapper::readValue);
+    }
+  }
+
+  private static final class Three {
+    static Serializer create() {
+      JsonMapper mapper =
+          JsonMapper.builder()
+              .findAndAddModules()
+              // An old message lacks the fields that were added later.
+              .disable(tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+              .build();
+      return Serializer.of(mapper::writeValueAsBytes, mapper::readValue);
+    }
+  }
+}

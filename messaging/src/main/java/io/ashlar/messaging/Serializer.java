@@ -1,0 +1,131 @@
+package io.ashlar.messaging;
+
+import java.util.List;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+/**
+ * Converts payloads to bytes and back. Thread-safe.
+ *
+ * <p>To use the application's own mapper of Jackson 2 or 3:
+ *
+ * <pre>{@code
+ * Serializer.of(mapper::writeValueAsBytes, mapper::readValue)
+ * }</pre>
+ *
+ * <p>Every serializer passes a {@code byte[]} unchanged and a {@code String} as UTF-8.
+ */
+public final class Serializer {
+  private final Writer writer;
+  private final Reader reader;
+
+  /** Converts a value to bytes. */
+  @FunctionalInterface
+  public interface Writer {
+    /**
+     * Converts a value.
+     *
+     * @param value the value
+     * @return its bytes
+     * @throws Exception if it cannot be converted
+     */
+    byte[] write(Object value) throws Exception;
+  }
+
+  /** Converts bytes to a value. */
+  @FunctionalInterface
+  public interface Reader {
+    /**
+     * Converts bytes.
+     *
+     * @param bytes the bytes
+     * @param type the expected class
+     * @return an instance of that class
+     * @throws Exception if the bytes are no such value
+     */
+    Object read(byte[] bytes, Class<?> type) throws Exception;
+  }
+
+  private Serializer(Writer writer, Reader reader) {
+    this.writer = requireNonNull(writer, "writer");
+    this.reader = requireNonNull(reader, "reader");
+  }
+
+  /**
+   * Returns a serializer made of two functions.
+   *
+   * @param writer converts a value to bytes
+   * @param reader converts bytes to a value
+   * @return the serializer
+   */
+  public static Serializer of(Writer writer, Reader reader) {
+    return new Serializer(writer, reader);
+  }
+
+  /**
+   * Returns the default serializer: JSON by Jackson 3, or by Jackson 2 if only that is present. It
+   * ignores unknown properties, so that a producer can add fields before its consumers know them.
+   *
+   * @return the serializer; without Jackson it handles only {@code byte[]} and {@code String}
+   */
+  public static Serializer json() {
+    return DefaultJson.SERIALIZER;
+  }
+
+  /**
+   * Converts a value to bytes.
+   *
+   * @param value the value
+   * @return its bytes
+   * @throws InvalidMessageException if it cannot be converted
+   */
+  public byte[] serialize(Object value) {
+    requireNonNull(value, "payload");
+    if (value instanceof byte[] bytes) {
+      return bytes;
+    }
+    if (value instanceof String string) {
+      return string.getBytes(UTF_8);
+    }
+    try {
+      return requireNonNull(writer.write(value), "the writer returned null");
+    } catch (Exception | LinkageError | StackOverflowError e) {
+      throw new InvalidMessageException(
+          "cannot serialize a " + value.getClass().getName() + ": " + e, e);
+    }
+  }
+
+  /**
+   * Converts bytes to a value.
+   *
+   * @param <T> the type of the value
+   * @param bytes the bytes
+   * @param type the class of the value. Wrap a generic type such as a list in a record
+   * @return the value
+   * @throws InvalidMessageException if the bytes are no such value
+   */
+  public <T> T deserialize(byte[] bytes, Class<T> type) {
+    if (type == byte[].class) {
+      return type.cast(bytes);
+    }
+    if (type == String.class) {
+      return type.cast(new String(bytes, UTF_8));
+    }
+    try {
+      return type.cast(requireNonNull(reader.read(bytes, type), "the payload is null"));
+    } catch (Exception | LinkageError | StackOverflowError e) {
+      throw new InvalidMessageException(
+          "cannot deserialize " + bytes.length + " bytes as " + type.getName() + ": " + e, e);
+    }
+  }
+
+  /** Creates the mapper at its first use, because that takes some tenths of a second. */
+  private static final class DefaultJson {
+    static final Serializer SERIALIZER =
+        of(value -> Chosen.JACKSON.writer.write(value),
+            (bytes, type) -> Chosen.JACKSON.reader.read(bytes, type));
+  }
+
+  private static final class Chosen {
+    static final Serializer JACKSON = Jackson.firstOf(List.of(Jackson::three, Jackson::two));
+  }
+}

@@ -1,0 +1,66 @@
+package io.ashlar.messaging.engine;
+
+import io.ashlar.messaging.InvalidMessageException;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import static java.util.Objects.requireNonNull;
+/** Checks of arguments, with messages that name the value and its range. */
+public final class Checks {
+  private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[a-zA-Z0-9._-]{1,249}");
+  private static final Duration MIN_TIME = Duration.ofMillis(1);
+  private static final Duration MAX_TIME = Duration.ofDays(36_500);
+
+  private Checks() {}
+
+  /** Checks a name by Kafka's rule for topics, which also makes it a safe file name. */
+  public static String name(String what, String name) {
+    if (!NAME.matcher(requireNonNull(name, what)).matches()) {
+      throw new IllegalArgumentException(
+          what + "=\"" + name + "\", must be 1 to 249 letters, digits, '.', '_' or '-'");
+    }
+    return name;
+  }
+
+  /** Checks an identifier that PostgreSQL can store and index. */
+  public static String id(String what, String id) {
+    if (requireNonNull(id, what).isEmpty() || id.length() > 500 || id.indexOf(0) >= 0) {
+      throw new IllegalArgumentException(
+          what + "=\"" + id + "\", must be 1 to 500 characters without NUL");
+    }
+    return id;
+  }
+
+  public static int range(String what, int value, int min, int max) {
+    return (int) range(what, (long) value, min, max);
+  }
+
+  public static long range(String what, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(what + "=" + value + ", must be from " + min + " to " + max);
+    }
+    return value;
+  }
+
+  public static Duration time(String what, Duration time) {
+    if (requireNonNull(time, what).compareTo(MIN_TIME) < 0 || time.compareTo(MAX_TIME) > 0) {
+      throw new IllegalArgumentException(what + "=" + time + ", must be from 1 ms to 100 years");
+    }
+    return time;
+  }
+
+  /** Rejects a message that is larger than its topic allows. */
+  public static void size(String topic, long bytes, int maxBytes) {
+    if (bytes > maxBytes) {
+      throw new InvalidMessageException(
+          "a message of " + bytes + " bytes exceeds the maximum of " + maxBytes + " for " + topic
+              + ": store the content elsewhere and send a reference, or raise the limit",
+          null);
+    }
+  }
+
+  public static void open(boolean isClosed, Object owner) {
+    if (isClosed) {
+      throw new IllegalStateException(owner + " is closed");
+    }
+  }
+}

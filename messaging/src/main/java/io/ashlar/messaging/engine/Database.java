@@ -1,0 +1,140 @@
+package io.ashlar.messaging.engine;
+
+import io.ashlar.messaging.MessagingException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import static java.util.Objects.requireNonNull;
+/** Runs work on connections of a data source, whether or not these auto-commit. */
+public record Database(DataSource source) {
+  /** The version of the schema that this code reads and writes. */
+  private static final int VERSION = 1;
+
+  /** Work on a connection. */
+  public interface Work<T> {
+    T run(Connection connection) throws Exception;
+  }
+
+  public Database {
+    requireNonNull(source, "dataSource");
+  }
+
+  /**
+   * Runs statements that need no common transaction.
+   *
+   * @param action completes the sentence "cannot ..."
+   */
+  public <T> T call(String action, Work<T> work) {
+    try (Connection connection = source.getConnection()) {
+      return connection.getAutoCommit() ? work.run(connection) : commit(connection, work);
+    } catch (Exception e) {
+      throw unchecked(action, e);
+    }
+  }
+
+  /** Runs statements in one transaction. */
+  public <T> T transaction(String action, Work<T> work) {
+    return call(action, connection -> {
+      if (!connection.getAutoCommit()) {
+        return work.run(connection);
+      }
+      connection.setAutoCommit(false);
+      try {
+        return commit(connection, work);
+      } finally {
+        try {
+          connection.setAutoCommit(true);
+        } catch (SQLException broken) {
+          // The pool discards the connection.
+        }
+      }
+    });
+  }
+
+  private static <T> T commit(Connection connection, Work<T> work) throws Exception {
+    try {
+      T result = work.run(connection);
+      connection.commit();
+      return result;
+    } catch (Throwable e) {
+      try {
+        connection.rollback();
+      } catch (SQLException broken) {
+        connection.abort(Runnable::run); // Restoring auto-commit must not commit half of the work.
+      }
+      throw e;
+    }
+  }
+
+  /** Runs statements on a connection of the caller. */
+  public static <T> T on(Connection connection, String action, Work<T> work) {
+    try {
+      return work.run(requireNonNull(connection, "connection"));
+    } catch (Exception e) {
+      throw unchecked(action, e);
+    }
+  }
+
+  private static RuntimeException unchecked(String action, Exception e) {
+    return e instanceof RuntimeException unchecked
+        ? unchecked
+        : new MessagingException("cannot " + action + ": " + e, e);
+  }
+
+  /** Checks that a part of the schema is installed in a version that this code knows. */
+  public void requireSchema(String part) {
+    int version = call("read the version of the schema", connection -> version(connection, part));
+    if (version == 0) {
+      throw new IllegalStateException(
+          "the database lacks the tables of Ashlar: call Schema.install(dataSource), or add"
+              + " io/ashlar/messaging/schema/" + part + "-1.sql from the jar to your migrations");
+    }
+    if (version > VERSION) {
+      throw new IllegalStateException(
+          "the schema \"" + part + "\" has version " + version + ", but this release of Ashlar"
+              + " knows only version " + VERSION + ": upgrade the application");
+    }
+  }
+
+  /** Returns the installed version of a part, or 0. */
+  public static int version(Connection connection, String part) throws SQLException {
+    String exists = "SELECT 1 WHERE to_regclass('ashlar_schema') IS NOT NULL";
+    if (Sql.first(connection, exists, row -> 1).isEmpty()) {
+      return 0;
+    }
+    String sql = "SELECT version FROM ashlar_schema WHERE part = ?";
+    return Sql.first(connection, sql, row -> row.getInt(1), part).orElse(0);
+  }
+
+  /** Returns a view of a connection for user code, which cannot end the transaction through it. */
+  public static Connection lend(Connection connection) {
+    InvocationHandler guard = (proxy, method, arguments) -> {
+      String name = method.getName();
+      if (name.equals("close")) {
+        return null;
+      }
+      if (name.equals("equals")) {
+        return proxy == arguments[0];
+      }
+      boolean endsTransaction =
+          arguments == null
+              ? name.equals("commit") || name.equals("rollback")
+              : name.equals("setAutoCommit") && (Boolean) arguments[0];
+      if (endsTransaction) {
+        throw new IllegalStateException(
+            "a handler must not call " + name + ": return to commit, or throw to roll back");
+      }
+      try {
+        return method.invoke(connection, arguments);
+      } catch (InvocationTargetException e) {
+        throw e.getCause();
+      }
+    };
+    return (Connection)
+        Proxy.newProxyInstance(
+            Database.class.getClassLoader(), new Class<?>[] {Connection.class}, guard);
+  }
+}

@@ -1,0 +1,54 @@
+package io.ashlar.messaging.engine;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/** Descriptions of exceptions, and calls of user code that must not disturb its caller. */
+public final class Failures {
+  private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+  private static final int MAX_CAUSES = 8;
+  private static final int MAX_LENGTH = 2_000;
+
+  private Failures() {}
+
+  /** Returns an exception and its causes, outermost first. */
+  public static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
+  }
+
+  /** Returns a bounded description that PostgreSQL can store. */
+  public static String describe(Throwable failure) {
+    StringBuilder text = new StringBuilder();
+    try {
+      causes(failure).map(Throwable::toString).forEach(cause -> {
+        if (text.indexOf(cause) < 0) {
+          text.append(text.isEmpty() ? "" : "; caused by ").append(cause);
+        }
+      });
+    } catch (RuntimeException brokenMessage) {
+      text.append(failure.getClass().getName());
+    }
+    return text.substring(0, Math.min(text.length(), MAX_LENGTH)).replace('\0', '?');
+  }
+
+  /** Returns a line of a diagnosis, or why it is not available. */
+  public static String orUnknown(String subject, Supplier<String> line) {
+    try {
+      return subject + ": " + line.get();
+    } catch (RuntimeException e) {
+      return subject + ": unknown, " + describe(e);
+    }
+  }
+
+  /** Calls a listener, and logs what it throws. */
+  public static <T> void tell(Consumer<? super T> listener, T event) {
+    try {
+      listener.accept(event);
+    } catch (Throwable e) {
+      LOG.warn("a listener failed on {}", event, e);
+    }
+  }
+}

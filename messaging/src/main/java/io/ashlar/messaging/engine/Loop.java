@@ -1,0 +1,119 @@
+package io.ashlar.messaging.engine;
+
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/**
+ * A thread that repeats a step until it is stopped. A step that throws is repeated with back-off.
+ * The thread is no daemon, so a service whose {@code main} returns keeps working.
+ */
+public final class Loop {
+  private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+  private static final Duration WAIT_AFTER_INTERRUPT = Duration.ofSeconds(5);
+
+  private final Thread thread;
+  private final Trouble trouble;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  /** The work of a loop. */
+  public interface Step {
+    /** Does some work, and returns the nanoseconds until the next call. */
+    long run() throws Exception;
+
+    /** Runs in the loop's thread after the last step. */
+    default void finish() {}
+  }
+
+  public Loop(String name, Step step) {
+    trouble = new Trouble(name);
+    thread = newThread(name, () -> repeat(step));
+  }
+
+  /** Creates a thread that inherits neither the thread-locals nor the daemon flag of its creator. */
+  public static Thread newThread(String name, Runnable work) {
+    Thread created = new Thread(null, work, "ashlar " + name, 0, false);
+    created.setDaemon(false);
+    return created;
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  private void repeat(Step step) {
+    while (!isStopped()) {
+      try {
+        long pause = step.run();
+        trouble.succeeded();
+        if (pause > 0 && wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS)) {
+          wakeUps.drainPermits();
+        }
+      } catch (Throwable e) {
+        if (!isStopped()) {
+          pause(trouble.failed(e));
+        }
+      }
+    }
+    Thread.interrupted();
+    step.finish();
+  }
+
+  /** Waits in the loop's thread. Unlike the pause between steps, this ignores {@link #wake}. */
+  public void pause(long nanos) {
+    try {
+      var unused = stopped.await(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      // User code has left the flag set, or close is impatient. The loop checks for the latter.
+    }
+  }
+
+  /** Ends the current or the next pause between steps. */
+  public void wake() {
+    if (wakeUps.availablePermits() == 0) {
+      wakeUps.release();
+    }
+  }
+
+  public boolean isStopped() {
+    return stopped.getCount() == 0;
+  }
+
+  public Trouble trouble() {
+    return trouble;
+  }
+
+  /** Stops loops, waits for their current steps, and interrupts those that take too long. */
+  public static void stop(List<Loop> loops, Duration maxWait) {
+    for (Loop loop : loops) {
+      loop.stopped.countDown();
+      loop.wake();
+    }
+    if (!join(loops, maxWait)) {
+      loops.forEach(loop -> loop.thread.interrupt());
+      if (!join(loops, WAIT_AFTER_INTERRUPT)) {
+        LOG.warn("{} ignores interrupts and keeps running", loops.stream()
+            .filter(loop -> loop.thread.isAlive()).map(loop -> loop.thread.getName()).toList());
+      }
+    }
+  }
+
+  private static boolean join(List<Loop> loops, Duration maxWait) {
+    Deadline deadline = Waits.after(maxWait);
+    List<Thread> others =
+        loops.stream().map(loop -> loop.thread).filter(t -> !t.equals(Thread.currentThread())).toList();
+    try {
+      for (Thread other : others) {
+        TimeUnit.NANOSECONDS.timedJoin(other, deadline.leftNanos());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return others.stream().noneMatch(Thread::isAlive);
+  }
+}

@@ -1,0 +1,108 @@
+package io.ashlar.messaging.event;
+
+import io.ashlar.messaging.engine.CloseActions;
+import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.util.List;
+/**
+ * A read model that follows all events of a store.
+ *
+ * <p>Its position commits in the same transaction as its data, so each event is applied exactly
+ * once. Any number of instances can run it; a row lock lets one work at a time. An event that fails
+ * stops the projection and is retried with back-off, because skipping it would make the model wrong.
+ *
+ * <p>A changed projection gets a higher version and new tables. It is built from the first event while
+ * the old version keeps serving. When it has caught up, one transaction switches the readers and stops
+ * the old version, so readers never see the model go back in time.
+ *
+ * <p>Thread-safe. Its thread keeps the JVM alive until {@link #close}.
+ */
+public final class Projection implements AutoCloseable {
+  private static final Duration SHUTDOWN = Duration.ofSeconds(30);
+  private static final long AWAIT_STEP_MILLIS = 5;
+
+  private final CloseActions closeActions = new CloseActions();
+ private final Projector<?> projector;
+  private final Loop loop;
+
+  private Projection(Projector<?> projector) {
+    this.projector = projector;
+    this.loop = new Loop("projection " + projector, projector);
+  }
+
+  static Projection start(Projector<?> projector) {
+    Projection projection = new Projection(projector);
+    projection.loop.start();
+    return projection;
+  }
+
+  /**
+   * Waits until the read model is live and contains all events that were committed before this call.
+   * A request that must read its own writes calls this first.
+   *
+   * @param maxWait the longest wait; a nearer {@link Deadline} shortens it
+   * @return false if that took too long
+   */
+  public boolean awaitCaughtUp(Duration maxWait) {
+    Checks.open(isClosed(), this);
+    Deadline deadline = Waits.within(maxWait);
+    long target = projector.numberAll();
+    while (!projector.isLiveAt(target)) {
+      if (deadline.hasPassed()) {
+        return false;
+      }
+      loop.wake();
+      try {
+        Thread.sleep(AWAIT_STEP_MILLIS);
+      } catch (InterruptedException e) {
+        throw Waits.interrupted("read from " + this, e);
+      }
+    }
+    return true;
+  }
+
+  /** {@return how far this version is; queries the database} */
+  public ProjectionStatus status() {
+    return projector.status();
+  }
+
+  /** {@return the name in logs and meters: store, projection and version, separated by slashes} */
+  public String name() {
+    return projector.toString();
+  }
+
+  /**
+   * Registers an action that runs at the end of {@link #close}, or now if that has happened.
+   *
+   * @param action for example one that removes meters
+   */
+  public void onClose(Runnable action) {
+    closeActions.add(action);
+  }
+
+  /** {@return whether {@link #close} was called} */
+  public boolean isClosed() {
+    return loop.isStopped();
+  }
+
+  /** {@return some lines for an operator that say how far it is, and why; never throws} */
+  public String describe() {
+    return Failures.orUnknown(toString(), () -> status().toString()) + "\n" + loop.trouble();
+  }
+
+  /** Stops the thread, and waits up to 30 seconds for its transaction. Idempotent. */
+  @Override
+  public void close() {
+    Loop.stop(List.of(loop), SHUTDOWN);
+ closeActions.run();
+  }
+
+  @Override
+  public String toString() {
+    return "Projection[" + projector + "]";
+  }
+}

@@ -1,0 +1,208 @@
+package io.ashlar.messaging.event;
+
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.engine.Database;
+import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.Sql;
+import io.ashlar.resilience.Deadline;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.ashlar.messaging.event.ProjectionStatus.State;
+
+/** The transactions of a {@link Projection}. */
+final class Projector<E> implements Loop.Step {
+  private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
+  private static final int BATCH = 500;
+  private static final Duration MAX_TRANSACTION = Duration.ofSeconds(1);
+
+  private static final String OF_NAME = " WHERE store = ? AND name = ?";
+  private static final String OF_VERSION = OF_NAME + " AND version = ?";
+  private static final String STATUS =
+      """
+      SELECT state, p.position, coalesce(h.position, 0) - p.position + unnumbered.events AS lag,
+             coalesce((SELECT recorded_at FROM ashlar_event WHERE store = p.store AND position = p.position + 1),
+                      unnumbered.since) AS since
+      FROM ashlar_projection p LEFT JOIN ashlar_event_head h USING (store),
+      LATERAL (SELECT count(*) AS events, min(recorded_at) AS since FROM ashlar_event
+               WHERE store = p.store AND position IS NULL) unnumbered
+      WHERE p.store = ? AND name = ? AND version = ?
+      """;
+
+  private final EventStore<E> store;
+  private final Database database;
+  private final String name;
+  private final int version;
+  private final List<String> onCreate;
+  private final List<String> onTakeOver;
+  private final long pollNanos;
+  private final EventHandler<E> handler;
+
+  /** Confined to the loop. */
+  private boolean isSuperseded;
+
+  private record Row(int version, long position, State state) {
+    static Row read(ResultSet row) throws SQLException {
+      return new Row(row.getInt("version"), row.getLong("position"), State.valueOf(row.getString("state")));
+    }
+  }
+
+  Projector(ProjectionBuilder<E> options, EventHandler<E> handler) {
+    this.handler = handler;
+    store = options.store;
+    database = store.database();
+    name = options.name;
+    version = options.version;
+    onCreate = options.onCreate;
+    onTakeOver = options.onTakeOver;
+    pollNanos = options.pollInterval.toNanos();
+  }
+
+  void register() {
+    String sql = "INSERT INTO ashlar_projection VALUES (?, ?, ?) ON CONFLICT DO NOTHING";
+    database.transaction("create the projection " + this, connection -> {
+      if (Sql.update(connection, sql, store.name(), name, version) > 0) {
+        runAll(connection, onCreate);
+      }
+      return true;
+    });
+  }
+
+  private static void runAll(Connection connection, List<String> statements) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      for (String sql : statements) {
+        statement.execute(sql);
+      }
+    }
+  }
+
+  @Override
+  public long run() {
+    if (isSuperseded) {
+      return Long.MAX_VALUE;
+    }
+    store.number(BATCH);
+    return database.transaction("advance the projection " + this, this::advance) ? 0 : pollNanos;
+  }
+
+  /** Applies the next events, and returns whether more may be waiting. */
+  private boolean advance(Connection connection) throws SQLException {
+    String lock = "SELECT * FROM ashlar_projection" + OF_VERSION + " FOR UPDATE SKIP LOCKED";
+    Row own = Sql.first(connection, lock, Row::read, store.name(), name, version).orElse(null);
+    if (own == null) {
+      return false; // Another instance is at work.
+    }
+    if (own.state() == State.SUPERSEDED) {
+      isSuperseded = true;
+      LOG.warn("the projection {} stops, because a higher version has taken over. To go back, run its"
+          + " code under a still higher version", this);
+      return false;
+    }
+    List<RecordedEvent<E>> events = store.readAll(connection, own.position(), BATCH);
+    long position = apply(connection, own.position(), events);
+    boolean isNearTheEnd = events.size() < BATCH && position == own.position() + events.size();
+    if (own.state() == State.BUILDING && isNearTheEnd && lag(connection) < BATCH) {
+      takeOver(connection, position);
+    }
+    return !events.isEmpty();
+  }
+
+  /** Applies events for at most a second, and returns the new position. */
+  private long apply(Connection connection, long from, List<RecordedEvent<E>> events) throws SQLException {
+    Connection lent = Database.lend(connection);
+    Deadline end = Waits.after(MAX_TRANSACTION);
+    long position = from;
+    for (RecordedEvent<E> event : events) {
+      try {
+        handler.handle(lent, event);
+      } catch (Throwable e) {
+        throw new MessagingException(
+            "cannot apply position " + event.position() + ", version " + event.version() + " of stream "
+                + event.stream() + ": " + e,
+            e);
+      }
+      position = event.position();
+      if (end.hasPassed()) {
+        break;
+      }
+    }
+    if (position > from) {
+      Sql.update(connection, "UPDATE ashlar_projection SET position = ?" + OF_VERSION, position, store.name(), name, version);
+    }
+    return position;
+  }
+
+  /** Stops the lower versions, applies what they have shown beyond this one, and switches. */
+  private void takeOver(Connection connection, long from) throws SQLException {
+    // Each version locks only lower ones, so two that take over at once cannot deadlock.
+    String stop = "UPDATE ashlar_projection SET state = 'SUPERSEDED'" + OF_NAME
+        + " AND version < ? AND state <> 'SUPERSEDED' RETURNING *";
+    long shown = Sql.query(connection, stop, Row::read, store.name(), name, version).stream()
+        .mapToLong(Row::position).max().orElse(0);
+    // A higher version may have taken over before this one was registered.
+    boolean isOutdated = live(connection).isPresent();
+    long position = from;
+    while (!isOutdated && position < shown) {
+      position = apply(connection, position, store.readAll(connection, position, BATCH));
+    }
+    if (!isOutdated) {
+      runAll(connection, onTakeOver);
+    }
+    State state = isOutdated ? State.SUPERSEDED : State.LIVE;
+    Sql.update(connection, "UPDATE ashlar_projection SET state = ?" + OF_VERSION, state.name(), store.name(), name, version);
+  }
+
+  private Optional<Row> live(Connection connection) throws SQLException {
+    String sql = "SELECT * FROM ashlar_projection" + OF_NAME + " AND state = 'LIVE' AND version >= ?";
+    return Sql.first(connection, sql, Row::read, store.name(), name, version);
+  }
+
+  /** Returns whether this version, or a higher one, is live and has reached a position. */
+  boolean isLiveAt(long position) {
+    return database.call("read the position of " + this, this::live).filter(row -> row.position() >= position).isPresent();
+  }
+
+  /** Assigns a position to every committed event, and returns the last. */
+  long numberAll() {
+    long numbered;
+    do {
+      numbered = store.number(BATCH);
+    } while (numbered == BATCH);
+    String sql = "SELECT position FROM ashlar_event_head WHERE store = ?";
+    return database.call("read the head of " + store,
+        connection -> Sql.first(connection, sql, row -> row.getLong(1), store.name()).orElse(0L));
+  }
+
+  private long lag(Connection connection) throws SQLException {
+    return status(connection).lag();
+  }
+
+  ProjectionStatus status() {
+    return database.call("read the status of " + this, this::status);
+  }
+
+  private ProjectionStatus status(Connection connection) throws SQLException {
+    Sql.Row<ProjectionStatus> status = row -> {
+      Instant now = store.now();
+      Instant since = Objects.requireNonNullElse(Sql.instantOrNull(row, "since"), now);
+      return new ProjectionStatus(
+          State.valueOf(row.getString("state")), row.getLong("position"), row.getLong("lag"),
+          since.isAfter(now) ? Duration.ZERO : Duration.between(since, now));
+    };
+    return Sql.query(connection, STATUS, status, store.name(), name, version).get(0);
+  }
+
+  @Override
+  public String toString() {
+    return store.name() + "/" + name + "/" + version;
+  }
+}

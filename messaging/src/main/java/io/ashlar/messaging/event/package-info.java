@@ -1,0 +1,5 @@
+/** Event sourcing on PostgreSQL: an event store, aggregates and projections. */
+@NullMarked
+package io.ashlar.messaging.event;
+
+import org.jspecify.annotations.NullMarked;

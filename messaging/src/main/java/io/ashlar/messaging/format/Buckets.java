@@ -1,0 +1,48 @@
+package io.ashlar.messaging.format;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+/**
+ * Maps keys to buckets, and buckets to partitions. All keys of a bucket share a partition, so the
+ * bucket's numbers arrive in order.
+ *
+ * <p>The hash is Kafka's, MurmurHash2. If the number of partitions divides 64, a key therefore goes
+ * to the partition that Kafka's default partitioner chooses.
+ */
+public final class Buckets {
+  /** The number of buckets of a topic. The schema contains it, too. */
+  public static final int COUNT = 64;
+
+  private static final int SEED = 0x9747b28c;
+  private static final int MULTIPLIER = 0x5bd1e995;
+
+  private Buckets() {}
+
+  public static int of(String key) {
+    return murmur2(key.getBytes(UTF_8)) & (COUNT - 1);
+  }
+
+  /** Returns the partition of a key; a random one for null. */
+  public static int partition(@Nullable String key, int partitions) {
+    return key == null ? ThreadLocalRandom.current().nextInt(partitions) : of(key) % partitions;
+  }
+
+  private static int murmur2(byte[] bytes) {
+    ByteBuffer input = ByteBuffer.wrap(bytes).order(java.nio.ByteOrder.LITTLE_ENDIAN);
+    int hash = SEED ^ bytes.length;
+    while (input.remaining() >= Integer.BYTES) {
+      int word = input.getInt() * MULTIPLIER;
+      hash = (hash * MULTIPLIER) ^ ((word ^ (word >>> 24)) * MULTIPLIER);
+    }
+    if (input.hasRemaining()) {
+      for (int shift = 0; input.hasRemaining(); shift += Byte.SIZE) {
+        hash ^= (input.get() & 0xff) << shift;
+      }
+      hash *= MULTIPLIER;
+    }
+    hash = (hash ^ (hash >>> 13)) * MULTIPLIER;
+    return hash ^ (hash >>> 15);
+  }
+}

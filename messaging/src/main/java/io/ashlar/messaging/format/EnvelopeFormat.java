@@ -1,0 +1,85 @@
+package io.ashlar.messaging.format;
+
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.MessagingException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import static java.nio.charset.StandardCharsets.UTF_8;
+/**
+ * The bytes of an envelope in the database and in the embedded log. An encoded envelope delimits
+ * itself, so a batch is their concatenation.
+ */
+public final class EnvelopeFormat {
+  private static final byte VERSION = 1;
+  private static final int NO_KEY = -1;
+
+  private EnvelopeFormat() {}
+
+  public static byte[] encode(Envelope envelope) {
+    return encode(envelope, 0).array();
+  }
+
+  /** Returns a buffer with the envelope, positioned at a prefix that the caller fills. */
+  public static ByteBuffer encode(Envelope envelope, int prefixBytes) {
+    List<byte[]> fields = new ArrayList<>();
+    envelope.headers().forEach((name, value) -> {
+      fields.add(name.getBytes(UTF_8));
+      fields.add(value.getBytes(UTF_8));
+    });
+    fields.add(envelope.payload());
+    String key = envelope.key();
+    byte[] keyBytes = key == null ? new byte[0] : key.getBytes(UTF_8);
+    int size = prefixBytes + 1 + 2 * Integer.BYTES + keyBytes.length;
+    for (byte[] field : fields) {
+      size = Math.addExact(size, Integer.BYTES + field.length);
+    }
+    ByteBuffer buffer = ByteBuffer.allocate(size).position(prefixBytes).put(VERSION);
+    buffer.putInt(key == null ? NO_KEY : keyBytes.length).put(keyBytes);
+    buffer.putInt(envelope.headers().size());
+    fields.forEach(field -> buffer.putInt(field.length).put(field));
+    return buffer.rewind();
+  }
+
+  public static Envelope decode(byte[] bytes) {
+    return decode(ByteBuffer.wrap(bytes));
+  }
+
+  /** Reads the next envelope of a buffer. */
+  public static Envelope decode(ByteBuffer buffer) {
+    try {
+      byte version = buffer.get();
+      if (version != VERSION) {
+        throw new MessagingException(
+            "a stored envelope has version " + version + ", but this release of Ashlar reads only"
+                + " version " + VERSION + ": upgrade the application",
+            null);
+      }
+      int keyLength = buffer.getInt();
+      String key = keyLength == NO_KEY ? null : new String(field(buffer, keyLength), UTF_8);
+      Map<String, String> headers = new HashMap<>();
+      for (int left = buffer.getInt(); left > 0; left--) {
+        headers.put(string(buffer), string(buffer));
+      }
+      return new Envelope(key, headers, field(buffer, buffer.getInt()));
+    } catch (BufferUnderflowException e) {
+      throw new MessagingException("a stored envelope is corrupt at byte " + buffer.position(), e);
+    }
+  }
+
+  private static String string(ByteBuffer buffer) {
+    return new String(field(buffer, buffer.getInt()), UTF_8);
+  }
+
+  private static byte[] field(ByteBuffer buffer, int length) {
+    if (length < 0 || length > buffer.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] field = new byte[length];
+    buffer.get(field);
+    return field;
+  }
+}

@@ -1,0 +1,121 @@
+package io.ashlar.messaging.inbox;
+
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.engine.Database;
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.RetryPolicy;
+import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+/** Calls the user's handler, and counts and reports the outcomes. Thread-safe. */
+final class Handling<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
+
+  private final Group group;
+  private final Serializer serializer;
+  private final RetryPolicy retries;
+  private final Consumer<? super DeadLetter> onDeadLetter;
+  private final Class<T> type;
+  private final MessageHandler<T> handler;
+ private final Runnable onRetry;
+  private final Map<Thread, Running> running = new ConcurrentHashMap<>();
+  private final LongAdder handled = new LongAdder();
+  private final LongAdder duplicates = new LongAdder();
+  private final LongAdder failures = new LongAdder();
+  private final LongAdder handlerNanos = new LongAdder();
+
+  private record Running(Incoming message, long startNanos) {}
+
+  /** A failed attempt and its consequence: a retry after a delay, or {@link RetryPolicy#NEVER}. */
+  record Failure(Incoming message, int attempt, Throwable cause, long delayMillis) {}
+
+  Handling(Group group, InboxBuilder options, Class<T> type, MessageHandler<T> handler, Runnable onRetry) {
+ this.onRetry = onRetry;
+    this.group = group;
+    this.serializer = options.serializer;
+    this.retries = options.retries;
+    this.onDeadLetter = options.onDeadLetter;
+    this.type = type;
+    this.handler = handler;
+  }
+
+  /** Calls the handler with a {@linkplain Database#lend lent} connection. */
+  void call(Connection lent, Incoming incoming, int attempt) throws Exception {
+    Envelope envelope = incoming.envelope;
+    Message<T> message =
+        new Message<>(
+            incoming.id,
+            group.topic(),
+            envelope.key(),
+            serializer.deserialize(envelope.payload(), type),
+            envelope.headers(),
+            incoming.producedAt,
+            attempt,
+            group + "/" + incoming.id);
+    long start = System.nanoTime();
+    running.put(Thread.currentThread(), new Running(incoming, start));
+    MDC.put(Envelope.ID, incoming.id);
+    MDC.put(Envelope.TRACEPARENT, envelope.headers().getOrDefault(Envelope.TRACEPARENT, ""));
+    try {
+      handler.handle(lent, message);
+    } finally {
+      MDC.clear();
+      Thread.interrupted(); // The flag must not fail the commit or the next handler.
+      running.remove(Thread.currentThread());
+      handlerNanos.add(System.nanoTime() - start);
+    }
+  }
+
+  Failure judge(Incoming message, int attempt, Throwable cause) {
+    return new Failure(message, attempt, cause, retries.delayMillis(attempt, cause));
+  }
+
+  /** Counts the outcomes of a transaction that has committed. */
+  void committed(int handledMessages, int duplicateMessages) {
+    handled.add(handledMessages);
+    duplicates.add(duplicateMessages);
+  }
+
+  /** Reports a failure that the database has recorded. */
+  void failed(Failure failure) {
+    failures.increment();
+    Incoming message = failure.message();
+    String description = Failures.describe(failure.cause());
+    if (failure.delayMillis() != RetryPolicy.NEVER) {
+      LOG.warn("{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
+          group, failure.attempt(), message.id, failure.delayMillis(), description);
+ onRetry.run();
+ return;
+    }
+    LOG.error("{}: message {} is a dead letter after {} attempts; key {} is parked until you call"
+            + " retry or discard",
+        group, message.id, failure.attempt(), message.envelope.key(), failure.cause());
+    Failures.tell(
+        onDeadLetter,
+        new DeadLetter(message.id, message.envelope, failure.attempt(), description, Instant.now(), 0));
+  }
+
+  InboxStats stats(Duration lag) {
+    return new InboxStats(
+        handled.sum(), duplicates.sum(), failures.sum(), Duration.ofNanos(handlerNanos.sum()), lag);
+  }
+
+  List<String> describeRunning() {
+    List<String> lines = new ArrayList<>();
+    running.forEach((thread, call) -> lines.add(
+        "thread \"" + thread.getName() + "\" has been in the handler of message " + call.message().id
+            + " for " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - call.startNanos()) + " ms"));
+    return lines;
+  }
+}

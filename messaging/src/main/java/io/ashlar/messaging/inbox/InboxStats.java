@@ -1,0 +1,15 @@
+package io.ashlar.messaging.inbox;
+
+import java.time.Duration;
+/**
+ * What the inbox of one instance has done since its start.
+ *
+ * @param handled messages whose handler has committed
+ * @param duplicates messages that were dropped because the group already had them
+ * @param failures failed attempts of the handler
+ * @param handlerTime the time spent in the handler
+ * @param lag the age of the oldest message that this instance has received but not yet processed;
+ *     zero if there is none
+ */
+public record InboxStats(
+    long handled, long duplicates, long failures, Duration handlerTime, Duration lag) {}

@@ -1,0 +1,72 @@
+package io.ashlar.messaging.inbox;
+
+import io.ashlar.messaging.Delivery;
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.format.MessageIds;
+import io.ashlar.messaging.format.Sequence;
+import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/** A received message with its identity. Confined to one thread. */
+final class Incoming {
+  private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
+
+  final Envelope envelope;
+  final String id;
+  final Instant producedAt;
+
+  /** The id of a numbered message, or the hash of a foreign one's. */
+  final UUID idHash;
+
+  /** Equal for messages that must keep their order. */
+  final UUID keyHash;
+
+  /** Null for a foreign message. */
+  final @Nullable Sequence sequence;
+
+  /** What the handler threw in a transaction that was rolled back; the next one parks the key. */
+  @Nullable Throwable failure;
+
+  private Incoming(
+      Envelope envelope, String id, UUID idHash, Instant producedAt, @Nullable Sequence sequence) {
+    this.envelope = envelope;
+    this.id = id;
+    this.idHash = idHash;
+    this.producedAt = producedAt;
+    this.sequence = sequence;
+    String key = envelope.key();
+    this.keyHash = key == null ? idHash : MessageIds.hash(key);
+  }
+
+  static Incoming of(Delivery delivery, String topic, String idHeader) {
+    Envelope envelope = delivery.envelope();
+    String id = envelope.headers().getOrDefault(idHeader, "");
+    if (id.isEmpty()) {
+      // The timestamp tells the messages of a topic from those of a deleted one with its name.
+      id = topic + "-" + delivery.partition() + "-" + delivery.offset() + "-"
+          + delivery.timestamp().toEpochMilli();
+    }
+    return of(envelope, topic, id, delivery.timestamp());
+  }
+
+  /** Returns a numbered message if the headers say so, and otherwise a foreign one. */
+  static Incoming of(Envelope envelope, String topic, String foreignId, Instant timestamp) {
+    String header = envelope.headers().get(Sequence.HEADER);
+    if (header != null) {
+      try {
+        Sequence sequence = Sequence.parse(header);
+        if (sequence.topic().equals(topic)) {
+          UUID id = UUID.fromString(envelope.headers().getOrDefault(Envelope.ID, ""));
+          return new Incoming(envelope, id.toString(), id, MessageIds.time(id), sequence);
+        }
+      } catch (IllegalArgumentException e) {
+        LOG.warn("message {} of {} is de-duplicated by its id: {}", foreignId, topic, e.toString());
+      }
+    }
+    // PostgreSQL cannot store NUL, which a binary header may contain.
+    String id = foreignId.replace("\0", "\\0");
+    return new Incoming(envelope, id, MessageIds.hash(id), timestamp, null);
+  }
+}

@@ -1,0 +1,178 @@
+package io.ashlar.messaging.inbox;
+
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.engine.Database;
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.resilience.Deadline;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+/**
+ * Takes received messages into the database: each is handled, dropped or stored.
+ *
+ * <h2>A transaction</h2>
+ *
+ * <ol>
+ *   <li>Lock the positions of the batch's buckets. After a rebalance, the new owner of a partition
+ *       waits here for the old one, and then sees what that has committed.
+ *   <li>Look up the known ids and the parked keys.
+ *   <li>For each message: drop a duplicate, store one behind a gap or a parked key, and otherwise
+ *       call the handler.
+ *   <li>Write the new positions and the ids, and commit.
+ * </ol>
+ *
+ * <h2>Failures</h2>
+ *
+ * A savepoint for each message would double the round trips, so a failure rolls back the whole
+ * batch. The next batch ends at the failed message and stores it instead of calling its handler. If
+ * the culprit is unknown, as with a deferred constraint, the messages get a transaction each.
+ */
+final class Intake {
+  /** Bounds the time for which a slow handler holds the locks and delays the messages before it. */
+  private static final Duration MAX_TRANSACTION = Duration.ofSeconds(1);
+
+  /** An earlier statement of the transaction has failed, and its exception was swallowed. */
+  private static final String TRANSACTION_ABORTED = "25P02";
+
+  private final Group group;
+  private final int maxBatch;
+  private final Handling<?> handling;
+  private final BooleanSupplier isClosed;
+  private final KnownIds knownIds;
+  private final ParkedKeys parkedKeys;
+  private final Gaps gaps;
+
+  Intake(Group group, int maxBatch, Handling<?> handling, BooleanSupplier isClosed) {
+    this.group = group;
+    this.maxBatch = maxBatch;
+    this.handling = handling;
+    this.isClosed = isClosed;
+    knownIds = new KnownIds(group);
+    parkedKeys = new ParkedKeys(group);
+    gaps = new Gaps(group);
+  }
+
+  /**
+   * Removes messages from a queue as they are recorded, until it is empty or the inbox closes.
+   *
+   * @throws MessagingException if the database fails; the call can be repeated
+   */
+  void accept(Deque<Incoming> pending) {
+    int singles = 0;
+    while (!pending.isEmpty() && !isClosed.getAsBoolean()) {
+      Transaction transaction = new Transaction(nextBatch(pending, singles > 0 ? 1 : maxBatch));
+      try {
+        group.database().transaction("record messages of " + group, transaction::run);
+      } catch (Throwable e) {
+        if (transaction.called.isEmpty()) {
+          throw e;
+        }
+        if (!transaction.blame(e)) {
+          singles = transaction.taken + 1;
+        }
+        continue;
+      }
+      for (int i = 0; i < transaction.taken; i++) {
+        pending.removeFirst();
+      }
+      singles = Math.max(0, singles - 1);
+      handling.committed(transaction.called.size(), transaction.duplicates);
+      transaction.failures.forEach(handling::failed);
+    }
+  }
+
+  private static List<Incoming> nextBatch(Deque<Incoming> pending, int limit) {
+    List<Incoming> batch = new ArrayList<>();
+    for (Incoming message : pending) {
+      batch.add(message);
+      if (batch.size() == limit || message.failure != null) {
+        break;
+      }
+    }
+    return batch;
+  }
+
+  /** One attempt to record a batch. */
+  private final class Transaction {
+    final List<Incoming> batch;
+    final List<Incoming> called = new ArrayList<>();
+    final List<Incoming> accepted = new ArrayList<>();
+    final List<Handling.Failure> failures = new ArrayList<>();
+    int taken;
+    int duplicates;
+
+    /** What the last called handler threw. */
+    @Nullable Throwable thrown;
+
+    Transaction(List<Incoming> batch) {
+      this.batch = batch;
+    }
+
+    boolean run(Connection connection) throws Exception {
+      Positions positions = Positions.lock(connection, group, batch);
+      Set<UUID> known = knownIds.among(connection, batch, positions::needsId);
+      Set<UUID> parked = parkedKeys.lockAmong(connection, batch);
+      Connection lent = Database.lend(connection);
+      Deadline end = Waits.after(MAX_TRANSACTION);
+
+      for (Incoming message : batch) {
+        Positions.Verdict verdict = positions.advance(message);
+        if (verdict == Positions.Verdict.EARLY) {
+          gaps.store(connection, message);
+        } else if (verdict == Positions.Verdict.DUPLICATE || !known.add(message.idHash)) {
+          duplicates++;
+        } else {
+          accept(connection, lent, message, parked.contains(message.keyHash));
+        }
+        taken++;
+        if (end.hasPassed() || isClosed.getAsBoolean()) {
+          break;
+        }
+      }
+
+      positions.store(connection);
+      knownIds.addForeign(connection, accepted);
+      knownIds.addHandled(connection, called);
+      return true;
+    }
+
+    private void accept(Connection connection, Connection lent, Incoming message, boolean isParked)
+        throws Exception {
+      accepted.add(message);
+      if (isParked) {
+        parkedKeys.hold(connection, message);
+      } else if (message.failure != null) {
+        Handling.Failure failure = handling.judge(message, 1, message.failure);
+        parkedKeys.park(connection, failure);
+        failures.add(failure);
+      } else {
+        called.add(message);
+        try {
+          handling.call(lent, message, 1);
+        } catch (Throwable e) {
+          thrown = e;
+          throw e;
+        }
+      }
+    }
+
+    /** Marks the message that has failed this transaction, or returns false if that is unknown. */
+    boolean blame(Throwable failure) {
+      boolean isOwnFailure = thrown != null && Failures.causes(thrown).noneMatch(
+          cause -> cause instanceof SQLException e && TRANSACTION_ABORTED.equals(e.getSQLState()));
+      if (isOwnFailure || batch.size() == 1) {
+        called.get(called.size() - 1).failure = thrown != null ? thrown : failure;
+        return true;
+      }
+      return false;
+    }
+  }
+}

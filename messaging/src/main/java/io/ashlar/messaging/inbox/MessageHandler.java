@@ -1,0 +1,20 @@
+package io.ashlar.messaging.inbox;
+
+import java.sql.Connection;
+/**
+ * The application's reaction to a message. Called by several threads, but for one key at a time.
+ *
+ * @param <T> the type of the payload
+ */
+@FunctionalInterface
+public interface MessageHandler<T> {
+  /**
+   * Handles a message.
+   *
+   * @param connection the inbox's transaction. Writes through it commit exactly once. The handler
+   *     must not commit it, roll it back or keep it
+   * @param message the message
+   * @throws Exception to roll back the writes; the message is then retried
+   */
+  void handle(Connection connection, Message<T> message) throws Exception;
+}

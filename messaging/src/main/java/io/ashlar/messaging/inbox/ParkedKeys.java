@@ -1,0 +1,189 @@
+package io.ashlar.messaging.inbox;
+
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.RetryPolicy;
+import io.ashlar.messaging.engine.Sql;
+import io.ashlar.messaging.format.EnvelopeFormat;
+import io.ashlar.messaging.format.MessageIds;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+/**
+ * The keys whose first message has failed, and their stored messages.
+ *
+ * <p>The row of a key is its lock. An intake holds it {@code FOR KEY SHARE} while it appends, and a
+ * retry holds it {@code FOR NO KEY UPDATE} while the handler runs. These do not conflict, so a slow
+ * retry does not stop the partition. Only unparking needs {@code FOR UPDATE}, so no message is
+ * appended to a key that is no longer parked.
+ */
+final class ParkedKeys {
+  /** Joins a key {@code p} with its first message {@code h}. */
+  private static final String WITH_FIRST =
+      """
+      ashlar_inbox_parked p, LATERAL (
+        SELECT * FROM ashlar_inbox_held WHERE inbox = p.inbox AND key_hash = p.key_hash
+        ORDER BY seq LIMIT 1) h
+      """;
+
+  private static final String DUE_AT =
+      "clock_timestamp() + nullif(?, " + RetryPolicy.NEVER + ") * interval '1 millisecond'";
+  private static final String OF_KEY = " WHERE inbox = ? AND key_hash = ?";
+
+  private final Group group;
+
+  /** The first message of a parked key. */
+  record First(Incoming message, long seq, int attempts) {}
+
+  ParkedKeys(Group group) {
+    this.group = group;
+  }
+
+  /** Returns the parked keys of a batch, which stay parked until the transaction ends. */
+  Set<UUID> lockAmong(Connection connection, List<Incoming> batch) throws SQLException {
+    String sql = "SELECT key_hash FROM ashlar_inbox_parked WHERE inbox = ? AND key_hash = ANY (?) FOR KEY SHARE";
+    UUID[] keys = Sql.array(batch.stream().map(message -> message.keyHash).distinct());
+    return Set.copyOf(Sql.query(connection, sql, row -> Sql.uuid(row, "key_hash"), group.id(), keys));
+  }
+
+  /** Parks the key of a message that has failed for the first time. */
+  void park(Connection connection, Handling.Failure failure) throws SQLException {
+    Sql.update(connection, "INSERT INTO ashlar_inbox_parked VALUES (?, ?, 1, " + DUE_AT + ", ?)",
+        group.id(), failure.message().keyHash, failure.delayMillis(), Failures.describe(failure.cause()));
+    hold(connection, failure.message());
+  }
+
+  /** Appends a message to its parked key. */
+  void hold(Connection connection, Incoming message) throws SQLException {
+    Sql.update(connection, "INSERT INTO ashlar_inbox_held VALUES (?, ?, DEFAULT, ?, ?, ?, ?)",
+        group.id(), message.keyHash, message.id, message.idHash, message.producedAt,
+        EnvelopeFormat.encode(message.envelope));
+  }
+
+  /** Locks a key whose retry is due, and returns its first message. */
+  Optional<First> lockDue(Connection connection) throws SQLException {
+    return lockFirst(
+        connection, "due_at <= now() ORDER BY due_at LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED", group.id());
+  }
+
+  private Optional<First> lockDeadLetter(Connection connection, String id) throws SQLException {
+    String key = "SELECT key_hash FROM ashlar_inbox_held WHERE inbox = ? AND id_hash = ANY (?) LIMIT 1";
+    String condition = "due_at IS NULL AND key_hash = (" + key + ") FOR NO KEY UPDATE";
+    return lockFirst(connection, condition, group.id(), group.id(), Sql.array(idHashes(id)))
+        .filter(first -> first.message().id.equals(id));
+  }
+
+  /** An id is that of a numbered message, or is stored as a hash. */
+  private static Stream<UUID> idHashes(String id) {
+    try {
+      return Stream.of(MessageIds.hash(id), UUID.fromString(id));
+    } catch (IllegalArgumentException foreign) {
+      return Stream.of(MessageIds.hash(id));
+    }
+  }
+
+  /** Uses two statements, because the second must see what the lock's last holder committed. */
+  private Optional<First> lockFirst(Connection connection, String condition, Object... parameters)
+      throws SQLException {
+    String lock = "SELECT key_hash FROM ashlar_inbox_parked WHERE inbox = ? AND " + condition;
+    Optional<UUID> key = Sql.first(connection, lock, row -> Sql.uuid(row, "key_hash"), parameters);
+    return key.isEmpty() ? Optional.empty() : first(connection, key.get());
+  }
+
+  private Optional<First> first(Connection connection, UUID key) throws SQLException {
+    Sql.Row<First> first = row -> new First(
+        Incoming.of(EnvelopeFormat.decode(row.getBytes("envelope")), group.topic(), row.getString("id"),
+            Sql.instant(row, "produced_at")),
+        row.getLong("seq"),
+        row.getInt("attempts"));
+    String sql = "SELECT h.*, attempts FROM " + WITH_FIRST + " WHERE p.inbox = ? AND p.key_hash = ?";
+    return Sql.first(connection, sql, first, group.id(), key);
+  }
+
+  /** Removes the first message of a locked key. The next one becomes due, or the key is unparked. */
+  void remove(Connection connection, First first) throws SQLException {
+    UUID key = first.message().keyHash;
+    Sql.update(connection, "DELETE FROM ashlar_inbox_held" + OF_KEY + " AND seq = ?", group.id(), key, first.seq());
+    if (!makeNextDue(connection, key)) {
+      Sql.update(connection, "SELECT FROM ashlar_inbox_parked" + OF_KEY + " FOR UPDATE", group.id(), key);
+      if (!makeNextDue(connection, key)) {
+        Sql.update(connection, "DELETE FROM ashlar_inbox_parked" + OF_KEY, group.id(), key);
+      }
+    }
+  }
+
+  private boolean makeNextDue(Connection connection, UUID key) throws SQLException {
+    String sql = "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now()" + OF_KEY
+        + " AND EXISTS (SELECT FROM ashlar_inbox_held" + OF_KEY + ")";
+    return Sql.update(connection, sql, group.id(), key, group.id(), key) > 0;
+  }
+
+  /** Records a failed retry, unless another instance has moved on since. */
+  boolean recordFailure(First first, Handling.Failure failure) {
+    String sql = "UPDATE ashlar_inbox_parked SET attempts = attempts + 1, due_at = " + DUE_AT
+        + ", failure = ?, failed_at = clock_timestamp()" + OF_KEY;
+    UUID key = first.message().keyHash;
+    return group.database().transaction("record a failure of " + group, connection ->
+        lockFirst(connection, "key_hash = ? FOR NO KEY UPDATE", group.id(), key)
+                .filter(now -> now.seq() == first.seq() && now.attempts() == first.attempts())
+                .isPresent()
+            && Sql.update(connection, sql, failure.delayMillis(), Failures.describe(failure.cause()), group.id(), key) > 0);
+  }
+
+  boolean retry(String id) {
+    return group.database().transaction("retry " + id, connection -> {
+      Optional<First> letter = lockDeadLetter(connection, id);
+      return letter.isPresent() && makeNextDue(connection, letter.get().message().keyHash);
+    });
+  }
+
+  int retryAll() {
+    String sql = "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now() WHERE inbox = ? AND due_at IS NULL";
+    return group.database().call("retry dead letters", connection -> Sql.update(connection, sql, group.id()));
+  }
+
+  boolean discard(String id) {
+    return group.database().transaction("discard " + id, connection -> {
+      Optional<First> letter = lockDeadLetter(connection, id);
+      if (letter.isPresent()) {
+        remove(connection, letter.get());
+      }
+      return letter.isPresent();
+    });
+  }
+
+  List<DeadLetter> deadLetters(int limit) {
+    String sql = "SELECT id, envelope, attempts, failure, failed_at, (SELECT count(*) - 1 FROM"
+        + " ashlar_inbox_held WHERE inbox = p.inbox AND key_hash = p.key_hash) AS waiting FROM "
+        + WITH_FIRST + " WHERE p.inbox = ? AND due_at IS NULL ORDER BY failed_at LIMIT ?";
+    Sql.Row<DeadLetter> letter = row -> new DeadLetter(
+        row.getString("id"), EnvelopeFormat.decode(row.getBytes("envelope")), row.getInt("attempts"),
+        row.getString("failure"), Sql.instant(row, "failed_at"), row.getLong("waiting"));
+    return group.database().call("list dead letters", connection -> Sql.query(connection, sql, letter, group.id(), limit));
+  }
+
+  /** Returns a line for each of the keys that failed last. */
+  List<String> latestFailures(int limit) {
+    String sql = "SELECT format('message %s has failed %s times and %s: %s', id, attempts,"
+        + " coalesce('is retried at ' || due_at, 'is a dead letter'), failure) FROM "
+        + WITH_FIRST + " WHERE p.inbox = ? AND attempts > 0 ORDER BY failed_at DESC LIMIT ?";
+    return group.database().call("list failures",
+        connection -> Sql.query(connection, sql, row -> row.getString(1), group.id(), limit));
+  }
+
+  InboxBacklog backlog(long gaps) {
+    String sql =
+        """
+        SELECT count(due_at), count(*) - count(due_at),
+               (SELECT count(*) FROM ashlar_inbox_held WHERE inbox = ?)
+               + (SELECT count(*) FROM ashlar_inbox_early WHERE inbox = ?)
+        FROM ashlar_inbox_parked WHERE inbox = ?
+        """;
+    Sql.Row<InboxBacklog> backlog = row -> new InboxBacklog(row.getLong(1), row.getLong(2), row.getLong(3), gaps);
+    return group.database().call("count stored messages",
+        connection -> Sql.query(connection, sql, backlog, group.id(), group.id(), group.id()).get(0));
+  }
+}

@@ -1,0 +1,88 @@
+package io.ashlar.messaging.kafka;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import static java.util.Objects.requireNonNull;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** The properties of Kafka's three clients: defaults, the user's choices, and fixed ones. */
+record ClientSettings(
+    Map<String, Object> producer, Map<String, Object> consumer, Map<String, Object> admin) {
+
+  private static final Pattern SERVERS = Pattern.compile("\\s*[^,\\s]+:\\d+\\s*(,\\s*[^,\\s]+:\\d+\\s*)*");
+
+  private static final Map<String, Object> FIXED =
+      Map.of(
+          "acks", "all",
+          "enable.idempotence", true,
+          "enable.auto.commit", false,
+          "key.serializer", ByteArraySerializer.class,
+          "value.serializer", ByteArraySerializer.class,
+          "key.deserializer", ByteArrayDeserializer.class,
+          "value.deserializer", ByteArrayDeserializer.class);
+
+  /** Set for each call, or meaningless because the bus chooses the partitions. */
+  private static final Set<String> RESERVED =
+      Set.of("bootstrap.servers", "group.id", "transactional.id", "partitioner.class");
+
+  /** The outbox retries, so the producer should give up early and let it report the failure. */
+  private static final Map<String, Object> PRODUCER_DEFAULTS =
+      Map.of("linger.ms", 0, "batch.size", 64 << 10, "max.block.ms", 5_000);
+
+  /** Without a reset policy, the subscription learns when retention has deleted unread records. */
+  private static final Map<String, Object> CONSUMER_DEFAULTS =
+      Map.of("auto.offset.reset", "none", "isolation.level", "read_committed");
+
+  static ClientSettings of(String bootstrapServers, Map<String, Object> chosen) {
+    Map<String, Object> all = new HashMap<>(chosen);
+    all.putAll(FIXED);
+    all.put("bootstrap.servers", bootstrapServers);
+    ClientSettings settings =
+        new ClientSettings(
+            select(PRODUCER_DEFAULTS, all, ProducerConfig.configNames()),
+            select(CONSUMER_DEFAULTS, all, ConsumerConfig.configNames()),
+            select(Map.of(), all, AdminClientConfig.configNames()));
+    try {
+      var unusedProducer = new ProducerConfig(settings.producer);
+      var unusedConsumer = new ConsumerConfig(settings.consumer);
+    } catch (KafkaException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+    return settings;
+  }
+
+  private static Map<String, Object> select(
+      Map<String, Object> defaults, Map<String, Object> all, Set<String> names) {
+    Map<String, Object> selected = new HashMap<>(all);
+    selected.keySet().removeIf(name -> isKnown(name) && !names.contains(name));
+    defaults.forEach(selected::putIfAbsent);
+    return selected;
+  }
+
+  static boolean isKnown(String name) {
+    return Stream.of(ProducerConfig.configNames(), ConsumerConfig.configNames(), AdminClientConfig.configNames())
+        .anyMatch(names -> names.contains(name));
+  }
+
+  static void checkChangeable(String name) {
+    if (FIXED.containsKey(name) || RESERVED.contains(name)) {
+      throw new IllegalArgumentException("the property " + name + " is set by the bus: remove it");
+    }
+  }
+
+  static String checkServers(String servers) {
+    if (!SERVERS.matcher(requireNonNull(servers, "bootstrapServers")).matches()) {
+      throw new IllegalArgumentException(
+          "bootstrapServers=\"" + servers + "\", must be host:port, or several separated by commas");
+    }
+    return servers;
+  }
+}

@@ -1,0 +1,173 @@
+package io.ashlar.messaging.kafka;
+
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.InvalidMessageException;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Subscription;
+import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.format.Buckets;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+
+/**
+ * A {@link Bus} on Apache Kafka. Thread-safe.
+ *
+ * <p>The producer is idempotent and waits for all in-sync replicas. Consumers read only committed
+ * records and never commit offsets automatically. Clients are created at their first use, so the
+ * application can start before the broker's name resolves.
+ *
+ * <p>Keys and header values are UTF-8. A record without a value, a tombstone, has an empty payload.
+ * {@link #send} may wait {@code max.block.ms} for a topic's metadata, whatever the deadline.
+ */
+public final class KafkaBus implements Bus {
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  /** What Kafka adds to a message in a batch of its own, with room for some tens of headers. */
+  private static final int RECORD_OVERHEAD_BYTES = 512;
+
+  private final String bootstrapServers;
+  private final Map<String, Object> consumerSettings;
+  private final int maxRequestBytes;
+  private final Duration sendTimeout;
+  private final LazyClient<Producer<byte[], byte[]>> producer;
+  private final LazyClient<Admin> admin;
+  private final Topics topics;
+  private volatile boolean isClosed;
+
+  KafkaBus(String bootstrapServers, ClientSettings settings) {
+    this.bootstrapServers = bootstrapServers;
+    consumerSettings = settings.consumer();
+    ProducerConfig config = new ProducerConfig(settings.producer());
+    maxRequestBytes = config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
+    sendTimeout = Duration.ofMillis(2L * config.getInt(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG));
+    producer = new LazyClient<>(() -> new KafkaProducer<>(settings.producer()), client -> client.close(CLOSE_TIMEOUT));
+    admin = new LazyClient<>(() -> Admin.create(settings.admin()), client -> client.close(Duration.ZERO));
+    topics = new Topics(admin, toString());
+  }
+
+  /**
+   * Starts to describe a bus.
+   *
+   * @param bootstrapServers such as {@code kafka-1:9092,kafka-2:9092}
+   * @return a builder
+   */
+  public static KafkaBusBuilder builder(String bootstrapServers) {
+    return new KafkaBusBuilder(bootstrapServers);
+  }
+
+  @Override
+  public void send(String topic, List<Envelope> envelopes) {
+    check(topic);
+    Waits.requireTimeLeft(toString());
+    String action = "send to " + topic + " on " + this;
+    Deadline deadline = Waits.within(sendTimeout);
+    Producer<byte[], byte[]> client = producer.get();
+    try {
+      int partitions = client.partitionsFor(topic).size();
+      List<Future<RecordMetadata>> replies = new ArrayList<>();
+      for (Envelope envelope : envelopes) {
+        Future<RecordMetadata> reply = client.send(record(topic, partitions, envelope));
+        if (reply.isDone()) {
+          Waits.await(reply, deadline, action); // Otherwise each further record would time out, too.
+        }
+        replies.add(reply);
+      }
+      replies.forEach(reply -> Waits.await(reply, deadline, action));
+    } catch (MessagingException e) {
+      if (e.getCause() instanceof RecordTooLargeException) {
+        topics.forgetLimit(topic);
+        throw new InvalidMessageException("cannot " + action + ": " + e.getCause(), e.getCause());
+      }
+      throw e;
+    } catch (InterruptException e) {
+      throw Waits.interrupted(action, e);
+    } catch (KafkaException e) {
+      if (!(e instanceof ApiException)) {
+        producer.discard(client); // After a fatal error, a producer rejects every record.
+      }
+      throw new MessagingException("cannot " + action + ": " + e, e);
+    }
+  }
+
+  private static ProducerRecord<byte[], byte[]> record(String topic, int partitions, Envelope envelope) {
+    String key = envelope.key();
+    ProducerRecord<byte[], byte[]> record =
+        new ProducerRecord<>(
+            topic, Buckets.partition(key, partitions), key == null ? null : key.getBytes(UTF_8), envelope.payload());
+    envelope.headers().forEach((name, value) -> record.headers().add(name, value.getBytes(UTF_8)));
+    return record;
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>It is the lower of the producer's {@code max.request.size} and the topic's {@code
+   * max.message.bytes}. The first call for a topic waits up to 2 seconds for the latter.
+   */
+  @Override
+  public int maxMessageBytes(String topic) {
+    check(topic);
+    return Math.min(maxRequestBytes, topics.limit(topic)) - RECORD_OVERHEAD_BYTES;
+  }
+
+  @Override
+  public void createTopic(String topic, int partitions) {
+    check(topic);
+    topics.create(topic, Checks.range("partitions", partitions, 1, Buckets.COUNT));
+  }
+
+  @Override
+  public Subscription subscribe(String topic, String group) {
+    check(topic);
+    Map<String, Object> settings = new HashMap<>(consumerSettings);
+    settings.put("group.id", Checks.name("group", group));
+    try {
+      return new KafkaSubscription(new KafkaConsumer<>(settings), topic, group);
+    } catch (KafkaException e) {
+      throw new MessagingException("cannot subscribe to " + topic + " on " + this + ": " + Failures.describe(e), e);
+    }
+  }
+
+  @Override
+  public long lag(String topic, String group) {
+    check(topic);
+    return topics.lag(topic, Checks.name("group", group));
+  }
+
+  private void check(String topic) {
+    Checks.open(isClosed, this);
+    Checks.name("topic", topic);
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    producer.close();
+    admin.close();
+  }
+
+  @Override
+  public String toString() {
+    return "KafkaBus[" + bootstrapServers + "]";
+  }
+}

@@ -1,0 +1,123 @@
+package io.ashlar.messaging.kafka;
+
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import static java.util.Objects.requireNonNull;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** What the bus asks of Kafka's admin client. Thread-safe. */
+final class Topics {
+  private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration LAG_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LIMIT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LIMIT_LIFETIME = Duration.ofSeconds(10);
+
+  private final LazyClient<Admin> admin;
+  private final String bus;
+  private final Map<String, Limit> limits = new ConcurrentHashMap<>();
+
+  /** A topic's limit, and when to ask for it again. */
+  private record Limit(AtomicInteger bytes, Deadline refresh) {}
+
+  Topics(LazyClient<Admin> admin, String bus) {
+    this.admin = admin;
+    this.bus = bus;
+  }
+
+  void create(String topic, int partitions) {
+    NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty());
+    try {
+      Waits.await(admin.get().createTopics(List.of(wanted)).all(), Waits.within(CREATE_TIMEOUT),
+          "create " + topic + " on " + bus);
+    } catch (MessagingException e) {
+      if (!(e.getCause() instanceof TopicExistsException)) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns the last known {@code max.message.bytes} of a topic; the largest int if none is. */
+  int limit(String topic) {
+    Limit known = limits.get(topic);
+    if (known != null && !known.refresh().hasPassed()) {
+      return known.bytes().get();
+    }
+    AtomicInteger bytes = known != null ? known.bytes() : new AtomicInteger(Integer.MAX_VALUE);
+    limits.put(topic, new Limit(bytes, Waits.after(LIMIT_LIFETIME)));
+    try {
+      Future<Integer> reply = askLimit(topic, bytes);
+      if (known == null) {
+        Waits.await(reply, Waits.within(LIMIT_TIMEOUT), "read the limit of " + topic);
+      }
+    } catch (MessagingException unknown) {
+      // An outbox must accept messages while the broker is down or the topic does not exist yet.
+    }
+    return bytes.get();
+  }
+
+  private Future<Integer> askLimit(String topic, AtomicInteger bytes) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return admin.get().describeConfigs(List.of(resource)).all().thenApply(configs -> {
+      String limit = requireNonNull(configs.get(resource)).get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG).value();
+      bytes.set(Integer.parseInt(limit));
+      return bytes.get();
+    });
+  }
+
+  void forgetLimit(String topic) {
+    limits.remove(topic);
+  }
+
+  long lag(String topic, String group) {
+    Deadline deadline = Waits.within(LAG_TIMEOUT);
+    String action = "read the lag of " + group + " in " + topic + " on " + bus;
+    Admin client = admin.get();
+    List<TopicPartition> partitions;
+    try {
+      partitions =
+          Waits.await(client.describeTopics(List.of(topic)).allTopicNames(), deadline, action).values().stream()
+              .flatMap(description -> description.partitions().stream())
+              .map(partition -> new TopicPartition(topic, partition.partition()))
+              .toList();
+    } catch (MessagingException e) {
+      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+        return 0;
+      }
+      throw e;
+    }
+    Map<TopicPartition, OffsetAndMetadata> committed =
+        Waits.await(client.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(), deadline, action);
+    var first = Waits.await(offsets(client, partitions, OffsetSpec.earliest()), deadline, action);
+    var end = Waits.await(offsets(client, partitions, OffsetSpec.latest()), deadline, action);
+    long lag = 0;
+    for (TopicPartition partition : partitions) {
+      OffsetAndMetadata commit = committed.get(partition);
+      long next = Math.max(requireNonNull(first.get(partition)).offset(), commit == null ? 0 : commit.offset());
+      lag += Math.max(0, requireNonNull(end.get(partition)).offset() - next);
+    }
+    return lag;
+  }
+
+  private static Future<Map<TopicPartition, ListOffsetsResultInfo>> offsets(
+      Admin client, List<TopicPartition> partitions, OffsetSpec spec) {
+    return client.listOffsets(partitions.stream().collect(Collectors.toMap(p -> p, p -> spec))).all();
+  }
+}

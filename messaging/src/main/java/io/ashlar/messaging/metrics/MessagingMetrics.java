@@ -1,0 +1,184 @@
+package io.ashlar.messaging.metrics;
+
+import io.ashlar.messaging.event.Projection;
+import io.ashlar.messaging.event.ProjectionStatus;
+import io.ashlar.messaging.inbox.Inbox;
+import io.ashlar.messaging.inbox.InboxBacklog;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.messaging.outbox.OutboxBacklog;
+import io.ashlar.messaging.task.TaskBacklog;
+import io.ashlar.messaging.task.TaskQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
+/**
+ * The meters of an outbox, an inbox, a task queue or a projection, each with the tag {@code name}.
+ * {@code docs/metrics.md} lists them. Closing the measured object removes them.
+ *
+ * <p>Gauges of a backlog query the database, the broker or Redis at most once a second. They are NaN
+ * if that fails or takes more than 2 seconds. They describe all instances, so aggregate them by their
+ * maximum.
+ */
+public final class MessagingMetrics implements MeterBinder {
+  private static final String PREFIX = "ashlar.messaging.";
+  private static final String MESSAGES = "messages";
+  private static final String SECONDS = "seconds";
+
+  private final Tags tags;
+  private final Consumer<Runnable> onClose;
+  private final List<Definition> definitions;
+
+  private record Definition(String name, @Nullable String unit, boolean isCounter, DoubleSupplier value) {}
+
+  private MessagingMetrics(Tags tags, Consumer<Runnable> onClose, List<Definition> definitions) {
+    this.tags = tags;
+    this.onClose = onClose;
+    this.definitions = definitions;
+  }
+
+  /**
+   * Returns the meters of an outbox.
+   *
+   * @param outbox the outbox
+   * @return a binder
+   */
+  public static MessagingMetrics of(Outbox outbox) {
+    Sample<OutboxBacklog> backlog = sample(outbox::backlog);
+    return new MessagingMetrics(
+        Tags.of("name", outbox.name()),
+        outbox::onClose,
+        List.of(
+            gauge("outbox.lag", MESSAGES, () -> backlog.get(OutboxBacklog::messages)),
+            gauge("outbox.age", SECONDS, () -> backlog.get(unsent -> seconds(unsent.age()))),
+            counter("outbox.sent", MESSAGES, () -> outbox.stats().sent()),
+            counter("outbox.failures", null, () -> outbox.stats().failures())));
+  }
+
+  /**
+   * Returns the meters of an inbox.
+   *
+   * @param inbox the inbox
+   * @return a binder
+   */
+  public static MessagingMetrics of(Inbox inbox) {
+    Sample<Long> lag = sample(inbox::lag);
+    Sample<InboxBacklog> backlog = sample(inbox::backlog);
+    return new MessagingMetrics(
+        Tags.of("name", inbox.name()),
+        inbox::onClose,
+        List.of(
+            gauge("inbox.lag", MESSAGES, () -> lag.get(Long::doubleValue)),
+            gauge("inbox.age", SECONDS, () -> seconds(inbox.stats().lag())),
+            gauge("inbox.retrying", "keys", () -> backlog.get(InboxBacklog::retrying)),
+            gauge("inbox.dead", MESSAGES, () -> backlog.get(InboxBacklog::deadLetters)),
+            gauge("inbox.stored", MESSAGES, () -> backlog.get(InboxBacklog::stored)),
+            gauge("inbox.gaps", null, () -> backlog.get(InboxBacklog::gaps)),
+            counter("inbox.handled", MESSAGES, () -> inbox.stats().handled()),
+            counter("inbox.duplicates", MESSAGES, () -> inbox.stats().duplicates()),
+            counter("inbox.failures", null, () -> inbox.stats().failures()),
+            counter("inbox.handler", SECONDS, () -> seconds(inbox.stats().handlerTime()))));
+  }
+
+  /**
+   * Returns the meters of a task queue.
+   *
+   * @param queue the queue
+   * @return a binder
+   */
+  public static MessagingMetrics of(TaskQueue<?> queue) {
+    Sample<TaskBacklog> backlog = sample(queue::backlog);
+    return new MessagingMetrics(
+        Tags.of("name", queue.name()),
+        queue::onClose,
+        List.of(
+            gauge("tasks.ready", null, () -> backlog.get(TaskBacklog::ready)),
+            gauge("tasks.delayed", null, () -> backlog.get(TaskBacklog::delayed)),
+            gauge("tasks.running", null, () -> backlog.get(TaskBacklog::running)),
+            gauge("tasks.dead", null, () -> backlog.get(TaskBacklog::dead)),
+            gauge("tasks.age", SECONDS, () -> backlog.get(tasks -> seconds(tasks.age()))),
+            counter("tasks.completed", null, () -> queue.stats().completed()),
+            counter("tasks.failures", null, () -> queue.stats().failures()),
+            counter("tasks.fenced", null, () -> queue.stats().fenced()),
+            counter("tasks.handler", SECONDS, () -> seconds(queue.stats().handlerTime()))));
+  }
+
+  /**
+   * Returns the meters of a projection.
+   *
+   * @param projection the projection
+   * @return a binder
+   */
+  public static MessagingMetrics of(Projection projection) {
+    Sample<ProjectionStatus> status = sample(projection::status);
+    return new MessagingMetrics(
+        Tags.of("name", projection.name()),
+        projection::onClose,
+        List.of(
+            gauge("projection.lag", "events", () -> status.get(ProjectionStatus::lag)),
+            gauge("projection.age", SECONDS, () -> status.get(now -> seconds(now.age())))));
+  }
+
+  /**
+   * Returns the same meters with further tags.
+   *
+   * @param further the tags
+   * @return a binder
+   */
+  public MessagingMetrics withTags(Iterable<Tag> further) {
+    return new MessagingMetrics(Tags.of(further).and(tags), onClose, definitions);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @throws IllegalStateException if the registry has the meters of an open object with this name and
+   *     these tags
+   */
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    if (registry.find(PREFIX + definitions.get(0).name()).tags(tags).meters().stream()
+        .anyMatch(meter -> meter.getId().getTags().size() == tags.stream().count())) {
+      throw new IllegalStateException(
+          "the registry already has meters with the tags " + tags + ": choose another name, or add tags");
+    }
+    List<Meter> meters = definitions.stream().map(definition -> register(registry, definition)).toList();
+    onClose.accept(() -> meters.forEach(registry::remove));
+  }
+
+  /** The function captures the definition, which the registry alone would hold only weakly. */
+  private Meter register(MeterRegistry registry, Definition definition) {
+    String name = PREFIX + definition.name();
+    ToDoubleFunction<Definition> value = unused -> definition.value().getAsDouble();
+    return definition.isCounter()
+        ? FunctionCounter.builder(name, definition, value).baseUnit(definition.unit()).tags(tags).register(registry)
+        : Gauge.builder(name, definition, value).baseUnit(definition.unit()).tags(tags).register(registry);
+  }
+
+  private static <T> Sample<T> sample(Supplier<T> query) {
+    return new Sample<>(query, Duration.ofSeconds(2), Duration.ofSeconds(1));
+  }
+
+  private static Definition gauge(String name, @Nullable String unit, DoubleSupplier value) {
+    return new Definition(name, unit, false, value);
+  }
+
+  private static Definition counter(String name, @Nullable String unit, DoubleSupplier value) {
+    return new Definition(name, unit, true, value);
+  }
+
+  private static double seconds(Duration time) {
+    return time.toNanos() / 1e9;
+  }
+}

@@ -1,0 +1,56 @@
+package io.ashlar.messaging.metrics;
+
+import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.ResilienceException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+/**
+ * The result of a query, shared by the gauges of one scrape. The query runs in a thread of its own,
+ * because a scrape must not hang with the server whose failure it should reveal. Thread-safe.
+ */
+final class Sample<T> {
+  private final Supplier<T> query;
+  private final Duration maxWait;
+  private final Duration lifetime;
+
+  // Guarded by this.
+  private CompletableFuture<T> result = CompletableFuture.failedFuture(new IllegalStateException());
+  private Deadline expiry = Waits.passed();
+  private Deadline patience = expiry;
+
+  Sample(Supplier<T> query, Duration maxWait, Duration lifetime) {
+    this.query = query;
+    this.maxWait = maxWait;
+    this.lifetime = lifetime;
+  }
+
+  /** Returns a value of the result, or NaN if the query fails or takes too long. */
+  double get(ToDoubleFunction<T> value) {
+    CompletableFuture<T> current;
+    Deadline deadline;
+    synchronized (this) {
+      if (result.isDone() && expiry.hasPassed()) {
+        expiry = Waits.after(lifetime);
+        patience = Waits.after(maxWait);
+        result = CompletableFuture.supplyAsync(query, Sample::startThread);
+      }
+      current = result;
+      deadline = patience;
+    }
+    try {
+      return value.applyAsDouble(Waits.await(current, deadline, "read a gauge"));
+    } catch (ResilienceException unavailable) {
+      return Double.NaN;
+    }
+  }
+
+  private static void startThread(Runnable work) {
+    Thread thread = Loop.newThread("messaging meters", work);
+    thread.setDaemon(true);
+    thread.start();
+  }
+}

@@ -1,0 +1,250 @@
+package io.ashlar.messaging.outbox;
+
+import io.ashlar.messaging.engine.CloseActions;
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.Gap;
+import io.ashlar.messaging.InvalidMessageException;
+import io.ashlar.messaging.MessageTrace;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Sender;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.Database;
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Sql;
+import io.ashlar.messaging.engine.Traces;
+import io.ashlar.messaging.format.Buckets;
+import io.ashlar.messaging.format.EnvelopeFormat;
+import io.ashlar.messaging.format.MessageIds;
+import io.ashlar.messaging.format.Sequence;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import static java.util.Objects.requireNonNull;
+/**
+ * A transactional outbox: a message is sent if and only if the transaction that wrote it commits.
+ *
+ * <pre>{@code
+ * insertOrder(connection, order);
+ * outbox.send(connection, "orders", order.id(), order);
+ * connection.commit();
+ * }</pre>
+ *
+ * <p>A service cannot commit to a database and send to a broker atomically: it can die between the
+ * two. So {@link #send} only inserts a row, and a relay in the background sends committed rows. The
+ * relays of all instances share this work. A relay can die, too, and its successor then sends some
+ * messages again. Each message carries a number by which an inbox recognizes such duplicates.
+ *
+ * <p>Messages with equal topic and key are sent in the order of the calls of {@code send}, if their
+ * transactions do not overlap. Updating the key's own row before {@code send} ensures that.
+ *
+ * <p>Thread-safe. The relay's threads keep the JVM alive until {@link #close}.
+ */
+public final class Outbox implements AutoCloseable {
+  /** Topics with this prefix are not sent to the bus, but wait for a {@linkplain #route route}. */
+  public static final String ROUTED_PREFIX = "ashlar.";
+
+  /** Room for the header that the relay adds, apart from the topic's name in it. */
+  private static final int SEQUENCE_BYTES = 160;
+
+  private static final String INSERT =
+      "INSERT INTO ashlar_outbox (id, bucket, topic, envelope) VALUES (?, ?, ?, ?)";
+
+  private final CloseActions closeActions = new CloseActions();
+ private final String name;
+  private final Database database;
+  private final Serializer serializer;
+  private final InstantSource clock;
+  private final Routes routes;
+  private final OutboxTables tables;
+  private final Relay relay;
+  private volatile boolean isClosed;
+
+  Outbox(OutboxBuilder options) {
+    name = options.name;
+    database = options.database;
+    serializer = options.serializer;
+    clock = options.clock;
+    routes = new Routes(options.sender);
+    tables = new OutboxTables(database);
+    database.requireSchema("messaging");
+    relay = new Relay(options, tables, routes);
+  }
+
+  /**
+   * Starts to describe an outbox.
+   *
+   * @param dataSource the application's database, for the relay; should be a pool
+   * @param sender where the relay sends, usually a {@link Bus}
+   * @return a builder
+   */
+  public static OutboxBuilder builder(DataSource dataSource, Sender sender) {
+    return new OutboxBuilder(dataSource, sender);
+  }
+
+  void startRelay() {
+    relay.start();
+  }
+
+  /**
+   * Writes a message without further headers; see {@link #send(Connection, String, String, Object,
+   * Map)}.
+   *
+   * @param connection the caller's transaction
+   * @param topic the topic
+   * @param key messages with equal keys keep their order
+   * @param payload the content
+   * @return the id of the message
+   */
+  public UUID send(Connection connection, String topic, String key, Object payload) {
+    return send(connection, topic, key, payload, Map.of());
+  }
+
+  /**
+   * Writes a message in the caller's transaction. It is sent after that has committed.
+   *
+   * <p>Unless the headers contain a {@code traceparent}, it is taken from SLF4J's MDC, where an
+   * inbox, Micrometer Tracing and OpenTelemetry put the current trace. Otherwise a new trace begins.
+   *
+   * @param connection the caller's transaction, in the database of this outbox
+   * @param topic up to 249 letters, digits, dots, underscores and hyphens
+   * @param key messages with equal keys keep their order
+   * @param payload the content, which is serialized immediately
+   * @param headers further headers; the id, the time and the number are always set by the outbox
+   * @return the id of the message
+   * @throws InvalidMessageException if the payload cannot be serialized or the broker would reject
+   *     its size; nothing was written
+   * @throws MessagingException if the database fails; its cause is the {@link SQLException}
+   * @throws IllegalStateException if the connection is in auto-commit mode, or this outbox is closed
+   */
+  public UUID send(
+      Connection connection, String topic, String key, Object payload, Map<String, String> headers) {
+    Checks.open(isClosed, this);
+    Checks.name("topic", topic);
+    requireNonNull(key, "key");
+    UUID id = MessageIds.next(clock.instant());
+    Map<String, String> all = new HashMap<>(headers);
+    all.remove(Sequence.HEADER);
+    all.put(Envelope.ID, id.toString());
+    all.put(Envelope.PRODUCED_AT, MessageIds.time(id).toString());
+    all.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.current(id));
+    Envelope envelope = new Envelope(key, all, serializer.serialize(payload));
+    routes.checkSize(topic, envelope.sizeBytes() + SEQUENCE_BYTES + topic.length());
+
+    Database.on(connection, "write to the outbox", transaction -> {
+      if (transaction.getAutoCommit()) {
+        throw new IllegalStateException(
+            "the connection is in auto-commit mode, so the message would not commit together with"
+                + " your data: call setAutoCommit(false), or send inside a transaction");
+      }
+      return Sql.update(transaction, INSERT, id, Buckets.of(key), topic, EnvelopeFormat.encode(envelope));
+    });
+    relay.expectCommit();
+    return id;
+  }
+
+  /**
+   * Sends a topic to another destination than the bus. A task queue uses this to receive tasks.
+   *
+   * @param topic begins with {@link #ROUTED_PREFIX}, so that the relays of instances without this
+   *     route leave it alone
+   * @param sender the destination; replaces an earlier one
+   */
+  public void route(String topic, Sender sender) {
+    routes.add(topic, sender);
+  }
+
+  /**
+   * Sends the messages again that a consumer misses. Other consumers drop them as duplicates.
+   *
+   * @param gap as an inbox reported it, in this service or another
+   * @return the number of missing messages that were sent; less than the gap's length if the others
+   *     are older than the {@linkplain OutboxBuilder#retention retention} or of another outbox
+   * @throws MessagingException if the database or the bus fails
+   */
+  public long resend(Gap gap) {
+    Checks.open(isClosed, this);
+    long sent = 0;
+    long next = gap.first();
+    while (next <= gap.last()) {
+      Batch batch = tables.firstFrom(gap.epoch(), next).orElse(null);
+      if (batch == null || batch.first().number() > gap.last()) {
+        break;
+      }
+      routes.require(batch.first().topic()).send(batch.first().topic(), batch.envelopes());
+      sent += Math.min(batch.lastNumber(), gap.last()) - Math.max(batch.first().number(), next) + 1;
+      next = batch.lastNumber() + 1;
+    }
+    return sent;
+  }
+
+  /**
+   * Returns when a message was written and sent, and when groups in this database handled it. Meant
+   * for diagnosis: it may scan the retained history.
+   *
+   * @param id as {@link #send} returned it
+   * @return what this database knows
+   */
+  public MessageTrace trace(UUID id) {
+    return Traces.find(database, id);
+  }
+
+  /** {@return the committed messages of all instances that are not sent yet; queries the database} */
+  public OutboxBacklog backlog() {
+    return tables.backlog(clock.instant());
+  }
+
+  /** {@return the counts of this instance's relay} */
+  public OutboxStats stats() {
+    return relay.stats();
+  }
+
+  /** {@return the name in logs and meters} */
+  public String name() {
+    return name;
+  }
+
+  /**
+   * Registers an action that runs at the end of {@link #close}, or now if that has happened.
+   *
+   * @param action for example one that removes meters
+   */
+  public void onClose(Runnable action) {
+    closeActions.add(action);
+  }
+
+  /** {@return whether {@link #close} was called} */
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  /** {@return some lines for an operator that say what waits, and why; never throws} */
+  public String describe() {
+    return String.join(
+        "\n",
+        this + (isClosed ? " is closed" : "") + ": " + stats(),
+        Failures.orUnknown("unsent", () -> backlog().toString()),
+        relay.describe());
+  }
+
+  /**
+   * Stops the relay, and waits up to 10 seconds for the batches in flight. Unsent messages remain
+   * for another instance or the next start. Idempotent.
+   */
+  @Override
+  public void close() {
+    isClosed = true;
+    relay.stop();
+ closeActions.run();
+  }
+
+  @Override
+  public String toString() {
+    return "Outbox[" + name + "]";
+  }
+}

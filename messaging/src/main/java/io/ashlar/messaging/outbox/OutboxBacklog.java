@@ -1,0 +1,10 @@
+package io.ashlar.messaging.outbox;
+
+import java.time.Duration;
+/**
+ * The committed messages that the broker has not acknowledged.
+ *
+ * @param messages their number
+ * @param age the time for which the oldest has waited; zero if there is none
+ */
+public record OutboxBacklog(long messages, Duration age) {}

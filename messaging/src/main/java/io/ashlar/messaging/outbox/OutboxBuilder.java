@@ -1,0 +1,123 @@
+package io.ashlar.messaging.outbox;
+
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Sender;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.Database;
+import java.time.Duration;
+import java.time.InstantSource;
+import javax.sql.DataSource;
+import static java.util.Objects.requireNonNull;
+/** The options of an {@link Outbox}. Not thread-safe. */
+public final class OutboxBuilder {
+  final Database database;
+  final Sender sender;
+  String name = "outbox";
+  Serializer serializer = Serializer.json();
+  InstantSource clock = InstantSource.system();
+  Duration pollInterval = Duration.ofMillis(100);
+  Duration lease = Duration.ofSeconds(5);
+  Duration retention = Duration.ofDays(7);
+  private boolean hasRelay = true;
+
+  OutboxBuilder(DataSource dataSource, Sender sender) {
+    this.database = new Database(dataSource);
+    this.sender = requireNonNull(sender, "sender");
+  }
+
+  /**
+   * Sets the name in logs and meters. All outboxes of one database schema share their messages,
+   * whatever their names.
+   *
+   * @param name {@code outbox} by default
+   * @return this builder
+   */
+  public OutboxBuilder name(String name) {
+    this.name = Checks.name("name", name);
+    return this;
+  }
+
+  /**
+   * Sets how payloads become bytes.
+   *
+   * @param serializer {@link Serializer#json} by default
+   * @return this builder
+   */
+  public OutboxBuilder serializer(Serializer serializer) {
+    this.serializer = requireNonNull(serializer, "serializer");
+    return this;
+  }
+
+  /**
+   * Sets the source of the time of production. Leases and retention use the database's clock.
+   *
+   * @param clock the system's by default
+   * @return this builder
+   */
+  public OutboxBuilder clock(InstantSource clock) {
+    this.clock = requireNonNull(clock, "clock");
+    return this;
+  }
+
+  /**
+   * Sets how often an idle relay looks for messages. After a {@code send} in its own instance it
+   * looks every few milliseconds.
+   *
+   * @param interval at least 1 ms; 100 ms by default
+   * @return this builder
+   */
+  public OutboxBuilder pollInterval(Duration interval) {
+    this.pollInterval = Checks.time("pollInterval", interval);
+    return this;
+  }
+
+  /**
+   * Sets how long a relay has a bucket to itself. After that time a batch of a dead or slow relay
+   * is sent again. A lease that is too short causes duplicates, but no loss.
+   *
+   * @param lease at least 1 ms; 5 seconds by default
+   * @return this builder
+   */
+  public OutboxBuilder lease(Duration lease) {
+    this.lease = Checks.time("lease", lease);
+    return this;
+  }
+
+  /**
+   * Sets how long sent messages are kept for {@link Outbox#trace} and {@link Outbox#resend}. Unsent
+   * messages are kept indefinitely.
+   *
+   * @param retention at least 1 ms; 7 days by default
+   * @return this builder
+   */
+  public OutboxBuilder retention(Duration retention) {
+    this.retention = Checks.time("retention", retention);
+    return this;
+  }
+
+  /**
+   * Makes an outbox that only writes, and leaves the sending to other instances.
+   *
+   * @return this builder
+   */
+  public OutboxBuilder withoutRelay() {
+    this.hasRelay = false;
+    return this;
+  }
+
+  /**
+   * Creates the outbox and starts its relay. The broker need not be running.
+   *
+   * @return the outbox, which the caller closes
+   * @throws IllegalStateException if the schema is not installed
+   * @throws MessagingException if the database cannot be reached
+   */
+  public Outbox build() {
+    Outbox outbox = new Outbox(this);
+    if (hasRelay) {
+      outbox.startRelay();
+    }
+    return outbox;
+  }
+}

@@ -1,0 +1,46 @@
+package io.ashlar.messaging.outbox;
+
+import io.ashlar.messaging.Sender;
+import io.ashlar.messaging.engine.Checks;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import static java.util.Objects.requireNonNull;
+/** The destination of each topic. Thread-safe. */
+final class Routes {
+  /** Every broker takes this size, so the writer's transaction need not wait for its limit. */
+  private static final int SMALL_BYTES = 2_048;
+
+  private final Sender bus;
+  private final Map<String, Sender> routed = new ConcurrentHashMap<>();
+
+  Routes(Sender bus) {
+    this.bus = bus;
+  }
+
+  void add(String topic, Sender sender) {
+    if (!Checks.name("topic", topic).startsWith(Outbox.ROUTED_PREFIX)) {
+      throw new IllegalArgumentException(
+          "topic=" + topic + ", must begin with " + Outbox.ROUTED_PREFIX);
+    }
+    routed.put(topic, requireNonNull(sender, "sender"));
+  }
+
+  boolean has(String topic) {
+    return !topic.startsWith(Outbox.ROUTED_PREFIX) || routed.containsKey(topic);
+  }
+
+  Sender require(String topic) {
+    if (!has(topic)) {
+      throw new IllegalArgumentException(
+          "topic=" + topic + " begins with " + Outbox.ROUTED_PREFIX + " but has no route");
+    }
+    return routed.getOrDefault(topic, bus);
+  }
+
+  void checkSize(String topic, long bytes) {
+    Sender sender = require(topic);
+    if (bytes > SMALL_BYTES) {
+      Checks.size(topic, bytes, sender.maxMessageBytes(topic));
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package io.ashlar.messaging.task;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
+import com.cronutils.model.CronType;
+import com.cronutils.model.definition.CronDefinitionBuilder;
+import com.cronutils.model.time.ExecutionTime;
+import com.cronutils.parser.CronParser;
+
+/**
+ * The times of a recurring task: a cron expression in a time zone. Immutable. Needs the library
+ * {@code com.cronutils:cron-utils}.
+ *
+ * <p>Clock changes follow the rule of Vixie cron. A local time that is skipped, such as 02:30 in
+ * spring, runs when the clock jumps. A local time that occurs twice runs the first time. An expression
+ * whose hour is {@code *} follows elapsed time instead, so it keeps its interval.
+ */
+public final class Cron {
+  private static final int UNIX_FIELDS = 5;
+  private static final int HOUR_FROM_THE_END = 4;
+
+  private final String expression;
+  private final ZoneId zone;
+  private final ExecutionTime times;
+  private final boolean isEveryHour;
+  private final Missed missed;
+  private final @Nullable Instant start;
+  private final Instant end;
+
+  /** Which of the times run that passed while no instance was running. */
+  public enum Missed {
+    /** Only the latest, which suits a report or a clean-up. The default. */
+    LATEST,
+    /** Each of them, which suits work that belongs to a period. */
+    ALL
+  }
+
+  private Cron(String expression, ZoneId zone, Missed missed, @Nullable Instant start, Instant end) {
+    this.expression = requireNonNull(expression, "expression").strip();
+    this.zone = requireNonNull(zone, "zone");
+    this.missed = requireNonNull(missed, "missed");
+    this.start = start;
+    this.end = requireNonNull(end, "end");
+    String[] fields = this.expression.split("\\s+", -1);
+    CronType type = fields.length == UNIX_FIELDS ? CronType.UNIX : CronType.SPRING53;
+    try {
+      times = Parser.parse(this.expression, type);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("cron=\"" + expression + "\" is invalid: " + e.getMessage(), e);
+    }
+    String hour = fields.length < UNIX_FIELDS ? "" : fields[fields.length - HOUR_FROM_THE_END];
+    isEveryHour = Set.of("*", "*/1", "0-23").contains(hour) || this.expression.equals("@hourly");
+  }
+
+  private static final class Parser {
+    static ExecutionTime parse(String expression, CronType type) {
+      return ExecutionTime.forCron(
+          new CronParser(CronDefinitionBuilder.instanceDefinitionFor(type)).parse(expression).validate());
+    }
+  }
+
+  /**
+   * Parses a cron expression.
+   *
+   * @param expression five fields as in Unix, such as {@code 30 2 * * MON-FRI}, or six with leading
+   *     seconds as in Spring
+   * @param zone the time zone of the fields
+   * @return the times
+   * @throws IllegalArgumentException if the expression is invalid or matches no date
+   */
+  public static Cron of(String expression, ZoneId zone) {
+    Cron cron = new Cron(expression, zone, Missed.LATEST, null, Instant.MAX);
+    if (cron.next(Instant.EPOCH).isEmpty()) {
+      throw new IllegalArgumentException("cron=\"" + expression + "\" matches no date");
+    }
+    return cron;
+  }
+
+  /**
+   * Sets which missed times run after an outage.
+   *
+   * @param missed {@link Missed#LATEST} by default
+   * @return the new times
+   */
+  public Cron withMissed(Missed missed) {
+    return new Cron(expression, zone, missed, start, end);
+  }
+
+  /**
+   * Leaves out the times up to an instant. If a new schedule starts in the past, the times since then
+   * count as missed. Without a start, it begins when it is first registered.
+   *
+   * @param start exclusive
+   * @return the new times
+   */
+  public Cron withStart(Instant start) {
+    return new Cron(expression, zone, missed, requireNonNull(start, "start"), end);
+  }
+
+  /**
+   * Leaves out the times after an instant.
+   *
+   * @param end inclusive
+   * @return the new times
+   */
+  public Cron withEnd(Instant end) {
+    return new Cron(expression, zone, missed, start, end);
+  }
+
+  /**
+   * Returns the first time after an instant.
+   *
+   * @param after exclusive
+   * @return the time, or empty if there is no further one
+   */
+  public Optional<Instant> next(Instant after) {
+    Instant cursor = (start != null && start.isAfter(after) ? start : after).truncatedTo(ChronoUnit.SECONDS);
+    ZoneRules rules = zone.getRules();
+    ZoneOffset offset = rules.getOffset(cursor);
+    ZoneOffsetTransition change = rules.nextTransition(cursor);
+    while (true) {
+      // The library sees only fixed offsets. The clock changes between them are handled here.
+      ZonedDateTime found = times.nextExecution(cursor.atZone(offset)).orElse(null);
+      if (found == null) {
+        return Optional.empty();
+      }
+      LocalDateTime local = found.toLocalDateTime();
+      if (change == null || found.toInstant().isBefore(change.getInstant())) {
+        if (isEveryHour || local.atZone(zone).getOffset().equals(offset)) {
+          return upToEnd(found.toInstant());
+        }
+        cursor = found.toInstant(); // the second occurrence of a local time
+      } else if (!isEveryHour && change.isGap() && local.isBefore(change.getDateTimeAfter())) {
+        return upToEnd(change.getInstant());
+      } else {
+        cursor = change.getInstant().minusSeconds(1);
+        offset = change.getOffsetAfter();
+        change = rules.nextTransition(change.getInstant());
+      }
+    }
+  }
+
+  private Optional<Instant> upToEnd(Instant time) {
+    return time.isAfter(end) ? Optional.empty() : Optional.of(time);
+  }
+
+  /** Returns the next time to enqueue among those after {@code last} and up to {@code now}. */
+  Optional<Instant> due(Instant last, Instant now) {
+    Optional<Instant> due = next(last).filter(time -> !time.isAfter(now));
+    if (due.isEmpty() || missed == Missed.ALL) {
+      return due;
+    }
+    // Bisects, because an outage can span millions of times. None lies after "none" up to now.
+    Instant latest = due.get();
+    Instant none = now;
+    while (Duration.between(latest, none).toSeconds() > 0) {
+      Instant middle = latest.plusSeconds(Duration.between(latest, none).toSeconds() / 2);
+      Instant later = next(middle).filter(time -> !time.isAfter(now)).orElse(null);
+      if (later == null) {
+        none = middle;
+      } else {
+        latest = later;
+      }
+    }
+    return Optional.of(latest);
+  }
+
+  @Nullable Instant start() {
+    return start;
+  }
+
+  @Override
+  public String toString() {
+    return "Cron[" + expression + ", " + zone + "]";
+  }
+}

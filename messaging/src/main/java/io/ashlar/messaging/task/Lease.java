@@ -1,0 +1,79 @@
+package io.ashlar.messaging.task;
+
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+/**
+ * A task that this instance has claimed. Thread-safe.
+ *
+ * <p>The worker and the dispatcher race to decide its outcome: the handler ends, or the time-out
+ * passes. The monitor makes sure that an interrupt reaches only the handler for which it is meant.
+ */
+final class Lease {
+  final String id;
+  final long token;
+  final byte[] payload;
+  final int attempt;
+  final Duration timeout;
+  final Instant scheduledAt;
+
+  /** When to return the task to the queue if no worker has started it. */
+  private final Deadline startBy;
+
+  // Guarded by this.
+  private @Nullable Thread worker;
+  private @Nullable Deadline finishBy;
+  private boolean isDecided;
+
+  /** Reads a task that the script has claimed. */
+  Lease(QueueScript.Reply reply, Duration defaultTimeout, Duration maxWait) {
+    id = reply.string();
+    token = reply.number();
+    payload = reply.bytes();
+    attempt = (int) reply.number();
+    long timeoutMillis = reply.number();
+    timeout = timeoutMillis == 0 ? defaultTimeout : Duration.ofMillis(timeoutMillis);
+    scheduledAt = Instant.ofEpochMilli(reply.number());
+    startBy = Waits.after(maxWait);
+  }
+
+  boolean hasWaitedTooLong() {
+    return startBy.hasPassed();
+  }
+
+  /** Binds the current thread, and returns the deadline of the handler. */
+  synchronized Deadline start() {
+    worker = Thread.currentThread();
+    finishBy = Waits.after(timeout);
+    return finishBy;
+  }
+
+  /** Unbinds the current thread, and returns whether it decides the outcome. */
+  synchronized boolean finish() {
+    worker = null;
+    Thread.interrupted();
+    return abort();
+  }
+
+  synchronized boolean hasTimedOut() {
+    return finishBy != null && finishBy.hasPassed();
+  }
+
+  synchronized boolean isDecided() {
+    return isDecided;
+  }
+
+  /** Interrupts the handler if it is running, and returns whether the caller decides the outcome. */
+  synchronized boolean abort() {
+    if (isDecided) {
+      return false;
+    }
+    isDecided = true;
+    if (worker != null) {
+      worker.interrupt();
+    }
+    return true;
+  }
+}

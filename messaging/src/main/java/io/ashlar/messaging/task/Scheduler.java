@@ -1,0 +1,106 @@
+package io.ashlar.messaging.task;
+
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.engine.Loop;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+/**
+ * Enqueues the times of cron schedules. Every instance has one, and no leader is needed.
+ *
+ * <p>Redis keeps a watermark for each schedule: the last time that was enqueued. One script moves it
+ * by compare-and-set and enqueues the task, so each time is enqueued once. The watermark only grows,
+ * so a clock that is set back repeats nothing.
+ */
+final class Scheduler {
+  /** Bounds the effect of a jump of Redis's clock on a long wait. */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+  private final QueueScript script;
+  private final Submitter submitter;
+  private final Runnable onFired;
+  private final Loop loop;
+  private final Map<String, Entry> entries = new ConcurrentHashMap<>();
+
+  /** A schedule of this instance. Its mutable fields are written by the loop. */
+  private static final class Entry {
+    final Cron cron;
+    final byte[] payload;
+    Deadline nextLook = Waits.passed();
+
+    /** Replaces the watermark if Redis has none, also after it has lost its data. */
+    volatile @Nullable Instant watermark;
+
+    Entry(Cron cron, byte[] payload) {
+      this.cron = cron;
+      this.payload = payload;
+      this.watermark = cron.start();
+    }
+  }
+
+  Scheduler(String queue, QueueScript script, Submitter submitter, Runnable onFired) {
+    this.script = script;
+    this.submitter = submitter;
+    this.onFired = onFired;
+    loop = new Loop("scheduler of " + queue, this::run);
+  }
+
+  Loop loop() {
+    return loop;
+  }
+
+  void add(String name, Cron cron, byte[] payload) {
+    entries.put(name, new Entry(cron, payload));
+    loop.wake();
+  }
+
+  private long run() {
+    long pause = Long.MAX_VALUE;
+    for (Map.Entry<String, Entry> named : entries.entrySet()) {
+      Entry entry = named.getValue();
+      if (entry.nextLook.hasPassed()) {
+        entry.nextLook = Waits.after(advance(named.getKey(), entry));
+      }
+      pause = Math.min(pause, entry.nextLook.leftNanos());
+    }
+    return pause;
+  }
+
+  /** Enqueues a time if one is due, and returns when to look again. */
+  private Duration advance(String name, Entry entry) {
+    Instant known = entry.watermark;
+    QueueScript.Reply reply = script.run("watermark", List.of(name, known == null ? "" : known.toEpochMilli()));
+    Instant now = Instant.ofEpochMilli(reply.number());
+    Instant last = Instant.ofEpochMilli(reply.number());
+    entry.watermark = last;
+
+    Instant due = entry.cron.due(last, now).orElse(null);
+    if (due == null) {
+      Duration wait = entry.cron.next(last).map(next -> Duration.between(now, next)).orElse(MAX_PAUSE);
+      return Collections.min(List.of(wait, MAX_PAUSE));
+    }
+    String id = name + "@" + due;
+    List<Object> arguments = new ArrayList<>(List.of(name, last.toEpochMilli(), due.toEpochMilli()));
+    arguments.addAll(submitter.arguments(id, entry.payload, TaskOptions.ofDefaults().withId(id).withTime(due)));
+    script.run("fire", arguments);
+    onFired.run();
+    return Duration.ZERO;
+  }
+
+  String describe() {
+    StringJoiner lines = new StringJoiner("\n").add(loop.trouble().toString());
+    new TreeMap<>(entries).forEach((name, entry) -> lines.add(
+        "schedule " + name + ", " + entry.cron + ", is next due at "
+            + Optional.ofNullable(entry.watermark).flatMap(entry.cron::next).map(Instant::toString).orElse("no known time")));
+    return lines.toString();
+  }
+}

@@ -1,0 +1,79 @@
+package io.ashlar.messaging.task;
+
+import java.time.InstantSource;
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.Sender;
+import io.ashlar.messaging.format.MessageIds;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+/** Puts tasks into Redis, for the application and for the relay of an outbox. Thread-safe. */
+final class Submitter implements Sender {
+  /** Covers a command that Lettuce sends again after it has reconnected. */
+  private static final Duration GENERATED_ID_RETENTION = Duration.ofMinutes(1);
+
+  /** Bounds the time for which one call blocks Redis. */
+  private static final int TASKS_PER_CALL = 500;
+
+  private final String name;
+  private final QueueScript script;
+  private final Duration retention;
+  private final InstantSource clock;
+ private final Runnable onSubmitted;
+
+  Submitter(String name, QueueScript script, Duration retention, InstantSource clock, Runnable onSubmitted) {
+ this.clock = clock;
+    this.name = name;
+    this.script = script;
+    this.retention = retention;
+    this.onSubmitted = onSubmitted;
+  }
+
+  String idOf(TaskOptions options) {
+    String id = options.values().get(TaskOptions.ID);
+    return id != null ? id : MessageIds.next(clock.instant()).toString();
+  }
+
+  Submission submit(byte[] payload, TaskOptions options) {
+    String id = idOf(options);
+    boolean isNew = script.run("submit", arguments(id, payload, options)).number() > 0;
+    onSubmitted.run();
+    return new Submission(id, isNew);
+  }
+
+  @Override
+  public void send(String topic, List<Envelope> envelopes) {
+    for (int from = 0; from < envelopes.size(); from += TASKS_PER_CALL) {
+      List<Object> arguments = new ArrayList<>();
+      for (Envelope task : envelopes.subList(from, Math.min(envelopes.size(), from + TASKS_PER_CALL))) {
+        TaskOptions options = new TaskOptions(task.headers());
+        arguments.addAll(arguments(idOf(options), task.payload(), options));
+      }
+      script.run("submit", arguments);
+      onSubmitted.run();
+    }
+  }
+
+  /** Returns what the function {@code submit} of the script reads. */
+  List<Object> arguments(String id, byte[] payload, TaskOptions options) {
+    Map<String, String> values = options.values();
+    Duration keep =
+        values.containsKey(TaskOptions.ID) ? retention : Collections.min(List.of(retention, GENERATED_ID_RETENTION));
+    return List.of(
+        id,
+        payload,
+        values.getOrDefault(TaskOptions.PRIORITY, "0"),
+        values.getOrDefault(TaskOptions.TIMEOUT, "0"),
+        keep.toMillis(),
+        values.getOrDefault(TaskOptions.AT, ""),
+        values.getOrDefault(TaskOptions.DELAY, "0"));
+  }
+
+  @Override
+  public String toString() {
+    return "the queue " + name;
+  }
+}

@@ -1,0 +1,19 @@
+package io.ashlar.messaging.task;
+
+import io.ashlar.resilience.Deadline;
+/**
+ * The work of a queue. Called by several threads.
+ *
+ * @param <T> the type of the payload
+ */
+@FunctionalInterface
+public interface TaskHandler<T> {
+  /**
+   * Runs a task, with its time-out as the current {@link Deadline}. The thread is interrupted if the
+   * time-out passes or the lease is lost.
+   *
+   * @param task the task, which may have run before
+   * @throws Exception to have the task retried
+   */
+  void handle(Task<T> task) throws Exception;
+}

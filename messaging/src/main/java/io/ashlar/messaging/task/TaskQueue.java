@@ -1,0 +1,318 @@
+package io.ashlar.messaging.task;
+
+import io.ashlar.messaging.engine.CloseActions;
+import io.ashlar.messaging.InvalidMessageException;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.resilience.Deadline;
+import io.lettuce.core.RedisClient;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import static java.util.Objects.requireNonNull;
+import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.codec.ByteArrayCodec;
+
+/**
+ * A queue of background tasks in Redis, shared by all instances of a service.
+ *
+ * <pre>{@code
+ * TaskQueue<Mail> mails = TaskQueue.builder(redis, "mails", Mail.class).build(task -> send(task.payload()));
+ * mails.submit(mail);
+ * mails.schedule("digest", Cron.of("0 7 * * *", berlin), digest);
+ * }</pre>
+ *
+ * <p>A task runs at least once, as long as Redis keeps its data. A worker holds a lease on the task
+ * and renews it while the handler runs. If the worker dies, the lease expires and another one takes
+ * over. Each lease has a fencing token, so a worker that was only suspended cannot complete or fail
+ * the task afterwards. All times are read from Redis's clock, so those of the workers may differ.
+ *
+ * <p>A queue has one type of payload and one handler. Use a queue for each kind of work, or a sealed
+ * interface. Thread-safe. Calls that wait for Redis end at the current {@link Deadline}, or after 10
+ * seconds with a {@link MessagingException}. The queue's threads keep the JVM alive until {@link
+ * #close}.
+ *
+ * @param <T> the type of the payloads
+ */
+public final class TaskQueue<T> implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskQueue.class);
+
+  private final CloseActions closeActions = new CloseActions();
+ private final String name;
+  private final Serializer serializer;
+  private final @Nullable Outbox outbox;
+  private final QueueScript script;
+  private final Submitter submitter;
+  private final Scheduler scheduler;
+  private final Workers<T> workers;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  TaskQueue(TaskQueueBuilder<T> options, QueueScript script, @Nullable TaskHandler<T> handler) {
+    this.script = script;
+    name = options.name;
+    serializer = options.serializer;
+    outbox = options.outbox;
+    workers = new Workers<>(options, script, handler);
+    submitter = new Submitter(name, script, options.retention, options.clock, workers::wake);
+    scheduler = new Scheduler(name, script, submitter, workers::wake);
+  }
+
+  /**
+   * Starts to describe a queue on a single Redis, or one behind Sentinel.
+   *
+   * @param <T> the type of the payloads
+   * @param redis the queue opens its own connection, and does not shut the client down
+   * @param name up to 200 letters, digits, dots, underscores and hyphens; equal in all instances
+   * @param type the class of the payloads
+   * @return a builder
+   */
+  public static <T> TaskQueueBuilder<T> builder(RedisClient redis, String name, Class<T> type) {
+    requireNonNull(redis, "redis");
+    return new TaskQueueBuilder<>(name, type, () -> {
+      var connection = redis.connect(ByteArrayCodec.INSTANCE);
+      return new QueueScript(connection.async(), connection::close, name);
+    });
+  }
+
+  /**
+   * Starts to describe a queue on a Redis cluster. One node holds the whole queue.
+   *
+   * @param <T> the type of the payloads
+   * @param redis the queue opens its own connection, and does not shut the client down
+   * @param name as for {@link #builder(RedisClient, String, Class)}
+   * @param type the class of the payloads
+   * @return a builder
+   */
+  public static <T> TaskQueueBuilder<T> builder(RedisClusterClient redis, String name, Class<T> type) {
+    requireNonNull(redis, "redis");
+    return new TaskQueueBuilder<>(name, type, () -> {
+      var connection = redis.connect(ByteArrayCodec.INSTANCE);
+      return new QueueScript(connection.async(), connection::close, name);
+    });
+  }
+
+  void start() {
+    risks().forEach(risk -> LOG.warn("{}: {}", this, risk));
+    if (outbox != null) {
+      outbox.route(outboxTopic(), submitter);
+    }
+    workers.start();
+    scheduler.loop().start();
+  }
+
+  private String outboxTopic() {
+    return Outbox.ROUTED_PREFIX + "tasks." + name;
+  }
+
+  /**
+   * Submits a task that runs now.
+   *
+   * @param payload the content, at most 1,000,000 bytes when serialized
+   * @return its new id
+   */
+  public Submission submit(T payload) {
+    return submit(payload, TaskOptions.ofDefaults());
+  }
+
+  /**
+   * Submits a task.
+   *
+   * @param payload the content, at most 1,000,000 bytes when serialized
+   * @param options when and how it runs
+   * @return its id, and whether that was new
+   * @throws InvalidMessageException if the payload is too large or cannot be serialized
+   * @throws MessagingException if Redis fails. The task may have been submitted, so retry only with
+   *     an {@linkplain TaskOptions#withId id}
+   */
+  public Submission submit(T payload, TaskOptions options) {
+    Checks.open(isClosed(), this);
+    return submitter.submit(serialize(payload), options);
+  }
+
+  /**
+   * Submits a task if and only if a database transaction commits. It travels through the {@linkplain
+   * TaskQueueBuilder#outbox outbox}, so Redis need not be running. A delay begins when it gets there.
+   *
+   * @param connection the caller's transaction
+   * @param payload the content
+   * @param options when and how it runs
+   * @return the id of the task
+   * @throws IllegalStateException if the queue has no outbox, or the connection auto-commits
+   */
+  public String submit(Connection connection, T payload, TaskOptions options) {
+    Checks.open(isClosed(), this);
+    if (outbox == null) {
+      throw new IllegalStateException(this + " has no outbox: set the option outbox");
+    }
+    String id = submitter.idOf(options);
+    outbox.send(connection, outboxTopic(), id, serialize(payload), options.withId(id).values());
+    return id;
+  }
+
+  private byte[] serialize(T payload) {
+    byte[] bytes = serializer.serialize(payload);
+    Checks.size(name, bytes.length, submitter.maxMessageBytes(name));
+    return bytes;
+  }
+
+  /**
+   * Submits a task at each cron time. Every instance makes this call at its start, and each time is
+   * enqueued once. A run does not wait for the previous one. A schedule that no running instance has
+   * registered does not fire.
+   *
+   * @param schedule a name that is unique in this queue. A second call replaces the schedule
+   * @param cron the times
+   * @param payload the content of each task
+   */
+  public void schedule(String schedule, Cron cron, T payload) {
+    Checks.open(isClosed(), this);
+    scheduler.add(Checks.name("schedule", schedule), requireNonNull(cron, "cron"), serialize(payload).clone());
+  }
+
+  /**
+   * Returns the state of a task.
+   *
+   * @param id the id of the task
+   * @return its state
+   */
+  public TaskState state(String id) {
+    return TaskState.valueOf(run("state", id).string());
+  }
+
+  /**
+   * Deletes a task that is delayed, ready or dead. Its id can then be used again.
+   *
+   * @param id the id of the task
+   * @return false if it is running, done or unknown
+   */
+  public boolean discard(String id) {
+    return run("discard", id).number() > 0;
+  }
+
+  /**
+   * Returns the dead tasks, oldest first.
+   *
+   * @param limit the most to return, from 1 to 10,000
+   * @return the dead tasks
+   */
+  public List<DeadTask> deadLetters(int limit) {
+    QueueScript.Reply reply = run("dead", Checks.range("limit", limit, 1, 10_000));
+    List<DeadTask> tasks = new ArrayList<>();
+    while (reply.hasNext()) {
+      tasks.add(reply.deadTask());
+    }
+    return tasks;
+  }
+
+  /**
+   * Gives a dead task a new set of attempts.
+   *
+   * @param id the id of the task
+   * @return false if it is not dead
+   */
+  public boolean retry(String id) {
+    return run("retry", id).number() > 0;
+  }
+
+  /**
+   * Gives all dead tasks a new set of attempts, for example after an outage.
+   *
+   * @return their number
+   */
+  public long retryAll() {
+    long total = 0;
+    String upTo = "";
+    while (true) {
+      QueueScript.Reply reply = run("retry_all", upTo);
+      long count = reply.number();
+      if (count == 0) {
+        return total;
+      }
+      total += count;
+      upTo = reply.string();
+    }
+  }
+
+  /** {@return the unfinished tasks of all instances; queries Redis} */
+  public TaskBacklog backlog() {
+    QueueScript.Reply reply = run("backlog");
+    return new TaskBacklog(
+        reply.number(), reply.number(), reply.number(), reply.number(), Duration.ofMillis(reply.number()));
+  }
+
+  private List<String> risks() {
+    QueueScript.Reply reply = run("risks");
+    List<String> risks = new ArrayList<>();
+    while (reply.hasNext()) {
+      risks.add(reply.string());
+    }
+    return risks;
+  }
+
+  private QueueScript.Reply run(String operation, Object... arguments) {
+    Checks.open(isClosed(), this);
+    return script.run(operation, List.of(arguments));
+  }
+
+  /** {@return the counts of this instance} */
+  public TaskStats stats() {
+    return workers.stats();
+  }
+
+  /** {@return the name of the queue} */
+  public String name() {
+    return name;
+  }
+
+  /**
+   * Registers an action that runs at the end of {@link #close}, or now if that has happened.
+   *
+   * @param action for example one that removes meters
+   */
+  public void onClose(Runnable action) {
+    closeActions.add(action);
+  }
+
+  /** {@return whether {@link #close} was called} */
+  public boolean isClosed() {
+    return isClosed.get();
+  }
+
+  /** {@return some lines for an operator that say what waits, and why; never throws} */
+  public String describe() {
+    return String.join(
+        "\n",
+        this + ": " + stats(),
+        Failures.orUnknown("in Redis", () -> backlog() + ", risks: " + risks()),
+        workers.describe(),
+        scheduler.describe());
+  }
+
+  /**
+   * Takes no further tasks, and waits for the running ones while it keeps renewing their leases. After
+   * the {@linkplain TaskQueueBuilder#shutdownTimeout shutdown timeout} they are interrupted and
+   * returned to the queue. Until then they can still submit tasks. Idempotent.
+   */
+  @Override
+  public void close() {
+    Loop.stop(List.of(scheduler.loop()), Duration.ZERO);
+    workers.stop();
+    if (isClosed.compareAndSet(false, true)) {
+      script.close(); }
+ closeActions.run();
+  }
+
+  @Override
+  public String toString() {
+    return "TaskQueue[" + name + "]";
+  }
+}

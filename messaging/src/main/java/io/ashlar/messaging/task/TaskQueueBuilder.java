@@ -1,0 +1,236 @@
+package io.ashlar.messaging.task;
+
+import java.time.InstantSource;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.RetryPolicy;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.resilience.retry.Backoff;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
+import io.lettuce.core.RedisException;
+
+/**
+ * The options of a {@link TaskQueue}. Not thread-safe.
+ *
+ * @param <T> the type of the payloads
+ */
+public final class TaskQueueBuilder<T> {
+  private static final int MAX_NAME_LENGTH = 200;
+
+  private final Supplier<QueueScript> connector;
+  final String name;
+  final Class<T> type;
+  Serializer serializer = Serializer.json();
+  RetryPolicy retries = RetryPolicy.DEFAULT;
+  Consumer<? super DeadTask> onDeadLetter = task -> {};
+  @Nullable Outbox outbox;
+  InstantSource clock = InstantSource.system();
+ int concurrency = 8;
+  Duration timeout = Duration.ofMinutes(30);
+  Duration lease = Duration.ofSeconds(30);
+  Duration pollInterval = Duration.ofMillis(100);
+  Duration retention = Duration.ofDays(1);
+  Duration shutdownTimeout = Duration.ofSeconds(30);
+
+  TaskQueueBuilder(String name, Class<T> type, Supplier<QueueScript> connector) {
+    this.name = Checks.name("name", name);
+    Checks.range("name.length", name.length(), 1, MAX_NAME_LENGTH);
+    this.type = requireNonNull(type, "type");
+    this.connector = connector;
+  }
+
+  /**
+   * Sets how payloads become bytes. A task that cannot be deserialized is immediately dead.
+   *
+   * @param serializer {@link Serializer#json} by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> serializer(Serializer serializer) {
+    this.serializer = requireNonNull(serializer, "serializer");
+    return this;
+  }
+
+  /**
+   * Sets the number of worker threads of this instance.
+   *
+   * @param threads from 1 to 1,000; 8 by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> concurrency(int threads) {
+    this.concurrency = Checks.range("concurrency", threads, 1, 1_000);
+    return this;
+  }
+
+  /**
+   * Sets after how many failed attempts a task is dead. An expired lease counts as one, so a task that
+   * crashes its process does not do so indefinitely.
+   *
+   * @param attempts at least 1; 20 by default, which take about an hour
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> maxAttempts(int attempts) {
+    retries = retries.withMaxAttempts(attempts);
+    return this;
+  }
+
+  /**
+   * Sets the waits between the attempts of a task.
+   *
+   * @param backoff by default from 1 second to 10 minutes, with equal jitter
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> backoff(Backoff backoff) {
+    retries = retries.withBackoff(backoff);
+    return this;
+  }
+
+  /**
+   * Sets which failures are retried. After the others a task is immediately dead.
+   *
+   * @param predicate receives what the handler threw, or a {@link TimeoutException}; accepts
+   *     everything by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> retryIf(Predicate<Throwable> predicate) {
+    retries = retries.withRetryIf(predicate);
+    return this;
+  }
+
+  /**
+   * Sets a listener that a worker thread calls after a task has died. A crash can skip the call. What
+   * it throws is logged.
+   *
+   * @param listener occupies a worker while it runs
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> onDeadLetter(Consumer<? super DeadTask> listener) {
+    this.onDeadLetter = requireNonNull(listener, "listener");
+    return this;
+  }
+
+  /**
+   * Sets the time after which an attempt is interrupted and counts as failed.
+   *
+   * @param timeout at least 1 ms; 30 minutes by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> timeout(Duration timeout) {
+    this.timeout = Checks.time("timeout", timeout);
+    return this;
+  }
+
+  /**
+   * Sets after what silence of an instance its tasks go to others. It does not limit the duration of
+   * a task, because the lease is renewed three times in this period.
+   *
+   * @param lease longer than any pause of the JVM; 30 seconds by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> lease(Duration lease) {
+    this.lease = Checks.time("lease", lease);
+    return this;
+  }
+
+  /**
+   * Sets how often an idle instance looks for delayed tasks and for those of other instances.
+   *
+   * @param interval at least 1 ms; 100 ms by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> pollInterval(Duration interval) {
+    this.pollInterval = Checks.time("pollInterval", interval);
+    return this;
+  }
+
+  /**
+   * Sets how long the {@linkplain TaskOptions#withId id} of a successful task is remembered. Generated
+   * ids are remembered for a minute at most.
+   *
+   * @param retention at least 1 ms; one day by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> retention(Duration retention) {
+    this.retention = Checks.time("retention", retention);
+    return this;
+  }
+
+  /**
+   * Sets how long {@link TaskQueue#close} waits for running tasks before it interrupts them.
+   *
+   * @param timeout at least 1 ms; 30 seconds by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> shutdownTimeout(Duration timeout) {
+    this.shutdownTimeout = Checks.time("shutdownTimeout", timeout);
+    return this;
+  }
+
+  /**
+   * Sets the source of the time in generated ids and in reports to the listener. It has no effect on
+   * when tasks run, which Redis's clock decides.
+   *
+   * @param clock the system's by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> clock(InstantSource clock) {
+    this.clock = requireNonNull(clock, "clock");
+    return this;
+  }
+
+  /**
+   * Enables the submission of tasks inside database transactions. The outbox's relay then delivers
+   * them to Redis, without passing its bus.
+   *
+   * @param outbox the application's outbox; the queue does not close it
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> outbox(Outbox outbox) {
+    this.outbox = requireNonNull(outbox, "outbox");
+    return this;
+  }
+
+  /**
+   * Connects and starts the workers.
+   *
+   * @param handler the work
+   * @return the queue, which the caller closes
+   * @throws MessagingException if Redis cannot be reached
+   */
+  public TaskQueue<T> build(TaskHandler<T> handler) {
+    return connect(requireNonNull(handler, "handler"));
+  }
+
+  /**
+   * Connects an instance that only submits, and leaves the work to others.
+   *
+   * @return the queue, which the caller closes
+   * @throws MessagingException if Redis cannot be reached
+   */
+  public TaskQueue<T> buildWithoutWorkers() {
+    return connect(null);
+  }
+
+  private TaskQueue<T> connect(@Nullable TaskHandler<T> handler) {
+    QueueScript script;
+    try {
+      script = connector.get();
+    } catch (RedisException e) {
+      throw new MessagingException("cannot connect the queue " + name + " to Redis: " + e, e);
+    }
+    try {
+      TaskQueue<T> queue = new TaskQueue<>(this, script, handler);
+      queue.start();
+      return queue;
+    } catch (Throwable e) {
+      script.close();
+      throw e;
+    }
+  }
+}

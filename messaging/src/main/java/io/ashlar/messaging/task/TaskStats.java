@@ -1,0 +1,12 @@
+package io.ashlar.messaging.task;
+
+import java.time.Duration;
+/**
+ * What the workers of one instance have done since their start.
+ *
+ * @param completed tasks that Redis has recorded as done
+ * @param failures failed attempts, including time-outs
+ * @param fenced attempts whose outcome was rejected because their lease had been lost
+ * @param handlerTime the time spent in the handler
+ */
+public record TaskStats(long completed, long failures, long fenced, Duration handlerTime) {}

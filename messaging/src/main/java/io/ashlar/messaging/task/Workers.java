@@ -1,0 +1,338 @@
+package io.ashlar.messaging.task;
+
+import io.ashlar.messaging.engine.Waits;
+import java.time.InstantSource;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.RetryPolicy;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+/**
+ * The worker threads of one instance, and the dispatcher that talks to Redis for them.
+ *
+ * <p>The dispatcher makes one call for all that has accumulated: it reports outcomes, renews leases
+ * and claims tasks. With {@code appendfsync always}, many tasks thus share an fsync.
+ *
+ * <p>It claims a task for each idle worker. Only if tasks are so short that the workers would wait
+ * for Redis does it prefetch, and only what they finish in a few milliseconds. A prefetched task that
+ * waits longer is returned, so slow tasks do not hold it back from other instances.
+ */
+final class Workers<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskQueue.class);
+
+  private static final long PREFETCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final int MAX_PREFETCHED = 256;
+  private static final int MAX_PREFETCHED_BYTES = 4 << 20;
+  private static final Duration MAX_PREFETCH_WAIT = Duration.ofMillis(500);
+  private static final int RENEWALS_PER_LEASE = 3;
+
+  /** The weight of the old mean is {@code 1 - 1/SMOOTHING}. */
+  private static final int SMOOTHING = 4;
+
+  private final String name;
+  private final QueueScript script;
+  private final @Nullable TaskHandler<T> handler;
+  private final Class<T> type;
+  private final Serializer serializer;
+  private final RetryPolicy retries;
+  private final Consumer<? super DeadTask> onDeadLetter;
+  private final InstantSource clock;
+ private final Duration timeout;
+  private final Duration lease;
+  private final Duration renewal;
+  private final Duration pollInterval;
+  private final Duration shutdownTimeout;
+  private final Loop dispatcher;
+  private final List<Loop> threads = new ArrayList<>();
+
+  /** All leases whose outcome Redis has not recorded yet, by token. Changed by the dispatcher. */
+  private final Map<Long, Lease> held = new ConcurrentHashMap<>();
+
+  private final Queue<Lease> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<Report> decided = new ConcurrentLinkedQueue<>();
+  private final Queue<DeadTask> deaths = new ConcurrentLinkedQueue<>();
+
+  /** Tasks that wait for a worker or occupy one. */
+  private final AtomicInteger load = new AtomicInteger();
+
+  private final LongAdder completed = new LongAdder();
+  private final LongAdder failures = new LongAdder();
+  private final LongAdder fenced = new LongAdder();
+  private final LongAdder handlerNanos = new LongAdder();
+
+  /** Written by all workers; a lost update does no harm. */
+  private volatile long meanNanos = TimeUnit.SECONDS.toNanos(1);
+
+  private volatile boolean isStopping;
+
+  // Confined to the dispatcher.
+  private final List<Report> unreported = new ArrayList<>();
+  private Deadline nextRenewal = Waits.passed();
+
+  /** What the script does with a lease. */
+  private enum Action {
+    RENEW,
+    DONE,
+    RETRY,
+    DEAD,
+    /** Returns the task without counting the attempt. */
+    RELEASE
+  }
+
+  private record Report(Lease lease, Action action, long delayMillis, @Nullable Throwable failure) {
+    Report(Lease lease, Action action) {
+      this(lease, action, 0, null);
+    }
+
+    String description() {
+      return failure == null ? "" : Failures.describe(failure);
+    }
+  }
+
+  Workers(TaskQueueBuilder<T> options, QueueScript script, @Nullable TaskHandler<T> handler) {
+    this.script = script;
+    this.handler = handler;
+    name = "queue " + options.name;
+    type = options.type;
+    serializer = options.serializer;
+    retries = options.retries;
+    onDeadLetter = options.onDeadLetter;
+    clock = options.clock;
+ timeout = options.timeout;
+    lease = options.lease;
+    renewal = lease.dividedBy(RENEWALS_PER_LEASE);
+    pollInterval = options.pollInterval;
+    shutdownTimeout = options.shutdownTimeout;
+    dispatcher = new Loop("dispatcher of " + name, new Dispatcher());
+    for (int i = 0; handler != null && i < options.concurrency; i++) {
+      threads.add(new Loop("worker " + i + " of " + name, this::work));
+    }
+  }
+
+  void start() {
+    if (handler != null) {
+      dispatcher.start();
+      threads.forEach(Loop::start);
+    }
+  }
+
+  void wake() {
+    dispatcher.wake();
+  }
+
+  // Worker threads
+
+  private long work() {
+    DeadTask dead = deaths.poll();
+    if (dead != null) {
+      Failures.tell(onDeadLetter, dead);
+      return 0;
+    }
+    Lease next = waiting.poll();
+    if (next == null) {
+      return Long.MAX_VALUE;
+    }
+    if (isStopping || next.hasWaitedTooLong() || next.isDecided()) {
+      decided.add(new Report(next, Action.RELEASE));
+    } else {
+      run(next);
+    }
+    load.decrementAndGet();
+    dispatcher.wake();
+    return 0;
+  }
+
+  private void run(Lease task) {
+    long start = System.nanoTime();
+    Throwable failure = task.start().call(() -> handle(task));
+    long nanos = System.nanoTime() - start;
+    handlerNanos.add(nanos);
+    long mean = meanNanos;
+    meanNanos = mean + (nanos - mean) / SMOOTHING;
+    boolean wasInterruptedByClose = isStopping && failure != null && wasInterrupted(failure);
+    if (task.finish()) {
+      decided.add(
+          failure == null
+              ? new Report(task, Action.DONE)
+              : wasInterruptedByClose ? new Report(task, Action.RELEASE) : failed(task, failure));
+    }
+  }
+
+  private @Nullable Throwable handle(Lease task) {
+    try {
+      T payload = serializer.deserialize(task.payload, type);
+      requireNonNull(handler).handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
+      return null;
+    } catch (Throwable e) {
+      return e;
+    } finally {
+      MDC.clear();
+    }
+  }
+
+  private static boolean wasInterrupted(Throwable failure) {
+    return Thread.currentThread().isInterrupted()
+        || Failures.causes(failure).anyMatch(InterruptedException.class::isInstance);
+  }
+
+  private Report failed(Lease task, Throwable failure) {
+    long delayMillis = retries.delayMillis(task.attempt, failure);
+    return new Report(task, delayMillis == RetryPolicy.NEVER ? Action.DEAD : Action.RETRY, delayMillis, failure);
+  }
+
+  /** The steps of the dispatcher's thread. */
+  private final class Dispatcher implements Loop.Step {
+    @Override
+    public long run() {
+      decideOverdue();
+      for (Report report = decided.poll(); report != null; report = decided.poll()) {
+        unreported.add(report);
+      }
+      unreported.removeIf(report -> !held.containsKey(report.lease().token));
+      List<Report> reports = new ArrayList<>();
+      boolean isRenewing = nextRenewal.hasPassed();
+      if (isRenewing) {
+        held.values().stream().filter(task -> !task.isDecided()).forEach(task -> reports.add(new Report(task, Action.RENEW)));
+      }
+      reports.addAll(unreported);
+      Deadline following = isRenewing ? Waits.after(renewal) : nextRenewal;
+      int wanted = wanted();
+      if (wanted > 0 || !reports.isEmpty()) {
+        exchange(reports, wanted);
+      }
+      nextRenewal = following;
+      return Math.min(pollInterval.toNanos(), nextRenewal.leftNanos());
+    }
+
+    private void decideOverdue() {
+      for (Lease task : held.values()) {
+        if (task.hasTimedOut() && task.abort()) {
+          decided.add(failed(task, new TimeoutException("the task exceeded its time-out of " + task.timeout)));
+        } else if ((isStopping || task.hasWaitedTooLong()) && waiting.remove(task)) {
+          decided.add(new Report(task, Action.RELEASE));
+          load.decrementAndGet();
+          meanNanos = Math.max(meanNanos, MAX_PREFETCH_WAIT.toNanos()); // Stops the prefetching.
+        }
+      }
+    }
+
+    private int wanted() {
+      if (isStopping || waiting.stream().mapToLong(task -> task.payload.length).sum() > MAX_PREFETCHED_BYTES) {
+        return 0;
+      }
+      long prefetched = Math.min(MAX_PREFETCHED, threads.size() * PREFETCHED_NANOS / Math.max(1, meanNanos));
+      return Math.max(0, threads.size() + (int) prefetched - load.get());
+    }
+
+    /** If this fails, the outcomes stay in {@link #unreported}. Their tokens make a repetition safe. */
+    private void exchange(List<Report> reports, int wanted) {
+      List<Object> arguments = new ArrayList<>(List.of(lease.toMillis(), retries.maxAttempts(), wanted));
+      for (Report report : reports) {
+        Lease task = report.lease();
+        arguments.addAll(List.of(task.id, task.token, report.action(), report.delayMillis(), report.description()));
+      }
+      QueueScript.Reply reply = script.run("exchange", arguments);
+      while (reply.hasNext()) {
+        switch (reply.string()) {
+          case "claimed" -> claimed(new Lease(reply, timeout, Collections.min(List.of(MAX_PREFETCH_WAIT, renewal))));
+          case "fenced" -> fenced(reply.string(), reply.number());
+          case "dead" -> died(reply.deadTask(), null);
+          default -> LOG.error("{}: task {} is lost, because its key was evicted or deleted", name, reply.string());
+        }
+      }
+      unreported.forEach(this::recorded);
+      unreported.clear();
+      if (!waiting.isEmpty() || !deaths.isEmpty()) {
+        threads.forEach(Loop::wake);
+      }
+    }
+
+    private void claimed(Lease task) {
+      held.put(task.token, task);
+      load.incrementAndGet();
+      waiting.add(task);
+    }
+
+    private void fenced(String id, long token) {
+      Lease lost = held.remove(token);
+      if (lost != null) {
+        lost.abort();
+        fenced.increment();
+        LOG.warn("{}: the lease on task {} was lost, so this attempt does not count", name, id);
+      }
+    }
+
+    private void recorded(Report report) {
+      Lease task = report.lease();
+      if (held.remove(task.token) == null) {
+        return;
+      }
+      if (report.action() == Action.DONE) {
+        completed.increment();
+      } else if (report.action() == Action.RETRY) {
+        failures.increment();
+        LOG.warn("{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
+            name, task.attempt, task.id, report.delayMillis(), report.description());
+      } else if (report.action() == Action.DEAD) {
+        failures.increment();
+        String payload = new String(task.payload, UTF_8);
+        died(new DeadTask(task.id, payload, task.attempt, report.description(), clock.instant()), report.failure());
+      }
+    }
+
+    private void died(DeadTask task, @Nullable Throwable cause) {
+      LOG.error("{}: task {} is dead after {} attempts; call retry or discard: {}",
+          name, task.id(), task.attempts(), task.failure(), cause);
+      deaths.add(task);
+    }
+
+    @Override
+    public void finish() {
+      try {
+        run();
+      } catch (RuntimeException e) {
+        LOG.warn("{}: {} tasks will run again when their leases expire", name, held.size(), e);
+      }
+      deaths.forEach(dead -> Failures.tell(onDeadLetter, dead));
+    }
+  }
+
+  /** The dispatcher stops last, because it renews the leases of the tasks that are finishing. */
+  void stop() {
+    isStopping = true;
+    dispatcher.wake();
+    Loop.stop(threads, shutdownTimeout);
+    Loop.stop(List.of(dispatcher), Duration.ofSeconds(5));
+  }
+
+  TaskStats stats() {
+    return new TaskStats(completed.sum(), failures.sum(), fenced.sum(), Duration.ofNanos(handlerNanos.sum()));
+  }
+
+  String describe() {
+    return handler == null
+        ? "this instance has no workers"
+        : dispatcher.trouble() + "; " + threads.size() + " workers have " + load.get() + " tasks, among them "
+            + held.values().stream().map(task -> task.id).limit(5).toList();
+  }
+}

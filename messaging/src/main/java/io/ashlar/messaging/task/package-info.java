@@ -1,0 +1,5 @@
+/** Background tasks on Redis: immediate, delayed or by cron. Needs Lettuce 6 or 7. */
+@NullMarked
+package io.ashlar.messaging.task;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package io.ashlar.messaging;
+
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import io.ashlar.conventions.ModuleArchitecture;
+
+class ArchitectureTest extends ModuleArchitecture {
+  ArchitectureTest() {
+    super(
+        "io.ashlar.messaging",
+        "javax.sql",
+        "org.slf4j",
+        "io.ashlar.resilience..",
+        "io.ashlar.storage.log",
+        "com.cronutils..",
+        "com.fasterxml.jackson..",
+        "io.lettuce.core..",
+        "io.micrometer.core..",
+        "org.apache.kafka..",
+        "tools.jackson.."); }
+
+  /** Otherwise the test of workers with different clocks would prove nothing. */
+  @Test
+  void tasksReadOnlyTheInjectedClock() {
+    noClasses().that().resideInAPackage("..task").should().callMethod(Instant.class, "now")
+        .orShould().callMethod(System.class, "currentTimeMillis").check(mainClasses());
+  }
+}

@@ -1,0 +1,156 @@
+package io.ashlar.messaging;
+
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+/** What every {@link Bus} promises. */
+public abstract class BusContract {
+  @RegisterExtension protected final Fixture test = new Fixture();
+  protected final String topic = Fixture.unique("topic");
+  protected final String group = Fixture.unique("group");
+
+  /** Returns the same bus in each call of one test. */
+  protected abstract Bus bus();
+
+  protected static Envelope envelope(String key, Object payload) {
+    return new Envelope(key, Map.of(), payload.toString().getBytes(UTF_8));
+  }
+
+  protected static List<Envelope> numbered(int from, int to) {
+    return IntStream.range(from, to).mapToObj(i -> envelope("key" + i % 20, i)).toList();
+  }
+
+  protected static List<Integer> numbers(List<Delivery> deliveries) {
+    return deliveries.stream().map(d -> Integer.valueOf(new String(d.envelope().payload(), UTF_8))).toList();
+  }
+
+  protected static List<Delivery> receive(Subscription subscription, int count) {
+    List<Delivery> received = new ArrayList<>();
+    eventually(() -> {
+      received.addAll(subscription.poll(Duration.ofMillis(50)));
+      assertThat(received).hasSizeGreaterThanOrEqualTo(count);
+    });
+    return received;
+  }
+
+  protected Subscription subscribe(String group) {
+    return test.own(bus().subscribe(topic, group));
+  }
+
+  @Test
+  void deliversKeyHeadersAndPayloadUnchanged() {
+    Envelope full = new Envelope("schlüssel", Map.of("a", "ü", "b", ""), new byte[] {0, -1});
+    Envelope bare = new Envelope(null, Map.of(), new byte[0]);
+
+    bus().send(topic, List.of(full, bare));
+
+    assertThat(receive(subscribe(group), 2)).extracting(Delivery::envelope).containsExactlyInAnyOrder(full, bare);
+  }
+
+  @Test
+  void keepsEachKeyInOnePartitionAndInOrder() {
+    bus().createTopic(topic, 3);
+    bus().createTopic(topic, 5);
+
+    bus().send(topic, numbered(0, 1200));
+
+    List<Delivery> received = receive(subscribe(group), 1200);
+    assertThat(received.stream().map(Delivery::partition).distinct()).containsExactlyInAnyOrder(0, 1, 2);
+    received.stream().collect(Collectors.groupingBy(d -> d.envelope().key())).values().forEach(ofKey -> {
+      assertThat(numbers(ofKey)).hasSize(60).isSorted();
+      assertThat(ofKey).extracting(Delivery::partition).containsOnly(ofKey.get(0).partition());
+    });
+  }
+
+  @Test
+  void groupContinuesAfterItsCommitAndAnotherGroupGetsEverything() {
+    assertThat(bus().lag(topic, group)).isZero();
+    bus().createTopic(topic, 1);
+    bus().send(topic, numbered(0, 3));
+    try (Subscription first = subscribe(group)) {
+      receive(first, 3);
+      first.commit();
+      bus().send(topic, numbered(3, 5));
+      receive(first, 2);
+    }
+
+    assertThat(bus().lag(topic, group)).isEqualTo(2);
+    assertThat(numbers(receive(subscribe(group), 2))).containsExactly(3, 4);
+    assertThat(receive(subscribe(group + "-other"), 5)).extracting(Delivery::offset).containsExactly(0L, 1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void membersShareThePartitionsAndTakeOverFromOneThatLeaves() {
+    bus().createTopic(topic, 2);
+    Subscription first = subscribe(group);
+    Subscription second = subscribe(group);
+    eventually(() -> {
+      first.poll(Duration.ofMillis(20));
+      second.poll(Duration.ofMillis(20));
+      assertThat(List.of(first.toString(), second.toString())).allMatch(text -> text.matches(".*partitions \\[\\d]"));
+    });
+
+    bus().send(topic, numbered(0, 20));
+    List<Delivery> ofFirst = receive(first, 1);
+    List<Delivery> ofSecond = receive(second, 20 - ofFirst.size());
+    second.commit();
+    first.close();
+
+    assertThat(numbers(ofFirst)).doesNotContainAnyElementsOf(numbers(ofSecond));
+    assertThat(numbers(receive(second, ofFirst.size()))).containsAll(numbers(ofFirst));
+  }
+
+  @Test
+  void takesTheLargestMessageAndRejectsALargerOne() {
+    bus().createTopic(topic, 1);
+    int limit = bus().maxMessageBytes(topic);
+
+    bus().send(topic, List.of(new Envelope(null, Map.of(), new byte[limit])));
+
+    assertThatThrownBy(() -> bus().send(topic, List.of(new Envelope(null, Map.of(), new byte[2 * limit]))))
+        .isInstanceOf(InvalidMessageException.class);
+    assertThat(bus().lag(topic, group)).isEqualTo(1);
+  }
+
+  @Test
+  void obeysDeadlinesAndInterrupts() {
+    Subscription idle = subscribe(group);
+
+    assertThat(Deadline.after(Duration.ofMillis(1)).call(() -> idle.poll(Duration.ofDays(1)))).isEmpty();
+    assertThatThrownBy(() -> Deadline.after(Duration.ofNanos(1)).call(() -> {
+      bus().send(topic, numbered(0, 1));
+      return 0;
+    })).isInstanceOf(DeadlineExceededException.class);
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> idle.poll(Duration.ofDays(1))).isInstanceOf(CallAbandonedException.class);
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void rejectsInvalidNamesAndUseAfterClose() {
+    assertThatIllegalArgumentException().isThrownBy(() -> bus().send("..", List.of())).withMessageContaining("topic=\"..\"");
+    assertThatIllegalArgumentException().isThrownBy(() -> bus().subscribe(topic, "a b"));
+    assertThatIllegalArgumentException().isThrownBy(() -> bus().createTopic(topic, 0));
+    Subscription subscription = subscribe(group);
+
+    subscription.close();
+    bus().close();
+
+    assertThatIllegalStateException().isThrownBy(() -> subscription.poll(Duration.ZERO));
+    assertThatIllegalStateException().isThrownBy(() -> bus().send(topic, List.of()));
+  }
+}

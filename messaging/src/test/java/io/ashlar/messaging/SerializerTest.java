@@ -1,0 +1,58 @@
+package io.ashlar.messaging;
+
+import io.ashlar.resilience.Outcome;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+class SerializerTest {
+  record Order(String id, BigDecimal total, List<String> items, int addedLater) {}
+
+  private static final Order ORDER = new Order("a", new BigDecimal("10.10"), List.of(), 0);
+
+  @Test
+  void bothVersionsOfJacksonReadEachOthersBytesAndThoseOfOtherReleases() {
+    byte[] otherRelease = "{\"id\":\"a\",\"total\":10.10,\"items\":[],\"unknown\":1}".getBytes(UTF_8);
+    List<Serializer> versions = List.of(Jackson.two(), Jackson.three(), Serializer.json());
+
+    for (Serializer reader : versions) {
+      assertThat(reader.deserialize(otherRelease, Order.class)).isEqualTo(ORDER);
+      versions.forEach(writer -> assertThat(reader.deserialize(writer.serialize(ORDER), Order.class)).isEqualTo(ORDER));
+      for (String invalid : List.of("", "null", "{} {}", "[")) {
+        assertThatThrownBy(() -> reader.deserialize(invalid.getBytes(UTF_8), Order.class)).isInstanceOf(InvalidMessageException.class);
+      }
+    }
+  }
+
+  @Test
+  void withoutJacksonOnlyStringsAndBytesPass() {
+    Serializer serializer = Jackson.firstOf(List.of(() -> { throw new NoClassDefFoundError(); }));
+
+    assertThat(serializer.deserialize(serializer.serialize("ü"), String.class)).isEqualTo("ü");
+    assertThat(serializer.deserialize(serializer.serialize(new byte[] {1}), byte[].class)).containsExactly(1);
+    assertThatThrownBy(() -> serializer.serialize(ORDER)).hasMessageContaining("add jackson-databind")
+        .satisfies(failure -> assertThat(Outcome.of(failure)).isEqualTo(Outcome.NONE));
+    assertThatThrownBy(() -> serializer.deserialize(new byte[0], Order.class)).hasMessageContaining("add jackson-databind");
+  }
+
+  @Test
+  void envelopeIsAValue() {
+    byte[] payload = {1};
+    Envelope envelope = new Envelope("ü", Map.of("a", "b"), payload);
+    payload[0] = 2;
+
+    assertThat(envelope)
+        .isEqualTo(new Envelope("ü", Map.of("a", "b"), new byte[] {1}))
+        .hasSameHashCodeAs(new Envelope("ü", Map.of("a", "b"), new byte[] {1}))
+        .isNotEqualTo(new Envelope("ü", Map.of("a", "b"), payload))
+        .isNotEqualTo(new Envelope("ü", Map.of(), payload))
+        .isNotEqualTo(new Envelope(null, Map.of(), payload))
+        .isNotEqualTo("ü")
+        .hasToString("Envelope[key=ü, {a=b}, 1 bytes]");
+    assertThat(envelope.sizeBytes()).isEqualTo(5);
+    assertThat(new Envelope(null, Map.of(), payload).sizeBytes()).isEqualTo(1);
+  }
+}

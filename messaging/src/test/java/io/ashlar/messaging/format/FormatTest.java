@@ -1,0 +1,52 @@
+package io.ashlar.messaging.format;
+
+import io.ashlar.messaging.Envelope;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.apache.kafka.common.utils.Utils;
+
+/** The examples of docs/formats/messages.md. Stored data depends on them. */
+class FormatTest {
+  private static final byte[] GOLDEN = HexFormat.of().parseHex("01000000016b00000001000000016100000001620000000207ff");
+
+  @Test
+  void envelopeHasItsDocumentedBytes() {
+    Envelope envelope = new Envelope("k", Map.of("a", "b"), new byte[] {7, -1});
+
+    assertThat(EnvelopeFormat.encode(envelope)).isEqualTo(GOLDEN);
+    assertThat(EnvelopeFormat.decode(GOLDEN)).isEqualTo(envelope);
+  }
+
+  @Test
+  void truncatedCorruptAndNewerEnvelopesAreRejected() {
+    for (int length = 0; length < GOLDEN.length; length++) {
+      byte[] truncated = Arrays.copyOf(GOLDEN, length);
+      assertThatThrownBy(() -> EnvelopeFormat.decode(truncated)).hasMessageContaining("corrupt");
+    }
+    assertThatThrownBy(() -> EnvelopeFormat.decode(new byte[] {1, -2, 0, 0, 0})).hasMessageContaining("corrupt");
+    assertThatThrownBy(() -> EnvelopeFormat.decode(new byte[] {2})).hasMessageContaining("has version 2");
+  }
+
+  @Test
+  void sequenceHeaderSurvivesParsing() {
+    String first = "1 orders 5 00000000-0000-0000-0000-000000000002 1 1700000000000 i 00000000-0000-0000-0000-000000000001 41";
+
+    assertThat(Sequence.parse(first).toHeader()).isEqualTo(first);
+    assertThat(Sequence.parse(first).next(7).toHeader()).isEqualTo("1 orders 5 00000000-0000-0000-0000-000000000002 2 7 i");
+    assertThatIllegalArgumentException().isThrownBy(() -> Sequence.parse("1 orders"));
+  }
+
+  @Test
+  void keysGoToThePartitionsOfKafkasDefaultPartitioner() {
+    for (int i = 0; i < 2_000; i++) {
+      String key = "ü".repeat(i % 3) + Integer.toString(i * i, 36);
+      assertThat(Buckets.partition(key, 16)).isEqualTo(Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % 16);
+    }
+  }
+}

@@ -1,0 +1,279 @@
+package io.ashlar.messaging.inbox;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.Fixture;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Subscription;
+import io.ashlar.messaging.engine.Database;
+import io.ashlar.messaging.engine.Sql;
+import io.ashlar.messaging.format.Sequence;
+import io.ashlar.messaging.log.LogBus;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.messaging.schema.Schema;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.testkit.Tier;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+class InboxTest {
+  @RegisterExtension final Fixture test = new Fixture();
+
+  private final Outbox outbox = test.outbox(test.bus());
+
+  private Inbox start(InboxBuilder builder, MessageHandler<String> handler) {
+    return test.own(builder.build(String.class, handler));
+  }
+
+  /** Records the message first, so that a missing rollback shows. */
+  private static MessageHandler<String> failing(Predicate<Message<String>> fails) {
+    return (connection, message) -> {
+      Fixture.record(connection, message);
+      if (fails.test(message)) {
+        throw new IOException("cannot bill " + message.payload() + "\0");
+      }
+    };
+  }
+
+  private void sendForeign(String id, String key, String payload) {
+    test.bus().send("orders", List.of(new Envelope(key, Map.of(Envelope.ID, id), payload.getBytes(UTF_8))));
+  }
+
+  @Test
+  void traceTellsWhenAMessageWasWrittenSentAndHandled() {
+    Outbox writer = test.own(Outbox.builder(test.database(), test.bus()).withoutRelay().build());
+    outbox.close();
+    UUID id = test.send(writer, "a1").get(0);
+    assertThat(writer.trace(id).isUnsent()).isTrue();
+
+    test.outbox(test.bus());
+    Inbox inbox = start(test.inbox(), Fixture::record);
+
+    eventually(() -> assertThat(inbox.trace(id)).satisfies(trace -> {
+      assertThat(trace.isUnsent()).isFalse();
+      assertThat(trace.sentAt()).isAfterOrEqualTo(trace.writtenAt());
+      assertThat(trace.handledAt().get("billing")).isAfterOrEqualTo(trace.writtenAt());
+    }));
+  }
+
+  @Test
+  void handlerGetsAStableIdempotencyKeyAndPassesTheTraceOn() {
+    List<Message<String>> calls = new CopyOnWriteArrayList<>();
+    start(test.inbox(), (connection, message) -> {
+      calls.add(message);
+      if (message.payload().equals("a1")) {
+        outbox.send(connection, "orders", "b", "b1");
+        assertThat(message.attempt()).isEqualTo(3);
+      }
+    });
+
+    UUID id = test.send(outbox, "a1").get(0);
+
+    eventually(() -> assertThat(calls).extracting(Message::payload).containsExactly("a1", "a1", "a1", "b1"));
+    assertThat(calls.subList(0, 3)).extracting(Message::idempotencyKey).containsOnly("billing/orders/" + id);
+    assertThat(calls.stream().map(call -> call.headers().get("traceparent")).distinct()).hasSize(1);
+  }
+
+  @Test
+  void failingMessageParksItsKeyWhileOthersGoOn() {
+    List<DeadLetter> reported = new CopyOnWriteArrayList<>();
+    List<UUID> ids = test.send(outbox, "a1", "b1", "a2", "a3", "b2");
+    Inbox inbox = start(
+        test.inbox().maxAttempts(3).onDeadLetter(letter -> {
+          reported.add(letter);
+          throw new AssertionError("a broken listener");
+        }),
+        failing(message -> message.payload().equals("a2")));
+
+    eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 1, 2, 0)));
+    eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("a1", "b1", "b2"));
+    eventually(() -> assertThat(reported).hasSize(1));
+    DeadLetter letter = inbox.deadLetters(10).get(0);
+    assertThat(letter.id()).isEqualTo(ids.get(2).toString());
+    assertThat(letter).extracting(DeadLetter::attempts, DeadLetter::waiting).containsExactly(3, 1L);
+    assertThat(inbox.describe()).contains("has failed 3 times and is a dead letter: java.io.IOException: cannot bill a2");
+    assertThat(inbox.trace(ids.get(3)).parkedBy()).containsKey("billing");
+    assertThat(inbox.discard(ids.get(3).toString())).as("a waiting message").isFalse();
+
+    assertThat(inbox.discard(letter.id())).isTrue();
+
+    eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 0, 0, 0)));
+    assertThat(test.effects()).hasSize(4).endsWith("a3");
+    assertThat(inbox.retry(letter.id())).isFalse();
+  }
+
+  @Test
+  void retryWaitsForItsBackoff() {
+    Inbox inbox = start(test.inbox().backoff(Backoff.fixed(Duration.ofHours(1))), failing(message -> true));
+
+    test.send(outbox, "a1");
+
+    eventually(() -> assertThat(inbox.describe()).contains("has failed 1 times and is retried at"));
+    assertThat(test.number("SELECT extract(epoch FROM due_at - failed_at)::int FROM ashlar_inbox_parked")).isBetween(3500L, 3601L);
+    assertThat(inbox.deadLetters(1)).isEmpty();
+  }
+
+  @Test
+  void retryAllRevivesTheDeadLettersOfAnOutage() {
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    Inbox inbox = start(test.inbox().retryIf(failure -> !(failure instanceof IOException)), failing(message -> isDown.get()));
+    test.send(outbox, "a1", "b1");
+    sendForeign("x", null, "c1");
+    eventually(() -> assertThat(inbox.deadLetters(10)).extracting(DeadLetter::attempts).containsExactly(1, 1, 1));
+
+    isDown.set(false);
+    assertThat(inbox.retry("x")).isTrue();
+    assertThat(inbox.retryAll()).isEqualTo(2);
+
+    eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("a1", "b1", "c1"));
+  }
+
+  record Order(int cents) {}
+
+  @Test
+  void undecodableMessageImmediatelyBecomesADeadLetter() {
+    List<Order> handled = new CopyOnWriteArrayList<>();
+    Inbox inbox = test.own(test.inbox().serializer(Serializer.json()).build(Order.class, (c, message) -> handled.add(message.payload())));
+
+    test.transaction(c -> List.of(outbox.send(c, "orders", "a", "{\"cents\": \"many\"}"), outbox.send(c, "orders", "b", new Order(5))));
+
+    eventually(() -> assertThat(inbox.deadLetters(1)).singleElement().satisfies(letter -> {
+      assertThat(letter.attempts()).isEqualTo(1);
+      assertThat(letter.failure()).contains("cannot deserialize", "InboxTest$Order");
+    }));
+    eventually(() -> assertThat(handled).contains(new Order(5)));
+  }
+
+  @Test
+  void misbehavingHandlerFailsOnlyItsOwnMessage() {
+    test.run("CREATE TABLE deferred (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+    // Without keys, all are independent; in one partition, they share a batch.
+    test.bus().createTopic("orders", 1);
+    List<String> kinds = List.of("ok1", "swallows", "ok2", "deferred", "ok3", "commits", "error", "ok4", "interrupts", "closes", "autocommit");
+    kinds.forEach(kind -> sendForeign(kind, null, kind));
+
+    Inbox inbox = start(test.inbox().maxAttempts(2), (connection, message) -> {
+      Fixture.record(connection, message);
+      switch (message.payload()) {
+        case "swallows" -> assertThatThrownBy(() -> Sql.update(connection, "SELECT 1/0"));
+        case "deferred" -> Sql.update(connection, "INSERT INTO deferred VALUES (1), (1)");
+        case "commits" -> connection.commit();
+        case "autocommit" -> connection.setAutoCommit(true);
+        case "error" -> throw new StackOverflowError();
+        case "interrupts" -> Thread.currentThread().interrupt();
+        case "closes" -> connection.close();
+        default -> assertThat(connection).isEqualTo(connection);
+      }
+    });
+
+    eventually(() -> assertThat(inbox.deadLetters(10)).extracting(DeadLetter::id)
+        .containsExactlyInAnyOrder("swallows", "deferred", "commits", "error", "autocommit"));
+    assertThat(test.effects()).containsExactly("ok1", "ok2", "ok3", "ok4", "interrupts", "closes");
+  }
+
+  @Test
+  void foreignMessagesAreDeduplicatedWithinTheRetention() {
+    try (Inbox inbox = start(test.inbox().maxBatch(2), Fixture::record)) {
+      List.of("x", "x", "y", "x").forEach(id -> sendForeign(id, "key", id));
+      Map<String, String> newer = Map.of(Sequence.HEADER, "2 unknown");
+      test.bus().send("orders", List.of(new Envelope("key", newer, "z".getBytes(UTF_8))));
+      test.send(outbox, "a1");
+      eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("x", "y", "z", "a1"));
+      eventually(() -> assertThat(inbox.stats().duplicates()).isGreaterThanOrEqualTo(2));
+    }
+
+    start(test.inbox().retention(Duration.ofMillis(1)), Fixture::record);
+
+    eventually(() -> assertThat(test.column("SELECT inbox FROM ashlar_inbox_seen UNION SELECT inbox FROM ashlar_inbox_history")).isEmpty());
+  }
+
+  @Test
+  void rebalanceDuringATransactionHandlesTheMessageOnce() {
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    AtomicInteger calls = new AtomicInteger();
+    MessageHandler<String> handler = (connection, message) -> {
+      calls.incrementAndGet();
+      Fixture.record(connection, message);
+      release.join();
+    };
+    Inbox oldOwner = start(test.inbox(), handler);
+    test.own(() -> release.complete(null));
+    test.send(outbox, "a1");
+    eventually(() -> assertThat(oldOwner.describe()).contains("has been in the handler of message"));
+
+    // A copy of the topic stands in for a broker that has given the partition to another member.
+    LogBus copy = test.own(LogBus.open(test.directory()));
+    try (Subscription reader = test.bus().subscribe("orders", "copier")) {
+      copy.send("orders", List.of(reader.poll(Duration.ofMinutes(1)).get(0).envelope()));
+    }
+    Inbox newOwner = start(Inbox.builder(test.database(), copy, "orders", "billing"), handler);
+    eventually(() -> assertThat(test.number("SELECT count(*) FROM pg_locks WHERE NOT granted")).isPositive());
+    release.complete(null);
+
+    eventually(() -> assertThat(newOwner.stats().duplicates()).isEqualTo(1));
+    assertThat(test.effects()).containsExactly("a1");
+    assertThat(calls).hasValue(1);
+  }
+
+  @Test
+  void instancesKeepEachKeyInOrderThroughRandomFailures() {
+    int count = Tier.select(300, 2_000, 20_000);
+    MessageHandler<String> flaky = failing(message -> new SplittableRandom(31L * message.payload().hashCode() + message.attempt()).nextInt(10) == 0);
+    start(test.inbox().concurrency(2), flaky);
+    Inbox second = start(test.inbox(), flaky);
+
+    for (int i = 0; i < count; i += 20) {
+      test.send(outbox, IntStream.range(i, i + 20).mapToObj(n -> (char) ('a' + n % 7) + "%06d".formatted(n)).toArray(String[]::new));
+    }
+
+    eventually(() -> assertThat(test.number("SELECT count(*) FROM effects")).isEqualTo(count));
+    assertThat(test.effects()).doesNotHaveDuplicates();
+    test.effects().stream().collect(Collectors.groupingBy(effect -> effect.charAt(0))).values().forEach(ofKey -> assertThat(ofKey).isSorted());
+    assertThat(second.backlog()).isEqualTo(new InboxBacklog(0, 0, 0, 0));
+  }
+
+  @Test
+  void closeInterruptsAHandlerThatHangsWithoutCountingAFailure() {
+    Inbox inbox = start(test.inbox().maxAttempts(1).shutdownTimeout(Duration.ofMillis(10)), (connection, message) -> new CountDownLatch(1).await());
+    test.send(outbox, "a1");
+    eventually(() -> assertThat(inbox.describe()).contains("has been in the handler"));
+
+    inbox.close();
+    start(test.inbox(), Fixture::record);
+
+    assertThat(inbox.isClosed()).isTrue();
+    assertThat(inbox.describe()).contains("Inbox[billing/orders] is closed", "not subscribed");
+    eventually(() -> assertThat(test.effects()).containsExactly("a1"));
+  }
+
+  @Test
+  void worksWithAPoolThatDoesNotAutoCommitAndIsSerializable() {
+    HikariDataSource pool = test.emptyDatabase();
+    pool.setAutoCommit(false);
+    pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+    Schema.install(pool);
+    Outbox strict = test.own(Outbox.builder(pool, test.bus()).lease(Duration.ofMillis(500)).build());
+    Inbox inbox = start(Inbox.builder(pool, test.bus(), "orders", "billing"), (connection, message) -> {});
+
+    new Database(pool).transaction("send", connection -> strict.send(connection, "orders", "a", "a1"));
+
+    eventually(() -> assertThat(inbox.stats().handled()).isEqualTo(1));
+  }
+}
