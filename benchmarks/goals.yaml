@@ -591,6 +591,25 @@ rpc:
     p50:
       - {kind: ratio, peer: grpc, floor: 1.43, target: 2.0}
 
+messaging:
+  transactions:
+    rate:
+      - {kind: limit, peer: plain, floor: 0.7, target: 0.85}
+  backlog:
+    rate:
+      - {kind: ratio, peer: id-table, floor: 1.2, target: 4.0}
+  latency:
+    p50:
+      - {kind: absolute, floor: 20, target: 5}
+    p99:
+      - {kind: absolute, floor: 100, target: 25}
+  bus:
+    rate:
+      - {kind: ratio, peer: kafka, floor: 3.0, target: 15.0}
+  tasks:
+    rate:
+      - {kind: ratio, peer: db-scheduler, floor: 2.0, target: 8.0}
+
 raft:
   commands-1024:
     rate:

@@ -31,6 +31,7 @@
     <leveldb.version>0.12</leveldb.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <resilience4j.version>2.4.0</resilience4j.version>
+    <db-scheduler.version>16.6.0</db-scheduler.version>
     <failsafe.version>3.3.2</failsafe.version>
     <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -69,6 +70,11 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer-proxy</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-messaging</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -282,6 +288,22 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <version>${jraft.version}</version>
@@ -418,6 +440,8 @@
             <exclude>io/ashlar/benchmarks/spring/SpringConformance.class</exclude>
             <exclude>io/ashlar/benchmarks/raft/JraftCluster*.class</exclude>
             <exclude>io/ashlar/benchmarks/raft/RatisCluster*.class</exclude>
+            <!-- Runs only on the servers that ./bench starts; each workload checks its own work. -->
+            <exclude>io/ashlar/benchmarks/messaging/*.class</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks;
 
+import io.ashlar.benchmarks.messaging.MessagingSuite;
 import io.ashlar.benchmarks.balancing.BalancingCommand;
 import io.ashlar.benchmarks.balancing.RingCommand;
 import io.ashlar.benchmarks.btree.BTreeMapSuite;
@@ -85,7 +86,9 @@ public final class Bench {
         RaftSuite.suite(versions),
         KvSuite.suite(versions),
         TestkitSuite.suite(versions, RecordedVerdicts.folder(installation.target())),
-        EchoSuite.suite(versions));
+        EchoSuite.suite(versions),
+ // Last, because its servers stay until the run ends.
+ MessagingSuite.suite(versions));
   }
 
   /**

@@ -56,7 +56,7 @@ public record CountCase(
   }
 
   /** Returns the same case with further JVM flags. */
-  CountCase withFlags(String... further) {
+  public CountCase withFlags(String... further) {
     List<String> flags = Stream.concat(toolFlags.stream(), Stream.of(further)).toList();
     return new CountCase(
         suite, name, title, counting, conformance, tool, flags, metrics, contenders);

@@ -1,0 +1,90 @@
+package io.ashlar.benchmarks.messaging;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Subscription;
+import io.ashlar.messaging.inbox.Inbox;
+import io.ashlar.messaging.kafka.KafkaBus;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.messaging.schema.Schema;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.sql.DataSource;
+import org.HdrHistogram.Histogram;
+
+/**
+ * The latency of outbox, Kafka and inbox in an open loop: from the time at which a writer's
+ * transaction should begin until the handler's transaction has committed.
+ */
+public final class CommitToHandled implements Workload {
+  private static final int WARM_UP = 4_000;
+  private static final int WARM_UP_RATE = 1_000;
+  private static final int MEASURED = 1_000;
+  private static final int RATE_PER_SECOND = 200;
+  private static final String DUE = "due-nanos";
+
+  private final String topic = "latency-" + UUID.randomUUID();
+  private final Progress handled = new Progress();
+
+  // Written by the inbox's thread, and published by the progress.
+  private final List<Long> uncommitted = new ArrayList<>();
+  private final Histogram latencies = new Histogram(3);
+
+  @Override
+  public Map<String, Double> run() throws Exception {
+    try (HikariDataSource pool = Tables.create();
+        Bus bus = KafkaBus.builder(Servers.kafka()).build()) {
+      Schema.install(pool);
+      bus.createTopic(topic, 4);
+      Inbox inbox =
+          Inbox.builder(pool, observed(Bus.class, bus), topic, topic)
+              .build(String.class, (connection, message) -> uncommitted.add(Long.valueOf(message.headers().get(DUE))));
+      try (Outbox outbox = Outbox.builder(pool, bus).build()) {
+        write(pool, outbox, WARM_UP, WARM_UP_RATE);
+        latencies.reset();
+        write(pool, outbox, MEASURED, RATE_PER_SECOND);
+      } finally {
+        inbox.close();
+      }
+    }
+    return Map.of("p50", latencies.getValueAtPercentile(50) / 1e6, "p99", latencies.getValueAtPercentile(99) / 1e6);
+  }
+
+  private void write(DataSource pool, Outbox outbox, int messages, int rate) throws Exception {
+    long total = handled.count() + messages;
+    long start = System.nanoTime();
+    for (int i = 0; i < messages; i++) {
+      long due = start + i * TimeUnit.SECONDS.toNanos(1) / rate;
+      while (System.nanoTime() < due) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      try (Connection connection = pool.getConnection()) {
+        connection.setAutoCommit(false);
+        outbox.send(connection, topic, "order-" + i, PAYLOAD, Map.of(DUE, Long.toString(due)));
+        connection.commit();
+      }
+    }
+    handled.await(total);
+  }
+
+  /** Stops the clock when the inbox commits to the bus, which follows its commit to the database. */
+  private <T> T observed(Class<T> type, T target) {
+    InvocationHandler observer = (proxy, method, arguments) -> {
+      if (method.getName().equals("commit")) {
+        uncommitted.forEach(due -> latencies.recordValue(System.nanoTime() - due));
+        handled.add(uncommitted.size());
+        uncommitted.clear();
+      }
+      Object result = method.invoke(target, arguments);
+      return result instanceof Subscription subscription ? observed(Subscription.class, subscription) : result;
+    };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, observer));
+  }
+}

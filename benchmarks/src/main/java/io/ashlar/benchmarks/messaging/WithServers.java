@@ -1,0 +1,42 @@
+package io.ashlar.benchmarks.messaging;
+
+import io.ashlar.benchmarks.jmh.CountCase;
+import java.util.List;
+import io.ashlar.benchmarks.harness.Case;
+import io.ashlar.benchmarks.harness.Measurement;
+import io.ashlar.benchmarks.harness.Metric;
+import io.ashlar.benchmarks.harness.Round;
+import io.ashlar.benchmarks.harness.Subject;
+
+/** A case whose forks are told the addresses of the {@link Servers}. */
+record WithServers(CountCase work) implements Case {
+  @Override
+  public Measurement measure(Subject subject, Round round) throws InterruptedException {
+    return work.withFlags(Servers.flag(round.session())).measure(subject, round);
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return work.metrics();
+  }
+
+  @Override
+  public List<Subject> subjects() {
+    return work.subjects();
+  }
+
+  @Override
+  public String title() {
+    return work.title();
+  }
+
+  @Override
+  public String name() {
+    return work.name();
+  }
+
+  @Override
+  public String suite() {
+    return work.suite();
+  }
+}
