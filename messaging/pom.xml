@@ -57,7 +57,6 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson3.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -116,6 +115,15 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <additionalOptions combine.children="append">
+            <!-- Not exported. -->
+            <additionalOption>-Xdoclint/package:-io.ashlar.messaging.engine,-io.ashlar.messaging.format</additionalOption>
+          </additionalOptions>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -7,6 +7,7 @@
   </appender>
   <!-- Many tests start applications that must fail. -->
   <logger name="org.springframework.context.annotation" level="ERROR"/>
+  <logger name="io.ashlar.messaging" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

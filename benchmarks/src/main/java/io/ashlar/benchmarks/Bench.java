@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks;
 
-import io.ashlar.benchmarks.messaging.MessagingSuite;
 import io.ashlar.benchmarks.balancing.BalancingCommand;
 import io.ashlar.benchmarks.balancing.RingCommand;
 import io.ashlar.benchmarks.btree.BTreeMapSuite;
@@ -21,6 +20,7 @@ import io.ashlar.benchmarks.kv.KvSuite;
 import io.ashlar.benchmarks.loadbalancer.LoadBalancerSuite;
 import io.ashlar.benchmarks.log.LogSuite;
 import io.ashlar.benchmarks.lsm.LsmSuite;
+import io.ashlar.benchmarks.messaging.MessagingSuite;
 import io.ashlar.benchmarks.overload.OverloadCommand;
 import io.ashlar.benchmarks.proxy.ProxySuite;
 import io.ashlar.benchmarks.raft.RaftSuite;
@@ -87,8 +87,8 @@ public final class Bench {
         KvSuite.suite(versions),
         TestkitSuite.suite(versions, RecordedVerdicts.folder(installation.target())),
         EchoSuite.suite(versions),
- // Last, because its servers stay until the run ends.
- MessagingSuite.suite(versions));
+        // Last, because its servers stay until the run ends.
+        MessagingSuite.suite(versions));
   }
 
   /**

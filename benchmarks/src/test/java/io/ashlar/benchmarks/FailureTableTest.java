@@ -25,6 +25,9 @@ import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerException;
 import io.ashlar.loadbalancer.NoEndpointException;
 import io.ashlar.loadbalancer.proxy.ProxyConfigException;
+import io.ashlar.messaging.InvalidMessageException;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.event.VersionConflictException;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
@@ -78,6 +81,9 @@ class FailureTableTest {
           DirtyLimitException.class,
           ExpressionException.class,
           InputFileException.class,
+          InvalidMessageException.class,
+          MessagingException.class,
+          VersionConflictException.class,
           LoadBalancerException.class,
           LoadInterruptedException.class,
           LoadShedException.class,

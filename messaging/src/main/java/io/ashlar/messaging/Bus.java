@@ -1,6 +1,5 @@
 package io.ashlar.messaging;
 
-
 /**
  * Topics that store messages, and consumer groups that read them. Thread-safe.
  *

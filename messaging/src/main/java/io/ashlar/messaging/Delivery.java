@@ -1,6 +1,7 @@
 package io.ashlar.messaging;
 
 import java.time.Instant;
+
 /**
  * An envelope and its place in a topic.
  *

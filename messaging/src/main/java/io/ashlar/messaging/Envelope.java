@@ -1,11 +1,13 @@
 package io.ashlar.messaging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** A message as a bus carries it: a key, headers and bytes. Immutable. */
 public final class Envelope {
   /** The header with the unique id of a message. */
@@ -73,6 +75,12 @@ public final class Envelope {
 
   @Override
   public String toString() {
-    return "Envelope[key=" + key + ", " + new TreeMap<>(headers) + ", " + payload.length + " bytes]";
+    return "Envelope[key="
+        + key
+        + ", "
+        + new TreeMap<>(headers)
+        + ", "
+        + payload.length
+        + " bytes]";
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.messaging;
 
 import java.util.UUID;
+
 /**
  * Numbers that a consumer group has not received although a later one has arrived. The later
  * messages of the bucket are stored and wait until the gap is filled or skipped.

@@ -2,6 +2,7 @@ package io.ashlar.messaging;
 
 import io.ashlar.resilience.Outcome;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A message is too large or cannot be serialized or deserialized. A retry fails in the same way.
  */

@@ -1,10 +1,10 @@
 package io.ashlar.messaging;
 
-import java.util.List;
-import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import java.util.List;
+import java.util.function.Supplier;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Serializers on Jackson 2 and 3. Each version has a class that is loaded only if it is used. */
@@ -20,7 +20,13 @@ final class Jackson {
         // Try the next version.
       }
     }
-    return Serializer.of(value -> { throw missing(); }, (bytes, type) -> { throw missing(); });
+    return Serializer.of(
+        value -> {
+          throw missing();
+        },
+        (bytes, type) -> {
+          throw missing();
+        });
   }
 
   private static IllegalStateException missing() {

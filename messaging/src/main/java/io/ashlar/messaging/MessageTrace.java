@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+
 /**
  * What one database knows about a message of an outbox. The producer's database knows when it was
  * sent, and each consumer's database when it was handled.

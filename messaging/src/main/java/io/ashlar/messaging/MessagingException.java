@@ -2,6 +2,7 @@ package io.ashlar.messaging;
 
 import io.ashlar.resilience.ResilienceException;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The root of this module's exceptions. Thrown as such when the database, the broker or Redis has
  * failed; the operation may then have taken effect.
@@ -17,5 +18,16 @@ public class MessagingException extends ResilienceException {
    */
   public MessagingException(String message, @Nullable Throwable cause) {
     super(message, cause, true);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @return false: a repeated send or submission could take effect twice, and a failed statement
+   *     has aborted the caller's transaction
+   */
+  @Override
+  public boolean isRetryable() {
+    return false;
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.messaging;
 
 import io.ashlar.resilience.Deadline;
 import java.util.List;
+
 /** The sending half of a {@link Bus}, which is all that an outbox needs. Thread-safe. */
 @FunctionalInterface
 public interface Sender {

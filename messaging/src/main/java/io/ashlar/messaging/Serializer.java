@@ -1,8 +1,10 @@
 package io.ashlar.messaging;
 
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+
+import java.util.List;
+
 /**
  * Converts payloads to bytes and back. Thread-safe.
  *
@@ -121,7 +123,8 @@ public final class Serializer {
   /** Creates the mapper at its first use, because that takes some tenths of a second. */
   private static final class DefaultJson {
     static final Serializer SERIALIZER =
-        of(value -> Chosen.JACKSON.writer.write(value),
+        of(
+            value -> Chosen.JACKSON.writer.write(value),
             (bytes, type) -> Chosen.JACKSON.reader.read(bytes, type));
   }
 

@@ -2,6 +2,7 @@ package io.ashlar.messaging;
 
 import java.time.Duration;
 import java.util.List;
+
 /** One member of a consumer group. Used by one thread at a time. */
 public interface Subscription extends AutoCloseable {
   /**

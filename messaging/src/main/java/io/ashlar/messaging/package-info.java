@@ -1,4 +1,6 @@
-/** What all parts share: the {@link io.ashlar.messaging.Bus}, messages, serializers and exceptions. */
+/**
+ * What all parts share: the {@link io.ashlar.messaging.Bus}, messages, serializers and exceptions.
+ */
 @NullMarked
 package io.ashlar.messaging;
 

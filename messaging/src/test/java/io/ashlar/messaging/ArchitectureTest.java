@@ -1,10 +1,10 @@
 package io.ashlar.messaging;
 
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import io.ashlar.conventions.ModuleArchitecture;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
@@ -19,12 +19,19 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.lettuce.core..",
         "io.micrometer.core..",
         "org.apache.kafka..",
-        "tools.jackson.."); }
+        "tools.jackson..");
+  }
 
   /** Otherwise the test of workers with different clocks would prove nothing. */
   @Test
   void tasksReadOnlyTheInjectedClock() {
-    noClasses().that().resideInAPackage("..task").should().callMethod(Instant.class, "now")
-        .orShould().callMethod(System.class, "currentTimeMillis").check(mainClasses());
+    noClasses()
+        .that()
+        .resideInAPackage("..task")
+        .should()
+        .callMethod(Instant.class, "now")
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .check(mainClasses());
   }
 }

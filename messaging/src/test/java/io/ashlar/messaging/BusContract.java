@@ -1,5 +1,12 @@
 package io.ashlar.messaging;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -11,12 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** What every {@link Bus} promises. */
 public abstract class BusContract {
   @RegisterExtension protected final Fixture test = new Fixture();
@@ -35,7 +37,9 @@ public abstract class BusContract {
   }
 
   protected static List<Integer> numbers(List<Delivery> deliveries) {
-    return deliveries.stream().map(d -> Integer.valueOf(new String(d.envelope().payload(), UTF_8))).toList();
+    return deliveries.stream()
+        .map(d -> Integer.valueOf(new String(d.envelope().payload(), UTF_8)))
+        .toList();
   }
 
   protected static List<Delivery> receive(Subscription subscription, int count) {
@@ -58,7 +62,9 @@ public abstract class BusContract {
 
     bus().send(topic, List.of(full, bare));
 
-    assertThat(receive(subscribe(group), 2)).extracting(Delivery::envelope).containsExactlyInAnyOrder(full, bare);
+    assertThat(receive(subscribe(group), 2))
+        .extracting(Delivery::envelope)
+        .containsExactlyInAnyOrder(full, bare);
   }
 
   @Test
@@ -69,11 +75,15 @@ public abstract class BusContract {
     bus().send(topic, numbered(0, 1200));
 
     List<Delivery> received = receive(subscribe(group), 1200);
-    assertThat(received.stream().map(Delivery::partition).distinct()).containsExactlyInAnyOrder(0, 1, 2);
-    received.stream().collect(Collectors.groupingBy(d -> d.envelope().key())).values().forEach(ofKey -> {
-      assertThat(numbers(ofKey)).hasSize(60).isSorted();
-      assertThat(ofKey).extracting(Delivery::partition).containsOnly(ofKey.get(0).partition());
-    });
+    assertThat(received.stream().map(Delivery::partition).distinct())
+        .containsExactlyInAnyOrder(0, 1, 2);
+    received.stream()
+        .collect(Collectors.groupingBy(d -> d.envelope().key()))
+        .values()
+        .forEach(ofKey -> {
+          assertThat(numbers(ofKey)).hasSize(60).isSorted();
+          assertThat(ofKey).extracting(Delivery::partition).containsOnly(ofKey.get(0).partition());
+        });
   }
 
   @Test
@@ -90,7 +100,9 @@ public abstract class BusContract {
 
     assertThat(bus().lag(topic, group)).isEqualTo(2);
     assertThat(numbers(receive(subscribe(group), 2))).containsExactly(3, 4);
-    assertThat(receive(subscribe(group + "-other"), 5)).extracting(Delivery::offset).containsExactly(0L, 1L, 2L, 3L, 4L);
+    assertThat(receive(subscribe(group + "-other"), 5))
+        .extracting(Delivery::offset)
+        .containsExactly(0L, 1L, 2L, 3L, 4L);
   }
 
   @Test
@@ -101,7 +113,8 @@ public abstract class BusContract {
     eventually(() -> {
       first.poll(Duration.ofMillis(20));
       second.poll(Duration.ofMillis(20));
-      assertThat(List.of(first.toString(), second.toString())).allMatch(text -> text.matches(".*partitions \\[\\d]"));
+      assertThat(List.of(first.toString(), second.toString()))
+          .allMatch(text -> text.matches(".*partitions \\[\\d]"));
     });
 
     bus().send(topic, numbered(0, 20));
@@ -121,7 +134,8 @@ public abstract class BusContract {
 
     bus().send(topic, List.of(new Envelope(null, Map.of(), new byte[limit])));
 
-    assertThatThrownBy(() -> bus().send(topic, List.of(new Envelope(null, Map.of(), new byte[2 * limit]))))
+    assertThatThrownBy(
+            () -> bus().send(topic, List.of(new Envelope(null, Map.of(), new byte[2 * limit]))))
         .isInstanceOf(InvalidMessageException.class);
     assertThat(bus().lag(topic, group)).isEqualTo(1);
   }
@@ -130,19 +144,26 @@ public abstract class BusContract {
   void obeysDeadlinesAndInterrupts() {
     Subscription idle = subscribe(group);
 
-    assertThat(Deadline.after(Duration.ofMillis(1)).call(() -> idle.poll(Duration.ofDays(1)))).isEmpty();
-    assertThatThrownBy(() -> Deadline.after(Duration.ofNanos(1)).call(() -> {
-      bus().send(topic, numbered(0, 1));
-      return 0;
-    })).isInstanceOf(DeadlineExceededException.class);
+    assertThat(Deadline.after(Duration.ofMillis(1)).call(() -> idle.poll(Duration.ofDays(1))))
+        .isEmpty();
+    assertThatThrownBy(() ->
+            Deadline.after(Duration.ofNanos(1))
+                .call(() -> {
+                  bus().send(topic, numbered(0, 1));
+                  return 0;
+                }))
+        .isInstanceOf(DeadlineExceededException.class);
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> idle.poll(Duration.ofDays(1))).isInstanceOf(CallAbandonedException.class);
+    assertThatThrownBy(() -> idle.poll(Duration.ofDays(1)))
+        .isInstanceOf(CallAbandonedException.class);
     assertThat(Thread.interrupted()).isTrue();
   }
 
   @Test
   void rejectsInvalidNamesAndUseAfterClose() {
-    assertThatIllegalArgumentException().isThrownBy(() -> bus().send("..", List.of())).withMessageContaining("topic=\"..\"");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> bus().send("..", List.of()))
+        .withMessageContaining("topic=\"..\"");
     assertThatIllegalArgumentException().isThrownBy(() -> bus().subscribe(topic, "a b"));
     assertThatIllegalArgumentException().isThrownBy(() -> bus().createTopic(topic, 0));
     Subscription subscription = subscribe(group);

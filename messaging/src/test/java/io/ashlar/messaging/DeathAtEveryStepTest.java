@@ -1,5 +1,8 @@
 package io.ashlar.messaging;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.InboxBacklog;
 import io.ashlar.messaging.inbox.Message;
@@ -18,8 +21,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * A service dies at each step of its relay and its inbox, and its successor at each step, too.
  *
@@ -74,7 +76,9 @@ class DeathAtEveryStepTest {
   }
 
   private void report(int deaths) {
-    System.out.printf("%d deaths, %d orders: lost 0, done twice 0, duplicates recognized %d%n", deaths, orders, duplicates);
+    System.out.printf(
+        "%d deaths, %d orders: lost 0, done twice 0, duplicates recognized %d%n",
+        deaths, orders, duplicates);
   }
 
   private void dieAt(Step step) {
@@ -116,7 +120,8 @@ class DeathAtEveryStepTest {
   /** A relay and an inbox that die at a step, or never if that is null. */
   private final class Service implements AutoCloseable {
     /** A dead process's transaction rolls back, and its group membership ends. */
-    private static final Set<String> AFTER_DEATH = Set.of("close", "rollback", "setAutoCommit", "toString");
+    private static final Set<String> AFTER_DEATH =
+        Set.of("close", "rollback", "setAutoCommit", "toString");
 
     final Step fatal;
     final Outbox outbox;
@@ -132,8 +137,15 @@ class DeathAtEveryStepTest {
       // Holding the monitor keeps the threads from dying before both parts have started.
       synchronized (this) {
         this.fatal = fatal;
-        outbox = Outbox.builder(database, this::send).lease(Duration.ofMillis(20)).pollInterval(Duration.ofMillis(4)).build();
-        inbox = Inbox.builder(database, bus, "orders", "billing").backoff(Backoff.none()).build(String.class, this::handle);
+        outbox =
+            Outbox.builder(database, this::send)
+                .lease(Duration.ofMillis(20))
+                .pollInterval(Duration.ofMillis(4))
+                .build();
+        inbox =
+            Inbox.builder(database, bus, "orders", "billing")
+                .backoff(Backoff.none())
+                .build(String.class, this::handle);
       }
     }
 
@@ -147,7 +159,8 @@ class DeathAtEveryStepTest {
 
     void send(String topic, List<Envelope> envelopes) {
       reach(Step.RELAY_2_NUMBERED);
-      // The later half arrives first, as it can when a broker rejects one request and takes the next.
+      // The later half arrives first, as it can when a broker rejects one request and takes the
+      // next.
       test.bus().send(topic, envelopes.subList(envelopes.size() / 2 + 1, envelopes.size()));
       reach(Step.RELAY_3_SENT_A_PART);
       test.bus().send(topic, envelopes);
@@ -162,20 +175,25 @@ class DeathAtEveryStepTest {
     }
 
     <T> T mortal(Class<T> type, T target, String sql) {
-      InvocationHandler handler = (proxy, method, arguments) -> {
-        String name = method.getName();
-        if (!AFTER_DEATH.contains(name)) {
-          reach(sql.contains("ashlar_outbox_claim") ? Step.RELAY_1_FOUND_WORK : null);
-        }
-        Object result;
-        try {
-          result = method.invoke(target, name.equals("poll") ? new Object[] {Duration.ofMillis(2)} : arguments);
-        } catch (InvocationTargetException e) {
-          throw e.getCause();
-        }
-        return after(name, sql, arguments, result, target);
-      };
-      return type.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {type}, handler));
+      InvocationHandler handler =
+          (proxy, method, arguments) -> {
+            String name = method.getName();
+            if (!AFTER_DEATH.contains(name)) {
+              reach(sql.contains("ashlar_outbox_claim") ? Step.RELAY_1_FOUND_WORK : null);
+            }
+            Object result;
+            try {
+              result =
+                  method.invoke(
+                      target,
+                      name.equals("poll") ? new Object[] {Duration.ofMillis(2)} : arguments);
+            } catch (InvocationTargetException e) {
+              throw e.getCause();
+            }
+            return after(name, sql, arguments, result, target);
+          };
+      return type.cast(
+          Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     Object after(String method, String sql, Object[] arguments, Object result, Object target) {
@@ -193,7 +211,8 @@ class DeathAtEveryStepTest {
           reach(stepOf(sql));
           break;
         case "commit":
-          Step step = target instanceof Subscription ? Step.INBOX_6_COMMITTED_THE_OFFSET : commit.get();
+          Step step =
+              target instanceof Subscription ? Step.INBOX_6_COMMITTED_THE_OFFSET : commit.get();
           commit.remove();
           reach(step);
           break;

@@ -1,7 +1,5 @@
 package io.ashlar.messaging;
 
-import java.io.File;
-import java.util.Objects;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
@@ -14,6 +12,7 @@ import io.ashlar.messaging.schema.Schema;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.testkit.postgres.PostgresServer;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -75,7 +75,8 @@ public final class Fixture implements AfterEachCallback {
 
   public LogBus bus() {
     if (bus == null) {
-      bus = own(LogBus.builder(directory()).durability(Durability.OS_BUFFERED).partitions(2).build());
+      bus =
+          own(LogBus.builder(directory()).durability(Durability.OS_BUFFERED).partitions(2).build());
     }
     return bus;
   }
@@ -116,7 +117,9 @@ public final class Fixture implements AfterEachCallback {
   /** Commits messages to {@code orders}. The key of {@code a1} is {@code a}. */
   public List<UUID> send(Outbox outbox, String... payloads) {
     return transaction(connection ->
-        Stream.of(payloads).map(payload -> outbox.send(connection, "orders", payload.substring(0, 1), payload)).toList());
+        Stream.of(payloads)
+            .map(payload -> outbox.send(connection, "orders", payload.substring(0, 1), payload))
+            .toList());
   }
 
   public <T> T transaction(Database.Work<T> work) {
@@ -128,7 +131,8 @@ public final class Fixture implements AfterEachCallback {
   }
 
   public List<String> column(String sql, Object... parameters) {
-    return transaction(connection -> Sql.query(connection, sql, row -> row.getString(1), parameters));
+    return transaction(
+        connection -> Sql.query(connection, sql, row -> row.getString(1), parameters));
   }
 
   public long number(String sql) {

@@ -1,5 +1,8 @@
 package io.ashlar.messaging;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
@@ -9,25 +12,24 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.process.ChildJvm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.testkit.process.ChildJvm;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Orders flow from a shop through Kafka to a billing service, while both, the broker and the database
- * are killed with {@code kill -9}. A plain consumer in the billing process shows the contrast.
+ * Orders flow from a shop through Kafka to a billing service, while both, the broker and the
+ * database are killed with {@code kill -9}. A plain consumer in the billing process shows the
+ * contrast.
  */
 @Tag("ci")
 class KillTest {
@@ -62,7 +64,8 @@ class KillTest {
       awaitBilled(kill * share);
       test.run("UPDATE quota SET orders = ?", (kill + 1) * share);
       int moment = kill * share + 1 + random.nextInt(share / 2);
-      eventually(() -> assertThat(test.number("SELECT count(*) FROM invoices")).isGreaterThanOrEqualTo(moment));
+      eventually(() ->
+          assertThat(test.number("SELECT count(*) FROM invoices")).isGreaterThanOrEqualTo(moment));
       switch (VICTIMS.charAt(kill % VICTIMS.length())) {
         case 'S' -> {
           shop.kill();
@@ -92,16 +95,26 @@ class KillTest {
 
     System.out.printf(
         "%d orders, %d kills%ninbox: lost %d, done twice %d, duplicates recognized %d%nplain consumer: lost %d, done twice %d%n",
-        ORDERS, KILLS, lost("invoices"), doneTwice("invoices"), duplicates, lost("plain_invoices"), doneTwice("plain_invoices"));
+        ORDERS,
+        KILLS,
+        lost("invoices"),
+        doneTwice("invoices"),
+        duplicates,
+        lost("plain_invoices"),
+        doneTwice("plain_invoices"));
     assertThat(test.number("SELECT count(*) FROM orders")).isEqualTo(ORDERS);
     assertThat(lost("invoices")).isZero();
     assertThat(doneTwice("invoices")).isZero();
-    assertThat(test.column("SELECT id FROM (SELECT id, lag(id) OVER (PARTITION BY id % 50 ORDER BY seq) AS before FROM invoices) i WHERE before > id"))
-        .as("out of order").isEmpty();
+    assertThat(
+            test.column(
+                "SELECT id FROM (SELECT id, lag(id) OVER (PARTITION BY id % 50 ORDER BY seq) AS before FROM invoices) i WHERE before > id"))
+        .as("out of order")
+        .isEmpty();
   }
 
   private void awaitBilled(int orders) {
-    eventually(() -> assertThat(test.number("SELECT count(DISTINCT id) FROM invoices")).isEqualTo(orders));
+    eventually(
+        () -> assertThat(test.number("SELECT count(DISTINCT id) FROM invoices")).isEqualTo(orders));
   }
 
   private long lost(String table) {
@@ -113,11 +126,12 @@ class KillTest {
   }
 
   private ChildJvm start(Class<?> service) {
-    return test.own(ChildJvm.builder(service)
-        .jvmArguments("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
-        .arguments(test.database().getJdbcUrl(), KafkaServer.shared().bootstrapServers(), topic)
-        .timeLimit(Duration.ofMinutes(30))
-        .start());
+    return test.own(
+        ChildJvm.builder(service)
+            .jvmArguments("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+            .arguments(test.database().getJdbcUrl(), KafkaServer.shared().bootstrapServers(), topic)
+            .timeLimit(Duration.ofMinutes(30))
+            .start());
   }
 
   private void finish(ChildJvm billing) {
@@ -141,15 +155,24 @@ class KillTest {
   static final class Shop {
     public static void main(String[] arguments) {
       Database database = connect(arguments[0]);
-      Outbox outbox = Outbox.builder(database.source(), KafkaBus.builder(arguments[1]).build()).lease(Duration.ofSeconds(1)).build();
-      String place = "INSERT INTO orders SELECT coalesce(max(id), 0) + 1 FROM orders"
-          + " HAVING coalesce(max(id), 0) < (TABLE quota) RETURNING id";
+      Outbox outbox =
+          Outbox.builder(database.source(), KafkaBus.builder(arguments[1]).build())
+              .lease(Duration.ofSeconds(1))
+              .build();
+      String place =
+          "INSERT INTO orders SELECT coalesce(max(id), 0) + 1 FROM orders"
+              + " HAVING coalesce(max(id), 0) < (TABLE quota) RETURNING id";
       while (true) {
         try {
-          boolean isPlaced = database.transaction("place an order", connection ->
-              Sql.first(connection, place, row -> row.getInt(1))
-                  .map(id -> outbox.send(connection, arguments[2], "customer-" + id % 50, id.toString()))
-                  .isPresent());
+          boolean isPlaced =
+              database.transaction(
+                  "place an order",
+                  connection ->
+                      Sql.first(connection, place, row -> row.getInt(1))
+                          .map(id ->
+                              outbox.send(
+                                  connection, arguments[2], "customer-" + id % 50, id.toString()))
+                          .isPresent());
           pause(isPlaced ? 2 : 50);
         } catch (MessagingException databaseIsDown) {
           pause(50);
@@ -163,12 +186,28 @@ class KillTest {
     public static void main(String[] arguments) {
       Database database = connect(arguments[0]);
       // Static membership: the successor need not wait until the killed member's session expires.
-      KafkaBus bus = KafkaBus.builder(arguments[1]).property("group.instance.id", "billing").build();
-      Inbox inbox = Inbox.builder(database.source(), bus, arguments[2], "billing").build(String.class,
-          (connection, order) -> Sql.update(connection, "INSERT INTO invoices (id) VALUES (?::int)", order.payload()));
+      KafkaBus bus =
+          KafkaBus.builder(arguments[1]).property("group.instance.id", "billing").build();
+      Inbox inbox =
+          Inbox.builder(database.source(), bus, arguments[2], "billing")
+              .build(
+                  String.class,
+                  (connection, order) ->
+                      Sql.update(
+                          connection,
+                          "INSERT INTO invoices (id) VALUES (?::int)",
+                          order.payload()));
 
-      Map<String, Object> settings = Map.of("bootstrap.servers", arguments[1], "group.id", "plain",
-          "group.instance.id", "plain", "auto.offset.reset", "earliest");
+      Map<String, Object> settings =
+          Map.of(
+              "bootstrap.servers",
+              arguments[1],
+              "group.id",
+              "plain",
+              "group.instance.id",
+              "plain",
+              "auto.offset.reset",
+              "earliest");
       var plain = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
       plain.subscribe(List.of(arguments[2]));
       while (true) {
@@ -180,7 +219,11 @@ class KillTest {
     private static void billPlainly(Database database, ConsumerRecord<String, String> order) {
       while (true) {
         try {
-          database.call("bill", connection -> Sql.update(connection, "INSERT INTO plain_invoices VALUES (?::int)", order.value()));
+          database.call(
+              "bill",
+              connection ->
+                  Sql.update(
+                      connection, "INSERT INTO plain_invoices VALUES (?::int)", order.value()));
           return;
         } catch (MessagingException databaseIsDown) {
           pause(50);

@@ -1,6 +1,10 @@
 package io.ashlar.messaging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.kafka.KafkaBus;
@@ -20,12 +24,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.conventions.MarkdownSnippets;
-import io.ashlar.testkit.process.ChildJvm;
 
-/** Runs the classes of this build with the clients of Spring Boot 3.5: Kafka 3.9, Lettuce 6, Jackson 2. */
+/**
+ * Runs the classes of this build with the clients of Spring Boot 3.5: Kafka 3.9, Lettuce 6, Jackson
+ * 2.
+ */
 @Tag("ci")
 class OlderLibrariesTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -33,19 +36,33 @@ class OlderLibrariesTest {
   @Test
   void orderPassesKafkaAndBecomesATask() throws Exception {
     List<String> classPath = new ArrayList<>();
-    classPath.add(MarkdownSnippets.moduleDirectory().resolve("target/older-libraries") + File.separator + "*");
+    classPath.add(
+        MarkdownSnippets.moduleDirectory().resolve("target/older-libraries")
+            + File.separator
+            + "*");
     Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-        .filter(entry -> !entry.replace('\\', '/').matches(".*(org/apache/kafka|io/lettuce|tools/jackson|cronutils|micrometer).*"))
+        .filter(entry ->
+            !entry
+                .replace('\\', '/')
+                .matches(".*(org/apache/kafka|io/lettuce|tools/jackson|cronutils|micrometer).*"))
         .forEach(classPath::add);
 
-    Process child = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-            "-cp", String.join(File.pathSeparator, classPath), Service.class.getName(), test.database().getJdbcUrl(),
-            KafkaServer.shared().bootstrapServers(), test.own(RedisServer.startOrSkip()).uri())
-        .redirectErrorStream(true).start();
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                String.join(File.pathSeparator, classPath),
+                Service.class.getName(),
+                test.database().getJdbcUrl(),
+                KafkaServer.shared().bootstrapServers(),
+                test.own(RedisServer.startOrSkip()).uri())
+            .redirectErrorStream(true)
+            .start();
     test.own(child::destroyForcibly);
 
-    assertThat(new String(child.getInputStream().readAllBytes(), UTF_8)).contains("Order[cents=5] on Kafka 3.9", "and Lettuce 6.");
+    assertThat(new String(child.getInputStream().readAllBytes(), UTF_8))
+        .contains("Order[cents=5] on Kafka 3.9", "and Lettuce 6.");
     assertThat(child.waitFor()).isZero();
   }
 
@@ -59,15 +76,28 @@ class OlderLibrariesTest {
       try (RedisClient redis = RedisClient.create(arguments[2]);
           Bus bus = KafkaBus.builder(arguments[1]).build();
           Outbox outbox = Outbox.builder(pool, bus).build();
-          TaskQueue<Order> queue = TaskQueue.builder(redis, "older", Order.class).outbox(outbox).build(task -> done.complete(task.payload()));
-          Inbox inbox = Inbox.builder(pool, bus, "older", "older").build(Order.class,
-              (connection, message) -> queue.submit(connection, message.payload(), TaskOptions.ofDefaults()))) {
+          TaskQueue<Order> queue =
+              TaskQueue.builder(redis, "older", Order.class)
+                  .outbox(outbox)
+                  .build(task -> done.complete(task.payload()));
+          Inbox inbox =
+              Inbox.builder(pool, bus, "older", "older")
+                  .build(
+                      Order.class,
+                      (connection, message) ->
+                          queue.submit(connection, message.payload(), TaskOptions.ofDefaults()))) {
         bus.createTopic("older", 1);
         bus.maxMessageBytes("older");
-        new Database(pool).transaction("send", connection -> outbox.send(connection, "older", "a", new Order(5)));
+        new Database(pool)
+            .transaction("send", connection -> outbox.send(connection, "older", "a", new Order(5)));
         System.out.println(
-            done.get(2, TimeUnit.MINUTES) + " on Kafka " + org.apache.kafka.common.utils.AppInfoParser.getVersion()
-                + " and Lettuce " + RedisClient.class.getPackage().getImplementationVersion() + ", lag " + inbox.lag());
+            done.get(2, TimeUnit.MINUTES)
+                + " on Kafka "
+                + org.apache.kafka.common.utils.AppInfoParser.getVersion()
+                + " and Lettuce "
+                + RedisClient.class.getPackage().getImplementationVersion()
+                + ", lag "
+                + inbox.lag());
       }
     }
   }

@@ -1,5 +1,8 @@
 package io.ashlar.messaging;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.inbox.DeadLetter;
@@ -26,8 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** The examples of the README, on a real PostgreSQL, Kafka and Redis. */
 class ReadmeExampleTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -35,7 +37,8 @@ class ReadmeExampleTest {
   @Test
   void committedOrderIsBilledOnce() throws SQLException {
     HikariDataSource dataSource = test.database();
-    test.run("CREATE TABLE orders (id text, cents bigint); CREATE TABLE invoices (id text, cents bigint)");
+    test.run(
+        "CREATE TABLE orders (id text, cents bigint); CREATE TABLE invoices (id text, cents bigint)");
     String servers = KafkaServer.shared().bootstrapServers();
 
     // snippet: outbox and inbox
@@ -63,18 +66,26 @@ class ReadmeExampleTest {
     // end
 
     List.of(bus, outbox, inbox).forEach(test::own);
-    eventually(() -> assertThat(test.column("SELECT id || cents FROM invoices")).containsExactly("order-174999"));
+    eventually(() ->
+        assertThat(test.column("SELECT id || cents FROM invoices"))
+            .containsExactly("order-174999"));
   }
 
   @Test
   void parkedKeyIsRepaired() {
     AtomicBoolean hasBug = new AtomicBoolean(true);
-    Inbox inbox = test.own(test.inbox().maxAttempts(3).build(String.class, (connection, message) -> {
-      if (hasBug.get() && message.payload().equals("ann pays")) {
-        throw new IllegalStateException("unknown currency");
-      }
-      Fixture.record(connection, message);
-    }));
+    Inbox inbox =
+        test.own(
+            test.inbox()
+                .maxAttempts(3)
+                .build(
+                    String.class,
+                    (connection, message) -> {
+                      if (hasBug.get() && message.payload().equals("ann pays")) {
+                        throw new IllegalStateException("unknown currency");
+                      }
+                      Fixture.record(connection, message);
+                    }));
     test.send(test.outbox(test.bus()), "ann pays", "ann cancels", "bob pays");
     eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 1, 2, 0)));
     eventually(() -> assertThat(test.effects()).containsExactly("bob pays"));
@@ -87,7 +98,8 @@ class ReadmeExampleTest {
     }
     // end
 
-    eventually(() -> assertThat(test.effects()).containsExactly("bob pays", "ann pays", "ann cancels"));
+    eventually(
+        () -> assertThat(test.effects()).containsExactly("bob pays", "ann pays", "ann cancels"));
   }
 
   @Test
@@ -121,7 +133,8 @@ class ReadmeExampleTest {
     assertThat(mails.state("remind-17")).isEqualTo(TaskState.DELAYED);
   }
 
-  private static void update(Connection connection, String sql, Object... values) throws SQLException {
+  private static void update(Connection connection, String sql, Object... values)
+      throws SQLException {
     Sql.update(connection, sql, values);
   }
 }

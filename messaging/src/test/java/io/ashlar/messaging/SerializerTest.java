@@ -1,13 +1,15 @@
 package io.ashlar.messaging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.resilience.Outcome;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class SerializerTest {
   record Order(String id, BigDecimal total, List<String> items, int addedLater) {}
 
@@ -15,27 +17,37 @@ class SerializerTest {
 
   @Test
   void bothVersionsOfJacksonReadEachOthersBytesAndThoseOfOtherReleases() {
-    byte[] otherRelease = "{\"id\":\"a\",\"total\":10.10,\"items\":[],\"unknown\":1}".getBytes(UTF_8);
+    byte[] otherRelease =
+        "{\"id\":\"a\",\"total\":10.10,\"items\":[],\"unknown\":1}".getBytes(UTF_8);
     List<Serializer> versions = List.of(Jackson.two(), Jackson.three(), Serializer.json());
 
     for (Serializer reader : versions) {
       assertThat(reader.deserialize(otherRelease, Order.class)).isEqualTo(ORDER);
-      versions.forEach(writer -> assertThat(reader.deserialize(writer.serialize(ORDER), Order.class)).isEqualTo(ORDER));
+      versions.forEach(writer ->
+          assertThat(reader.deserialize(writer.serialize(ORDER), Order.class)).isEqualTo(ORDER));
       for (String invalid : List.of("", "null", "{} {}", "[")) {
-        assertThatThrownBy(() -> reader.deserialize(invalid.getBytes(UTF_8), Order.class)).isInstanceOf(InvalidMessageException.class);
+        assertThatThrownBy(() -> reader.deserialize(invalid.getBytes(UTF_8), Order.class))
+            .isInstanceOf(InvalidMessageException.class);
       }
     }
   }
 
   @Test
   void withoutJacksonOnlyStringsAndBytesPass() {
-    Serializer serializer = Jackson.firstOf(List.of(() -> { throw new NoClassDefFoundError(); }));
+    Serializer serializer =
+        Jackson.firstOf(
+            List.of(() -> {
+              throw new NoClassDefFoundError();
+            }));
 
     assertThat(serializer.deserialize(serializer.serialize("ü"), String.class)).isEqualTo("ü");
-    assertThat(serializer.deserialize(serializer.serialize(new byte[] {1}), byte[].class)).containsExactly(1);
-    assertThatThrownBy(() -> serializer.serialize(ORDER)).hasMessageContaining("add jackson-databind")
+    assertThat(serializer.deserialize(serializer.serialize(new byte[] {1}), byte[].class))
+        .containsExactly(1);
+    assertThatThrownBy(() -> serializer.serialize(ORDER))
+        .hasMessageContaining("add jackson-databind")
         .satisfies(failure -> assertThat(Outcome.of(failure)).isEqualTo(Outcome.NONE));
-    assertThatThrownBy(() -> serializer.deserialize(new byte[0], Order.class)).hasMessageContaining("add jackson-databind");
+    assertThatThrownBy(() -> serializer.deserialize(new byte[0], Order.class))
+        .hasMessageContaining("add jackson-databind");
   }
 
   @Test

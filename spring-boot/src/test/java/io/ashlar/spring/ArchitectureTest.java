@@ -11,6 +11,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar..",
         "io.micrometer.core..",
         "jakarta.servlet..",
+        "javax.sql",
         "org.aopalliance..",
         "org.slf4j..",
         "org.springframework..");

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.messaging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
@@ -18,15 +20,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Committed messages on their way to a handler that only counts. Both contenders use Ashlar's relay,
- * and differ in how the consumer recognizes duplicates.
+ * Committed messages on their way to a handler that only counts. Both contenders use Ashlar's
+ * relay, and differ in how the consumer recognizes duplicates.
  */
 public abstract class Backlog implements Workload {
   private static final int WARM_UP = 30_000;
@@ -83,7 +84,8 @@ public abstract class Backlog implements Workload {
   public static final class ThroughInbox extends Backlog {
     @Override
     AutoCloseable consume(DataSource pool, Bus bus) {
-      return Inbox.builder(pool, bus, topic, topic).build(String.class, (connection, message) -> handled.add(1));
+      return Inbox.builder(pool, bus, topic, topic)
+          .build(String.class, (connection, message) -> handled.add(1));
     }
   }
 
@@ -92,29 +94,46 @@ public abstract class Backlog implements Workload {
     @Override
     AutoCloseable consume(DataSource pool, Bus bus) {
       Map<String, Object> settings =
-          Map.of("bootstrap.servers", Servers.kafka(), "group.id", topic, "auto.offset.reset", "earliest", "enable.auto.commit", false);
-      var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+          Map.of(
+              "bootstrap.servers",
+              Servers.kafka(),
+              "group.id",
+              topic,
+              "auto.offset.reset",
+              "earliest",
+              "enable.auto.commit",
+              false);
+      var consumer =
+          new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
       consumer.subscribe(List.of(topic));
-      Crew member = new Crew(1, () -> {
-        ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
-        if (!records.isEmpty()) {
-          handle(pool, records);
-          consumer.commitAsync();
-        }
-        return true;
-      });
+      Crew member =
+          new Crew(
+              1,
+              () -> {
+                ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
+                if (!records.isEmpty()) {
+                  handle(pool, records);
+                  consumer.commitAsync();
+                }
+                return true;
+              });
       return () -> {
         member.stop();
         consumer.close();
       };
     }
 
-    private void handle(DataSource pool, ConsumerRecords<String, String> records) throws SQLException {
+    private void handle(DataSource pool, ConsumerRecords<String, String> records)
+        throws SQLException {
       try (Connection connection = pool.getConnection();
-          PreparedStatement insert = connection.prepareStatement("INSERT INTO handled VALUES (?) ON CONFLICT DO NOTHING")) {
+          PreparedStatement insert =
+              connection.prepareStatement(
+                  "INSERT INTO handled VALUES (?) ON CONFLICT DO NOTHING")) {
         connection.setAutoCommit(false);
         for (ConsumerRecord<String, String> record : records) {
-          insert.setObject(1, UUID.fromString(new String(record.headers().lastHeader(Envelope.ID).value(), UTF_8)));
+          insert.setObject(
+              1,
+              UUID.fromString(new String(record.headers().lastHeader(Envelope.ID).value(), UTF_8)));
           insert.addBatch();
         }
         handled.add(IntStream.of(insert.executeBatch()).sum());

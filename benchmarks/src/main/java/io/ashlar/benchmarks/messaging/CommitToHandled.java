@@ -45,7 +45,10 @@ public final class CommitToHandled implements Workload {
       bus.createTopic(topic, 4);
       Inbox inbox =
           Inbox.builder(pool, observed(Bus.class, bus), topic, topic)
-              .build(String.class, (connection, message) -> uncommitted.add(Long.valueOf(message.headers().get(DUE))));
+              .build(
+                  String.class,
+                  (connection, message) ->
+                      uncommitted.add(Long.valueOf(message.headers().get(DUE))));
       try (Outbox outbox = Outbox.builder(pool, bus).build()) {
         write(pool, outbox, WARM_UP, WARM_UP_RATE);
         latencies.reset();
@@ -54,7 +57,11 @@ public final class CommitToHandled implements Workload {
         inbox.close();
       }
     }
-    return Map.of("p50", latencies.getValueAtPercentile(50) / 1e6, "p99", latencies.getValueAtPercentile(99) / 1e6);
+    return Map.of(
+        "p50",
+        latencies.getValueAtPercentile(50) / 1e6,
+        "p99",
+        latencies.getValueAtPercentile(99) / 1e6);
   }
 
   private void write(DataSource pool, Outbox outbox, int messages, int rate) throws Exception {
@@ -74,17 +81,23 @@ public final class CommitToHandled implements Workload {
     handled.await(total);
   }
 
-  /** Stops the clock when the inbox commits to the bus, which follows its commit to the database. */
+  /**
+   * Stops the clock when the inbox commits to the bus, which follows its commit to the database.
+   */
   private <T> T observed(Class<T> type, T target) {
-    InvocationHandler observer = (proxy, method, arguments) -> {
-      if (method.getName().equals("commit")) {
-        uncommitted.forEach(due -> latencies.recordValue(System.nanoTime() - due));
-        handled.add(uncommitted.size());
-        uncommitted.clear();
-      }
-      Object result = method.invoke(target, arguments);
-      return result instanceof Subscription subscription ? observed(Subscription.class, subscription) : result;
-    };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, observer));
+    InvocationHandler observer =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("commit")) {
+            uncommitted.forEach(due -> latencies.recordValue(System.nanoTime() - due));
+            handled.add(uncommitted.size());
+            uncommitted.clear();
+          }
+          Object result = method.invoke(target, arguments);
+          return result instanceof Subscription subscription
+              ? observed(Subscription.class, subscription)
+              : result;
+        };
+    return type.cast(
+        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, observer));
   }
 }

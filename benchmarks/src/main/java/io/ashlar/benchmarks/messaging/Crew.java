@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+
 /** Threads that repeat a step until it returns false or the crew is closed. */
 final class Crew {
   private final List<Future<?>> members = new ArrayList<>();
@@ -15,13 +16,14 @@ final class Crew {
   Crew(int threads, Callable<Boolean> step) {
     ExecutorService executor = Executors.newFixedThreadPool(threads);
     for (int i = 0; i < threads; i++) {
-      members.add(executor.submit(() -> {
-        boolean goesOn = true;
-        while (goesOn && !isStopped) {
-          goesOn = step.call();
-        }
-        return true;
-      }));
+      members.add(
+          executor.submit(() -> {
+            boolean goesOn = true;
+            while (goesOn && !isStopped) {
+              goesOn = step.call();
+            }
+            return true;
+          }));
     }
     executor.shutdown();
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+
 /** Counts finished operations, and times those after a warm-up. Thread-safe. */
 final class Progress {
   private final AtomicLong count = new AtomicLong();
@@ -21,7 +22,8 @@ final class Progress {
     long start = System.nanoTime();
     while (count() < operations) {
       if (System.nanoTime() - start > TimeUnit.MINUTES.toNanos(1)) {
-        throw new IllegalStateException("only " + count() + " of " + operations + " operations finished");
+        throw new IllegalStateException(
+            "only " + count() + " of " + operations + " operations finished");
       }
       Thread.sleep(2);
     }

@@ -1,5 +1,9 @@
 package io.ashlar.benchmarks.messaging;
 
+import com.github.kagkarlsson.scheduler.Scheduler;
+import com.github.kagkarlsson.scheduler.task.TaskInstance;
+import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
+import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -8,10 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import com.github.kagkarlsson.scheduler.Scheduler;
-import com.github.kagkarlsson.scheduler.task.TaskInstance;
-import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
-import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 
 /** db-scheduler with the polling strategy that its documentation recommends for throughput. */
 public final class ScheduledInPostgres extends ShortTasks {
@@ -30,9 +30,11 @@ public final class ScheduledInPostgres extends ShortTasks {
 
   @Override
   public Map<String, Double> run() throws Exception {
-    OneTimeTask<String> task = Tasks.oneTime("bench", String.class).execute((instance, context) -> done.add(1));
+    OneTimeTask<String> task =
+        Tasks.oneTime("bench", String.class).execute((instance, context) -> done.add(1));
     try (HikariDataSource pool = Tables.create(TABLE)) {
-      Scheduler scheduler = Scheduler.create(pool, task).threads(WORKERS).pollUsingLockAndFetch(4.0, 20.0).build();
+      Scheduler scheduler =
+          Scheduler.create(pool, task).threads(WORKERS).pollUsingLockAndFetch(4.0, 20.0).build();
       List<TaskInstance<?>> instances = new ArrayList<>();
       IntStream.range(0, TASKS).forEach(i -> instances.add(task.instance("task-" + i, PAYLOAD)));
       scheduler.scheduleBatch(instances, Instant.now());

@@ -5,6 +5,7 @@ import io.ashlar.messaging.task.TaskQueueBuilder;
 import io.lettuce.core.RedisClient;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+
 /** Workers that empty a queue of tasks that only count. The first third is the warm-up. */
 public abstract class ShortTasks implements Workload {
   static final int WORKERS = 8;
@@ -24,7 +25,8 @@ public abstract class ShortTasks implements Workload {
     public Map<String, Double> run() throws Exception {
       try (RedisClient redis = RedisClient.create(Servers.redis())) {
         redis.connect().sync().flushall();
-        TaskQueueBuilder<String> builder = TaskQueue.builder(redis, "bench", String.class).concurrency(WORKERS);
+        TaskQueueBuilder<String> builder =
+            TaskQueue.builder(redis, "bench", String.class).concurrency(WORKERS);
         try (TaskQueue<String> client = builder.buildWithoutWorkers()) {
           AtomicInteger left = new AtomicInteger(TASKS);
           new Crew(64, () -> left.getAndDecrement() > 0 && client.submit(PAYLOAD).isNew()).join();

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.messaging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.benchmarks.fork.TemporaryFolder;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
@@ -13,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -34,22 +35,29 @@ public abstract class Streaming implements Workload {
   final byte[] payload = PAYLOAD.getBytes(UTF_8);
   final List<String> keys = IntStream.range(0, BATCH).mapToObj(i -> "order-" + i).toList();
 
-  final Map<String, Double> measure(Runnable sendBatch, Callable<Integer> receive) throws Exception {
+  final Map<String, Double> measure(Runnable sendBatch, Callable<Integer> receive)
+      throws Exception {
     Progress sent = new Progress();
     Progress received = new Progress();
     Semaphore room = new Semaphore(MAX_IN_FLIGHT);
-    Crew sender = new Crew(1, () -> {
-      room.acquire(BATCH);
-      sendBatch.run();
-      sent.add(BATCH);
-      return true;
-    });
-    Crew receiver = new Crew(1, () -> {
-      int count = receive.call();
-      room.release(count);
-      received.add(count);
-      return true;
-    });
+    Crew sender =
+        new Crew(
+            1,
+            () -> {
+              room.acquire(BATCH);
+              sendBatch.run();
+              sent.add(BATCH);
+              return true;
+            });
+    Crew receiver =
+        new Crew(
+            1,
+            () -> {
+              int count = receive.call();
+              room.release(count);
+              received.add(count);
+              return true;
+            });
     Map<String, Double> rate = received.rateIn(Duration.ofSeconds(4), Duration.ofSeconds(2));
     sender.stop();
     received.await(sent.count());
@@ -65,7 +73,9 @@ public abstract class Streaming implements Workload {
           Bus bus = LogBus.builder(folder.path()).durability(Durability.OS_BUFFERED).build();
           Subscription subscription = bus.subscribe(topic, topic)) {
         return measure(
-            () -> bus.send(topic, keys.stream().map(key -> new Envelope(key, Map.of(), payload)).toList()),
+            () ->
+                bus.send(
+                    topic, keys.stream().map(key -> new Envelope(key, Map.of(), payload)).toList()),
             () -> {
               int count = subscription.poll(Duration.ofMillis(100)).size();
               subscription.commit();
@@ -80,16 +90,27 @@ public abstract class Streaming implements Workload {
     @Override
     public Map<String, Double> run() throws Exception {
       Map<String, Object> servers = Map.of("bootstrap.servers", Servers.kafka());
-      Map<String, Object> group = Map.of("bootstrap.servers", Servers.kafka(), "group.id", topic, "auto.offset.reset", "earliest");
-      try (var producer = new KafkaProducer<>(servers, new StringSerializer(), new ByteArraySerializer());
-          var consumer = new KafkaConsumer<>(group, new StringDeserializer(), new ByteArrayDeserializer());
+      Map<String, Object> group =
+          Map.of(
+              "bootstrap.servers",
+              Servers.kafka(),
+              "group.id",
+              topic,
+              "auto.offset.reset",
+              "earliest");
+      try (var producer =
+              new KafkaProducer<>(servers, new StringSerializer(), new ByteArraySerializer());
+          var consumer =
+              new KafkaConsumer<>(group, new StringDeserializer(), new ByteArrayDeserializer());
           Admin admin = Admin.create(servers)) {
         consumer.subscribe(List.of(topic));
-        Map<String, Double> rate = measure(
-            () -> keys.forEach(key -> {
-              var unused = producer.send(new ProducerRecord<>(topic, key, payload));
-            }),
-            () -> consumer.poll(Duration.ofMillis(100)).count());
+        Map<String, Double> rate =
+            measure(
+                () ->
+                    keys.forEach(key -> {
+                      var unused = producer.send(new ProducerRecord<>(topic, key, payload));
+                    }),
+                () -> consumer.poll(Duration.ofMillis(100)).count());
         admin.deleteTopics(List.of(topic)).all().get(); // before its pages are written to the disk
         return rate;
       }

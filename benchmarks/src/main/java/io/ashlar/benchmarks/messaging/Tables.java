@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
+
 /** The database of a fork: a pool on a schema that begins empty. */
 final class Tables {
   private Tables() {}

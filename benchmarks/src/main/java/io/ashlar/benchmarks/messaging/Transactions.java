@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+
 /** What the outbox costs a writer whose own work is a single insert. No relay runs. */
 public abstract class Transactions implements Workload {
   private static final int THREADS = 8;
@@ -34,15 +35,19 @@ public abstract class Transactions implements Workload {
 
   @Override
   public Map<String, Double> run() throws Exception {
-    try (HikariDataSource pool = Tables.create("CREATE TABLE orders (id uuid PRIMARY KEY, content text)")) {
+    try (HikariDataSource pool =
+        Tables.create("CREATE TABLE orders (id uuid PRIMARY KEY, content text)")) {
       Schema.install(pool);
       try (Outbox outbox = Outbox.builder(pool, (topic, envelopes) -> {}).withoutRelay().build()) {
         Progress committed = new Progress();
-        Crew writers = new Crew(THREADS, () -> {
-          placeOrder(pool, outbox);
-          committed.add(1);
-          return true;
-        });
+        Crew writers =
+            new Crew(
+                THREADS,
+                () -> {
+                  placeOrder(pool, outbox);
+                  committed.add(1);
+                  return true;
+                });
         Map<String, Double> rate = committed.rateIn(Duration.ofSeconds(3), Duration.ofSeconds(2));
         writers.stop();
         if (Tables.count(pool, "ashlar_outbox") != messages() * Tables.count(pool, "orders")) {
@@ -55,7 +60,8 @@ public abstract class Transactions implements Workload {
 
   private void placeOrder(DataSource pool, Outbox outbox) throws SQLException {
     try (Connection connection = pool.getConnection();
-        PreparedStatement insert = connection.prepareStatement("INSERT INTO orders VALUES (?, ?)")) {
+        PreparedStatement insert =
+            connection.prepareStatement("INSERT INTO orders VALUES (?, ?)")) {
       connection.setAutoCommit(false);
       UUID id = UUID.randomUUID();
       insert.setObject(1, id);

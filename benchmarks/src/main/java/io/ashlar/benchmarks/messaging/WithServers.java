@@ -1,12 +1,12 @@
 package io.ashlar.benchmarks.messaging;
 
-import io.ashlar.benchmarks.jmh.CountCase;
-import java.util.List;
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Measurement;
 import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Round;
 import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.jmh.CountCase;
+import java.util.List;
 
 /** A case whose forks are told the addresses of the {@link Servers}. */
 record WithServers(CountCase work) implements Case {

@@ -5,6 +5,7 @@ import io.ashlar.benchmarks.fork.Conformance;
 import io.ashlar.benchmarks.fork.Counting;
 import java.io.IOException;
 import java.util.Map;
+
 /** One measurement in a fork. It fails unless all of its work was done, and done once. */
 public interface Workload {
   /** The metric of most cases, in operations a second. */

@@ -1,9 +1,11 @@
 package io.ashlar.messaging.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.InvalidMessageException;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import static java.util.Objects.requireNonNull;
+
 /** Checks of arguments, with messages that name the value and its range. */
 public final class Checks {
   private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[a-zA-Z0-9._-]{1,249}");
@@ -36,7 +38,8 @@ public final class Checks {
 
   public static long range(String what, long value, long min, long max) {
     if (value < min || value > max) {
-      throw new IllegalArgumentException(what + "=" + value + ", must be from " + min + " to " + max);
+      throw new IllegalArgumentException(
+          what + "=" + value + ", must be from " + min + " to " + max);
     }
     return value;
   }
@@ -52,7 +55,12 @@ public final class Checks {
   public static void size(String topic, long bytes, int maxBytes) {
     if (bytes > maxBytes) {
       throw new InvalidMessageException(
-          "a message of " + bytes + " bytes exceeds the maximum of " + maxBytes + " for " + topic
+          "a message of "
+              + bytes
+              + " bytes exceeds the maximum of "
+              + maxBytes
+              + " for "
+              + topic
               + ": store the content elsewhere and send a reference, or raise the limit",
           null);
     }

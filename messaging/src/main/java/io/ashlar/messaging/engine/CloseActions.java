@@ -2,6 +2,7 @@ package io.ashlar.messaging.engine;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+
 /** Actions that run once, when their owner has closed. Thread-safe. */
 public final class CloseActions {
   private final Queue<Runnable> actions = new ConcurrentLinkedQueue<>();

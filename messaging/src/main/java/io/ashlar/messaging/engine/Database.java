@@ -1,5 +1,7 @@
 package io.ashlar.messaging.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.MessagingException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -7,7 +9,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
+
 /** Runs work on connections of a data source, whether or not these auto-commit. */
 public record Database(DataSource source) {
   /** The version of the schema that this code reads and writes. */
@@ -37,21 +39,23 @@ public record Database(DataSource source) {
 
   /** Runs statements in one transaction. */
   public <T> T transaction(String action, Work<T> work) {
-    return call(action, connection -> {
-      if (!connection.getAutoCommit()) {
-        return work.run(connection);
-      }
-      connection.setAutoCommit(false);
-      try {
-        return commit(connection, work);
-      } finally {
-        try {
-          connection.setAutoCommit(true);
-        } catch (SQLException broken) {
-          // The pool discards the connection.
-        }
-      }
-    });
+    return call(
+        action,
+        connection -> {
+          if (!connection.getAutoCommit()) {
+            return work.run(connection);
+          }
+          connection.setAutoCommit(false);
+          try {
+            return commit(connection, work);
+          } finally {
+            try {
+              connection.setAutoCommit(true);
+            } catch (SQLException broken) {
+              // The pool discards the connection.
+            }
+          }
+        });
   }
 
   private static <T> T commit(Connection connection, Work<T> work) throws Exception {
@@ -90,12 +94,20 @@ public record Database(DataSource source) {
     if (version == 0) {
       throw new IllegalStateException(
           "the database lacks the tables of Ashlar: call Schema.install(dataSource), or add"
-              + " io/ashlar/messaging/schema/" + part + "-1.sql from the jar to your migrations");
+              + " io/ashlar/messaging/schema/"
+              + part
+              + "-1.sql from the jar to your migrations");
     }
     if (version > VERSION) {
       throw new IllegalStateException(
-          "the schema \"" + part + "\" has version " + version + ", but this release of Ashlar"
-              + " knows only version " + VERSION + ": upgrade the application");
+          "the schema \""
+              + part
+              + "\" has version "
+              + version
+              + ", but this release of Ashlar"
+              + " knows only version "
+              + VERSION
+              + ": upgrade the application");
     }
   }
 
@@ -111,28 +123,29 @@ public record Database(DataSource source) {
 
   /** Returns a view of a connection for user code, which cannot end the transaction through it. */
   public static Connection lend(Connection connection) {
-    InvocationHandler guard = (proxy, method, arguments) -> {
-      String name = method.getName();
-      if (name.equals("close")) {
-        return null;
-      }
-      if (name.equals("equals")) {
-        return proxy == arguments[0];
-      }
-      boolean endsTransaction =
-          arguments == null
-              ? name.equals("commit") || name.equals("rollback")
-              : name.equals("setAutoCommit") && (Boolean) arguments[0];
-      if (endsTransaction) {
-        throw new IllegalStateException(
-            "a handler must not call " + name + ": return to commit, or throw to roll back");
-      }
-      try {
-        return method.invoke(connection, arguments);
-      } catch (InvocationTargetException e) {
-        throw e.getCause();
-      }
-    };
+    InvocationHandler guard =
+        (proxy, method, arguments) -> {
+          String name = method.getName();
+          if (name.equals("close")) {
+            return null;
+          }
+          if (name.equals("equals")) {
+            return proxy == arguments[0];
+          }
+          boolean endsTransaction =
+              arguments == null
+                  ? name.equals("commit") || name.equals("rollback")
+                  : name.equals("setAutoCommit") && (Boolean) arguments[0];
+          if (endsTransaction) {
+            throw new IllegalStateException(
+                "a handler must not call " + name + ": return to commit, or throw to roll back");
+          }
+          try {
+            return method.invoke(connection, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
     return (Connection)
         Proxy.newProxyInstance(
             Database.class.getClassLoader(), new Class<?>[] {Connection.class}, guard);

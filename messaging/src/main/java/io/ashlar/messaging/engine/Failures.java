@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Descriptions of exceptions, and calls of user code that must not disturb its caller. */
 public final class Failures {
   private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
@@ -23,11 +24,13 @@ public final class Failures {
   public static String describe(Throwable failure) {
     StringBuilder text = new StringBuilder();
     try {
-      causes(failure).map(Throwable::toString).forEach(cause -> {
-        if (text.indexOf(cause) < 0) {
-          text.append(text.isEmpty() ? "" : "; caused by ").append(cause);
-        }
-      });
+      causes(failure)
+          .map(Throwable::toString)
+          .forEach(cause -> {
+            if (text.indexOf(cause) < 0) {
+              text.append(text.isEmpty() ? "" : "; caused by ").append(cause);
+            }
+          });
     } catch (RuntimeException brokenMessage) {
       text.append(failure.getClass().getName());
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * A thread that repeats a step until it is stopped. A step that throws is repeated with back-off.
  * The thread is no daemon, so a service whose {@code main} returns keeps working.
@@ -35,7 +36,9 @@ public final class Loop {
     thread = newThread(name, () -> repeat(step));
   }
 
-  /** Creates a thread that inherits neither the thread-locals nor the daemon flag of its creator. */
+  /**
+   * Creates a thread that inherits neither the thread-locals nor the daemon flag of its creator.
+   */
   public static Thread newThread(String name, Runnable work) {
     Thread created = new Thread(null, work, "ashlar " + name, 0, false);
     created.setDaemon(false);
@@ -97,8 +100,12 @@ public final class Loop {
     if (!join(loops, maxWait)) {
       loops.forEach(loop -> loop.thread.interrupt());
       if (!join(loops, WAIT_AFTER_INTERRUPT)) {
-        LOG.warn("{} ignores interrupts and keeps running", loops.stream()
-            .filter(loop -> loop.thread.isAlive()).map(loop -> loop.thread.getName()).toList());
+        LOG.warn(
+            "{} ignores interrupts and keeps running",
+            loops.stream()
+                .filter(loop -> loop.thread.isAlive())
+                .map(loop -> loop.thread.getName())
+                .toList());
       }
     }
   }
@@ -106,7 +113,10 @@ public final class Loop {
   private static boolean join(List<Loop> loops, Duration maxWait) {
     Deadline deadline = Waits.after(maxWait);
     List<Thread> others =
-        loops.stream().map(loop -> loop.thread).filter(t -> !t.equals(Thread.currentThread())).toList();
+        loops.stream()
+            .map(loop -> loop.thread)
+            .filter(t -> !t.equals(Thread.currentThread()))
+            .toList();
     try {
       for (Thread other : others) {
         TimeUnit.NANOSECONDS.timedJoin(other, deadline.leftNanos());

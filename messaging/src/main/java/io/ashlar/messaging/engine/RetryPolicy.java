@@ -1,5 +1,7 @@
 package io.ashlar.messaging.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
@@ -8,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.util.Objects.requireNonNull;
+
 /** Decides whether and when a failed handler is called again. */
 public record RetryPolicy(int maxAttempts, Backoff backoff, Predicate<Throwable> retryIf) {
   /** The delay after a final failure. */

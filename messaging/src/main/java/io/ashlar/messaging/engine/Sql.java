@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /** Statements on a JDBC connection. Parameters are bound by their Java types. */
 public final class Sql {
   private Sql() {}

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+
 /** Looks up a message in the tables of the outbox and the inbox. */
 public final class Traces {
   /** The producer's clock may be ahead of the database's. */
@@ -40,18 +41,25 @@ public final class Traces {
 
   public static MessageTrace find(Database database, UUID id) {
     Instant writtenAt = MessageIds.time(id);
-    return database.call("trace " + id, connection -> {
-      Optional<Optional<Instant>> sent =
-          Sql.first(connection, SENT, row -> Optional.ofNullable(Sql.instantOrNull(row, "sent_at")),
-              id, writtenAt.minus(MAX_CLOCK_SKEW), id);
-      return new MessageTrace(
-          id,
-          writtenAt,
-          sent.map(Optional::isEmpty).orElse(false),
-          sent.flatMap(time -> time).orElse(null),
-          byGroup(connection, HANDLED, row -> Sql.instant(row, "handled_at"), id, id, id),
-          byGroup(connection, PARKED, row -> row.getString("failure"), id));
-    });
+    return database.call(
+        "trace " + id,
+        connection -> {
+          Optional<Optional<Instant>> sent =
+              Sql.first(
+                  connection,
+                  SENT,
+                  row -> Optional.ofNullable(Sql.instantOrNull(row, "sent_at")),
+                  id,
+                  writtenAt.minus(MAX_CLOCK_SKEW),
+                  id);
+          return new MessageTrace(
+              id,
+              writtenAt,
+              sent.map(Optional::isEmpty).orElse(false),
+              sent.flatMap(time -> time).orElse(null),
+              byGroup(connection, HANDLED, row -> Sql.instant(row, "handled_at"), id, id, id),
+              byGroup(connection, PARKED, row -> row.getString("failure"), id));
+        });
   }
 
   private static <T> Map<String, T> byGroup(

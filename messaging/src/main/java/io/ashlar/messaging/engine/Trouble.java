@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * The current run of failures of a background job. It logs the first failure, then one a minute,
  * then the recovery, so that an outage of a day does not flood the log. Thread-safe.

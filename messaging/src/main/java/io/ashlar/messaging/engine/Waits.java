@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+
 /** Waits that end at the current {@link Deadline}. */
 public final class Waits {
   private static final Duration MAX_DEADLINE = Duration.ofDays(366);
@@ -47,7 +48,8 @@ public final class Waits {
    *
    * @param action completes the sentence "cannot ..."
    */
-  public static <T extends @Nullable Object> T await(Future<T> future, Deadline deadline, String action) {
+  public static <T extends @Nullable Object> T await(
+      Future<T> future, Deadline deadline, String action) {
     try {
       return future.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.event;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.engine.Checks;
 import java.sql.Connection;
 import java.time.Instant;
@@ -9,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
+
 /**
  * The write side of a kind of stream: it folds the events into a state, and appends the events that
  * a command decides on. Immutable.
@@ -23,7 +25,11 @@ public final class Aggregate<S, E> {
   private final BiFunction<S, ? super E, S> evolve;
   private final @Nullable Snapshots<S> snapshots;
 
-  Aggregate(EventStore<E> store, S initial, BiFunction<S, ? super E, S> evolve, @Nullable Snapshots<S> snapshots) {
+  Aggregate(
+      EventStore<E> store,
+      S initial,
+      BiFunction<S, ? super E, S> evolve,
+      @Nullable Snapshots<S> snapshots) {
     this.store = store;
     this.initial = initial;
     this.evolve = evolve;
@@ -31,11 +37,11 @@ public final class Aggregate<S, E> {
   }
 
   /**
-   * Returns an aggregate whose {@link #update} saves the state at intervals, so that loading replays
-   * only the events since.
+   * Returns an aggregate whose {@link #update} saves the state at intervals, so that loading
+   * replays only the events since.
    *
-   * @param kind such as {@code order-1}. Change it with the state's class or the meaning of an event,
-   *     and the old snapshots are ignored
+   * @param kind such as {@code order-1}. Change it with the state's class or the meaning of an
+   *     event, and the old snapshots are ignored
    * @param type the class of the state. A state is saved only if it equals its deserialized copy
    * @param interval the number of events between snapshots, at least 1
    * @return the new aggregate
@@ -43,7 +49,10 @@ public final class Aggregate<S, E> {
   public Aggregate<S, E> withSnapshots(String kind, Class<S> type, int interval) {
     Checks.range("interval", interval, 1, Integer.MAX_VALUE);
     return new Aggregate<>(
-        store, initial, evolve, new Snapshots<>(store, Checks.name("kind", kind), requireNonNull(type, "type"), interval));
+        store,
+        initial,
+        evolve,
+        new Snapshots<>(store, Checks.name("kind", kind), requireNonNull(type, "type"), interval));
   }
 
   /**
@@ -55,7 +64,9 @@ public final class Aggregate<S, E> {
    */
   public Versioned<S> load(Connection connection, String stream) {
     Optional<Versioned<S>> snapshot =
-        snapshots == null ? Optional.empty() : snapshots.load(connection, Checks.id("stream", stream));
+        snapshots == null
+            ? Optional.empty()
+            : snapshots.load(connection, Checks.id("stream", stream));
     return replay(connection, stream, snapshot.orElse(new Versioned<>(initial, 0)), Instant.MAX);
   }
 
@@ -71,21 +82,27 @@ public final class Aggregate<S, E> {
     return replay(connection, stream, new Versioned<>(initial, 0), requireNonNull(time, "time"));
   }
 
-  private Versioned<S> replay(Connection connection, String stream, Versioned<S> start, Instant until) {
+  private Versioned<S> replay(
+      Connection connection, String stream, Versioned<S> start, Instant until) {
     AtomicReference<Versioned<S>> state = new AtomicReference<>(start);
-    store.scan(connection, stream, start.version(), recorded -> {
-      boolean isIncluded = !recorded.recordedAt().isAfter(until);
-      if (isIncluded) {
-        state.set(after(requireNonNull(state.get()), recorded.event()));
-      }
-      return isIncluded;
-    });
+    store.scan(
+        connection,
+        stream,
+        start.version(),
+        recorded -> {
+          boolean isIncluded = !recorded.recordedAt().isAfter(until);
+          if (isIncluded) {
+            state.set(after(requireNonNull(state.get()), recorded.event()));
+          }
+          return isIncluded;
+        });
     return requireNonNull(state.get());
   }
 
   private Versioned<S> after(Versioned<S> before, E event) {
     return new Versioned<>(
-        requireNonNull(evolve.apply(before.state(), event), "evolve returned null"), before.version() + 1);
+        requireNonNull(evolve.apply(before.state(), event), "evolve returned null"),
+        before.version() + 1);
   }
 
   /**
@@ -99,9 +116,12 @@ public final class Aggregate<S, E> {
    * @throws VersionConflictException if another writer was faster; the call can be repeated
    */
   public Versioned<S> update(
-      Connection connection, String stream, Function<? super S, ? extends List<? extends E>> command) {
+      Connection connection,
+      String stream,
+      Function<? super S, ? extends List<? extends E>> command) {
     Versioned<S> before = load(connection, stream);
-    List<? extends E> events = requireNonNull(command.apply(before.state()), "the command returned null");
+    List<? extends E> events =
+        requireNonNull(command.apply(before.state()), "the command returned null");
     Versioned<S> state = before;
     for (E event : events) {
       state = after(state, event); // First, so that an event that cannot be applied is not stored.

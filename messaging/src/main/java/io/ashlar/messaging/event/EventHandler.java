@@ -1,6 +1,7 @@
 package io.ashlar.messaging.event;
 
 import java.sql.Connection;
+
 /**
  * Applies events to a read model.
  *

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.event;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
@@ -18,13 +20,13 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
+
 /**
  * Streams of events in PostgreSQL. The events are the truth, and all state is derived from them.
  *
  * <p>A writer appends at the version that it has read. Of two writers at one version, one succeeds
- * and the other gets a {@link VersionConflictException}: optimistic concurrency, with the primary key
- * as the judge.
+ * and the other gets a {@link VersionConflictException}: optimistic concurrency, with the primary
+ * key as the judge.
  *
  * <p>All events also have one global order, which {@link Projection projections} follow. A serial
  * column cannot provide it: a transaction with a lower number can commit after a reader has passed
@@ -59,6 +61,7 @@ public final class EventStore<E> {
         WHERE n > 1 ORDER BY n)
       SELECT FROM first
       """;
+
   private static final String READ_STREAM =
       "SELECT * FROM ashlar_event WHERE store = ? AND stream = ? AND version > ? ORDER BY version LIMIT ?";
   private static final String READ_ALL =
@@ -86,12 +89,13 @@ public final class EventStore<E> {
    *
    * @param <E> the type of the events
    * @param dataSource the database; should be a pool
-   * @param name up to 249 letters, digits, dots, underscores and hyphens. Stores with different names
-   *     have separate streams and positions
+   * @param name up to 249 letters, digits, dots, underscores and hyphens. Stores with different
+   *     names have separate streams and positions
    * @param type the common type of the events
    * @return a builder
    */
-  public static <E> EventStoreBuilder<E> builder(DataSource dataSource, String name, Class<E> type) {
+  public static <E> EventStoreBuilder<E> builder(
+      DataSource dataSource, String name, Class<E> type) {
     return new EventStoreBuilder<>(dataSource, name, type);
   }
 
@@ -102,14 +106,17 @@ public final class EventStore<E> {
    * @param connection the caller's transaction, which may also write to an outbox
    * @param stream from 1 to 500 characters
    * @param expectedVersion the number of events that the caller has seen; 0 for a new stream
-   * @param events each at most 1,000,000 bytes when serialized. If there are none, nothing is checked
+   * @param events each at most 1,000,000 bytes when serialized. If there are none, nothing is
+   *     checked
    * @return the new version of the stream
    * @throws VersionConflictException if the stream has another version; at the isolation level read
    *     committed, the transaction stays usable
-   * @throws InvalidMessageException if an event is not registered, too large or cannot be serialized
+   * @throws InvalidMessageException if an event is not registered, too large or cannot be
+   *     serialized
    * @throws MessagingException if the database fails; its cause is the {@link SQLException}
    */
-  public long append(Connection connection, String stream, long expectedVersion, List<? extends E> events) {
+  public long append(
+      Connection connection, String stream, long expectedVersion, List<? extends E> events) {
     Checks.id("stream", stream);
     Checks.range("expectedVersion", expectedVersion, 0, Long.MAX_VALUE);
     if (events.isEmpty()) {
@@ -119,9 +126,22 @@ public final class EventStore<E> {
     byte[][] payloads = events.stream().map(types.serializer()::serialize).toArray(byte[][]::new);
     Stream.of(payloads).forEach(payload -> Checks.size(stream, payload.length, MAX_EVENT_BYTES));
     Instant now = clock.instant().truncatedTo(ChronoUnit.MICROS);
-    boolean isAppended = Database.on(connection, "append to " + stream, transaction ->
-        Sql.first(transaction, APPEND, row -> true, name, stream, expectedVersion, now, names,
-            transaction.createArrayOf("bytea", payloads)).isPresent());
+    boolean isAppended =
+        Database.on(
+            connection,
+            "append to " + stream,
+            transaction ->
+                Sql.first(
+                        transaction,
+                        APPEND,
+                        row -> true,
+                        name,
+                        stream,
+                        expectedVersion,
+                        now,
+                        names,
+                        transaction.createArrayOf("bytea", payloads))
+                    .isPresent());
     if (!isAppended) {
       throw new VersionConflictException(stream, expectedVersion);
     }
@@ -143,12 +163,19 @@ public final class EventStore<E> {
   }
 
   /** Passes the events after a version to a visitor, a page at a time, until it returns false. */
-  void scan(Connection connection, String stream, long afterVersion, Predicate<RecordedEvent<E>> visitor) {
+  void scan(
+      Connection connection,
+      String stream,
+      long afterVersion,
+      Predicate<RecordedEvent<E>> visitor) {
     Checks.id("stream", stream);
     for (long after = afterVersion; ; after += PAGE) {
       long from = after;
-      List<RecordedEvent<E>> page = Database.on(connection, "read " + stream,
-          reader -> Sql.query(reader, READ_STREAM, this::event, name, stream, from, PAGE));
+      List<RecordedEvent<E>> page =
+          Database.on(
+              connection,
+              "read " + stream,
+              reader -> Sql.query(reader, READ_STREAM, this::event, name, stream, from, PAGE));
       if (!page.stream().allMatch(visitor) || page.size() < PAGE) {
         return;
       }
@@ -169,14 +196,23 @@ public final class EventStore<E> {
     return database.call("read " + this, connection -> readAll(connection, afterPosition, limit));
   }
 
-  List<RecordedEvent<E>> readAll(Connection connection, long afterPosition, int limit) throws SQLException {
+  List<RecordedEvent<E>> readAll(Connection connection, long afterPosition, int limit)
+      throws SQLException {
     return Sql.query(connection, READ_ALL, this::event, name, afterPosition, limit, MAX_READ_BYTES);
   }
 
   /** Assigns positions to committed events, and returns to how many. */
   long number(int limit) {
-    return database.call("number the events of " + this, connection ->
-        Sql.query(connection, "SELECT ashlar_event_number(?, ?)", row -> row.getLong(1), name, limit).get(0));
+    return database.call(
+        "number the events of " + this,
+        connection ->
+            Sql.query(
+                    connection,
+                    "SELECT ashlar_event_number(?, ?)",
+                    row -> row.getLong(1),
+                    name,
+                    limit)
+                .get(0));
   }
 
   private RecordedEvent<E> event(ResultSet row) throws SQLException {
@@ -184,7 +220,8 @@ public final class EventStore<E> {
     long version = row.getLong("version");
     try {
       E event = types.read(row.getString("type"), row.getBytes("payload"));
-      return new RecordedEvent<>(stream, version, row.getLong("position"), Sql.instant(row, "recorded_at"), event);
+      return new RecordedEvent<>(
+          stream, version, row.getLong("position"), Sql.instant(row, "recorded_at"), event);
     } catch (RuntimeException e) {
       throw new InvalidMessageException(
           "cannot read version " + version + " of stream " + stream + ": " + e.getMessage(), e);
@@ -200,7 +237,8 @@ public final class EventStore<E> {
    * @return an aggregate without snapshots
    */
   public <S> Aggregate<S, E> aggregate(S initial, BiFunction<S, ? super E, S> evolve) {
-    return new Aggregate<>(this, requireNonNull(initial, "initial"), requireNonNull(evolve, "evolve"), null);
+    return new Aggregate<>(
+        this, requireNonNull(initial, "initial"), requireNonNull(evolve, "evolve"), null);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.event;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
@@ -9,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
+
 /**
  * The options of an {@link EventStore}. Not thread-safe.
  *
@@ -42,7 +44,10 @@ public final class EventStoreBuilder<E> {
   public EventStoreBuilder<E> event(String name, Class<? extends E> eventType) {
     if (names.containsKey(eventType)) {
       throw new IllegalArgumentException(
-          eventType.getName() + " already has the name " + names.get(eventType) + ": use convert for an old name");
+          eventType.getName()
+              + " already has the name "
+              + names.get(eventType)
+              + ": use convert for an old name");
     }
     convert(name, eventType, type::cast);
     names.put(eventType, name);
@@ -60,9 +65,11 @@ public final class EventStoreBuilder<E> {
    * @return this builder
    * @throws IllegalArgumentException if the name is already registered
    */
-  public <O> EventStoreBuilder<E> convert(String name, Class<O> oldType, Function<? super O, ? extends E> conversion) {
+  public <O> EventStoreBuilder<E> convert(
+      String name, Class<O> oldType, Function<? super O, ? extends E> conversion) {
     EventTypes.Reader<O, E> reader =
-        new EventTypes.Reader<>(requireNonNull(oldType, "type"), requireNonNull(conversion, "conversion"));
+        new EventTypes.Reader<>(
+            requireNonNull(oldType, "type"), requireNonNull(conversion, "conversion"));
     if (readers.putIfAbsent(Checks.id("name", name), reader) != null) {
       throw new IllegalArgumentException("the event type " + name + " is already registered");
     }
@@ -101,6 +108,9 @@ public final class EventStoreBuilder<E> {
   public EventStore<E> build() {
     database.requireSchema("events");
     return new EventStore<>(
-        database, name, new EventTypes<>(serializer, Map.copyOf(names), Map.copyOf(readers)), clock);
+        database,
+        name,
+        new EventTypes<>(serializer, Map.copyOf(names), Map.copyOf(readers)),
+        clock);
   }
 }

@@ -1,10 +1,12 @@
 package io.ashlar.messaging.event;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.Serializer;
 import java.util.Map;
 import java.util.function.Function;
-import static java.util.Objects.requireNonNull;
+
 /** The stored names of event classes, and the conversions of old events. Immutable. */
 record EventTypes<E>(
     Serializer serializer, Map<Class<?>, String> names, Map<String, Reader<?, E>> readers) {
@@ -12,15 +14,18 @@ record EventTypes<E>(
   /** Reads the events of one name. */
   record Reader<O, E>(Class<O> type, Function<? super O, ? extends E> conversion) {
     E read(Serializer serializer, byte[] payload) {
-      return requireNonNull(conversion.apply(serializer.deserialize(payload, type)), "the conversion returned null");
+      return requireNonNull(
+          conversion.apply(serializer.deserialize(payload, type)), "the conversion returned null");
     }
   }
 
   String nameOf(E event) {
-    Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
+    Class<?> type =
+        event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
     String name = names.get(type);
     if (name == null) {
-      throw new InvalidMessageException(type.getName() + " has no name: register it with the option event", null);
+      throw new InvalidMessageException(
+          type.getName() + " has no name: register it with the option event", null);
     }
     return name;
   }
@@ -29,7 +34,9 @@ record EventTypes<E>(
     Reader<?, E> reader = readers.get(name);
     if (reader == null) {
       throw new InvalidMessageException(
-          "the event type " + name + " is unknown: register it with the option event or convert, or"
+          "the event type "
+              + name
+              + " is unknown: register it with the option event or convert, or"
               + " upgrade this instance",
           null);
     }

@@ -1,23 +1,25 @@
 package io.ashlar.messaging.event;
 
-import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.List;
+
 /**
  * A read model that follows all events of a store.
  *
  * <p>Its position commits in the same transaction as its data, so each event is applied exactly
  * once. Any number of instances can run it; a row lock lets one work at a time. An event that fails
- * stops the projection and is retried with back-off, because skipping it would make the model wrong.
+ * stops the projection and is retried with back-off, because skipping it would make the model
+ * wrong.
  *
- * <p>A changed projection gets a higher version and new tables. It is built from the first event while
- * the old version keeps serving. When it has caught up, one transaction switches the readers and stops
- * the old version, so readers never see the model go back in time.
+ * <p>A changed projection gets a higher version and new tables. It is built from the first event
+ * while the old version keeps serving. When it has caught up, one transaction switches the readers
+ * and stops the old version, so readers never see the model go back in time.
  *
  * <p>Thread-safe. Its thread keeps the JVM alive until {@link #close}.
  */
@@ -26,7 +28,7 @@ public final class Projection implements AutoCloseable {
   private static final long AWAIT_STEP_MILLIS = 5;
 
   private final CloseActions closeActions = new CloseActions();
- private final Projector<?> projector;
+  private final Projector<?> projector;
   private final Loop loop;
 
   private Projection(Projector<?> projector) {
@@ -41,8 +43,8 @@ public final class Projection implements AutoCloseable {
   }
 
   /**
-   * Waits until the read model is live and contains all events that were committed before this call.
-   * A request that must read its own writes calls this first.
+   * Waits until the read model is live and contains all events that were committed before this
+   * call. A request that must read its own writes calls this first.
    *
    * @param maxWait the longest wait; a nearer {@link Deadline} shortens it
    * @return false if that took too long
@@ -98,7 +100,7 @@ public final class Projection implements AutoCloseable {
   @Override
   public void close() {
     Loop.stop(List.of(loop), SHUTDOWN);
- closeActions.run();
+    closeActions.run();
   }
 
   @Override

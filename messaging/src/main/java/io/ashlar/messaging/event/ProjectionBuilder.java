@@ -1,10 +1,12 @@
 package io.ashlar.messaging.event;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Checks;
 import java.time.Duration;
 import java.util.List;
-import static java.util.Objects.requireNonNull;
+
 /**
  * The options of a {@link Projection}. Not thread-safe.
  *
@@ -39,7 +41,8 @@ public final class ProjectionBuilder<E> {
    * Sets the statements that run once, in the transaction in which this version has caught up and
    * stops the older ones.
    *
-   * @param statements usually {@code CREATE OR REPLACE VIEW}, which points the readers at the new tables
+   * @param statements usually {@code CREATE OR REPLACE VIEW}, which points the readers at the new
+   *     tables
    * @return this builder
    */
   public ProjectionBuilder<E> onTakeOver(String... statements) {
@@ -63,7 +66,8 @@ public final class ProjectionBuilder<E> {
    *
    * @param handler applies each event
    * @return the projection, which the caller closes
-   * @throws MessagingException if the database cannot be reached, or a statement of {@link #onCreate} fails
+   * @throws MessagingException if the database cannot be reached, or a statement of {@link
+   *     #onCreate} fails
    */
   public Projection build(EventHandler<E> handler) {
     Projector<E> projector = new Projector<>(this, requireNonNull(handler, "handler"));

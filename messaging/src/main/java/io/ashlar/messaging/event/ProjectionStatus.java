@@ -1,6 +1,7 @@
 package io.ashlar.messaging.event;
 
 import java.time.Duration;
+
 /**
  * How far one version of a projection is.
  *

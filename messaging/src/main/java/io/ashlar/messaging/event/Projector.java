@@ -1,10 +1,11 @@
 package io.ashlar.messaging.event;
 
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.Sql;
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.event.ProjectionStatus.State;
 import io.ashlar.resilience.Deadline;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.ashlar.messaging.event.ProjectionStatus.State;
 
 /** The transactions of a {@link Projection}. */
 final class Projector<E> implements Loop.Step {
@@ -52,7 +52,8 @@ final class Projector<E> implements Loop.Step {
 
   private record Row(int version, long position, State state) {
     static Row read(ResultSet row) throws SQLException {
-      return new Row(row.getInt("version"), row.getLong("position"), State.valueOf(row.getString("state")));
+      return new Row(
+          row.getInt("version"), row.getLong("position"), State.valueOf(row.getString("state")));
     }
   }
 
@@ -69,12 +70,14 @@ final class Projector<E> implements Loop.Step {
 
   void register() {
     String sql = "INSERT INTO ashlar_projection VALUES (?, ?, ?) ON CONFLICT DO NOTHING";
-    database.transaction("create the projection " + this, connection -> {
-      if (Sql.update(connection, sql, store.name(), name, version) > 0) {
-        runAll(connection, onCreate);
-      }
-      return true;
-    });
+    database.transaction(
+        "create the projection " + this,
+        connection -> {
+          if (Sql.update(connection, sql, store.name(), name, version) > 0) {
+            runAll(connection, onCreate);
+          }
+          return true;
+        });
   }
 
   private static void runAll(Connection connection, List<String> statements) throws SQLException {
@@ -103,8 +106,10 @@ final class Projector<E> implements Loop.Step {
     }
     if (own.state() == State.SUPERSEDED) {
       isSuperseded = true;
-      LOG.warn("the projection {} stops, because a higher version has taken over. To go back, run its"
-          + " code under a still higher version", this);
+      LOG.warn(
+          "the projection {} stops, because a higher version has taken over. To go back, run its"
+              + " code under a still higher version",
+          this);
       return false;
     }
     List<RecordedEvent<E>> events = store.readAll(connection, own.position(), BATCH);
@@ -117,7 +122,8 @@ final class Projector<E> implements Loop.Step {
   }
 
   /** Applies events for at most a second, and returns the new position. */
-  private long apply(Connection connection, long from, List<RecordedEvent<E>> events) throws SQLException {
+  private long apply(Connection connection, long from, List<RecordedEvent<E>> events)
+      throws SQLException {
     Connection lent = Database.lend(connection);
     Deadline end = Waits.after(MAX_TRANSACTION);
     long position = from;
@@ -126,8 +132,14 @@ final class Projector<E> implements Loop.Step {
         handler.handle(lent, event);
       } catch (Throwable e) {
         throw new MessagingException(
-            "cannot apply position " + event.position() + ", version " + event.version() + " of stream "
-                + event.stream() + ": " + e,
+            "cannot apply position "
+                + event.position()
+                + ", version "
+                + event.version()
+                + " of stream "
+                + event.stream()
+                + ": "
+                + e,
             e);
       }
       position = event.position();
@@ -136,7 +148,13 @@ final class Projector<E> implements Loop.Step {
       }
     }
     if (position > from) {
-      Sql.update(connection, "UPDATE ashlar_projection SET position = ?" + OF_VERSION, position, store.name(), name, version);
+      Sql.update(
+          connection,
+          "UPDATE ashlar_projection SET position = ?" + OF_VERSION,
+          position,
+          store.name(),
+          name,
+          version);
     }
     return position;
   }
@@ -144,10 +162,15 @@ final class Projector<E> implements Loop.Step {
   /** Stops the lower versions, applies what they have shown beyond this one, and switches. */
   private void takeOver(Connection connection, long from) throws SQLException {
     // Each version locks only lower ones, so two that take over at once cannot deadlock.
-    String stop = "UPDATE ashlar_projection SET state = 'SUPERSEDED'" + OF_NAME
-        + " AND version < ? AND state <> 'SUPERSEDED' RETURNING *";
-    long shown = Sql.query(connection, stop, Row::read, store.name(), name, version).stream()
-        .mapToLong(Row::position).max().orElse(0);
+    String stop =
+        "UPDATE ashlar_projection SET state = 'SUPERSEDED'"
+            + OF_NAME
+            + " AND version < ? AND state <> 'SUPERSEDED' RETURNING *";
+    long shown =
+        Sql.query(connection, stop, Row::read, store.name(), name, version).stream()
+            .mapToLong(Row::position)
+            .max()
+            .orElse(0);
     // A higher version may have taken over before this one was registered.
     boolean isOutdated = live(connection).isPresent();
     long position = from;
@@ -158,17 +181,27 @@ final class Projector<E> implements Loop.Step {
       runAll(connection, onTakeOver);
     }
     State state = isOutdated ? State.SUPERSEDED : State.LIVE;
-    Sql.update(connection, "UPDATE ashlar_projection SET state = ?" + OF_VERSION, state.name(), store.name(), name, version);
+    Sql.update(
+        connection,
+        "UPDATE ashlar_projection SET state = ?" + OF_VERSION,
+        state.name(),
+        store.name(),
+        name,
+        version);
   }
 
   private Optional<Row> live(Connection connection) throws SQLException {
-    String sql = "SELECT * FROM ashlar_projection" + OF_NAME + " AND state = 'LIVE' AND version >= ?";
+    String sql =
+        "SELECT * FROM ashlar_projection" + OF_NAME + " AND state = 'LIVE' AND version >= ?";
     return Sql.first(connection, sql, Row::read, store.name(), name, version);
   }
 
   /** Returns whether this version, or a higher one, is live and has reached a position. */
   boolean isLiveAt(long position) {
-    return database.call("read the position of " + this, this::live).filter(row -> row.position() >= position).isPresent();
+    return database
+        .call("read the position of " + this, this::live)
+        .filter(row -> row.position() >= position)
+        .isPresent();
   }
 
   /** Assigns a position to every committed event, and returns the last. */
@@ -178,7 +211,8 @@ final class Projector<E> implements Loop.Step {
       numbered = store.number(BATCH);
     } while (numbered == BATCH);
     String sql = "SELECT position FROM ashlar_event_head WHERE store = ?";
-    return database.call("read the head of " + store,
+    return database.call(
+        "read the head of " + store,
         connection -> Sql.first(connection, sql, row -> row.getLong(1), store.name()).orElse(0L));
   }
 
@@ -191,13 +225,16 @@ final class Projector<E> implements Loop.Step {
   }
 
   private ProjectionStatus status(Connection connection) throws SQLException {
-    Sql.Row<ProjectionStatus> status = row -> {
-      Instant now = store.now();
-      Instant since = Objects.requireNonNullElse(Sql.instantOrNull(row, "since"), now);
-      return new ProjectionStatus(
-          State.valueOf(row.getString("state")), row.getLong("position"), row.getLong("lag"),
-          since.isAfter(now) ? Duration.ZERO : Duration.between(since, now));
-    };
+    Sql.Row<ProjectionStatus> status =
+        row -> {
+          Instant now = store.now();
+          Instant since = Objects.requireNonNullElse(Sql.instantOrNull(row, "since"), now);
+          return new ProjectionStatus(
+              State.valueOf(row.getString("state")),
+              row.getLong("position"),
+              row.getLong("lag"),
+              since.isAfter(now) ? Duration.ZERO : Duration.between(since, now));
+        };
     return Sql.query(connection, STATUS, status, store.name(), name, version).get(0);
   }
 

@@ -1,6 +1,7 @@
 package io.ashlar.messaging.event;
 
 import java.time.Instant;
+
 /**
  * An event and its place in the store.
  *
@@ -12,4 +13,5 @@ import java.time.Instant;
  * @param recordedAt when it was appended
  * @param event the event, converted to its current form
  */
-public record RecordedEvent<E>(String stream, long version, long position, Instant recordedAt, E event) {}
+public record RecordedEvent<E>(
+    String stream, long version, long position, Instant recordedAt, E event) {}

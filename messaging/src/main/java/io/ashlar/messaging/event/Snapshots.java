@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** The stored states of one kind. A snapshot is a cache: without it, more events are replayed. */
 record Snapshots<S>(EventStore<?> store, String kind, Class<S> type, int interval) {
   private static final Logger LOG = LoggerFactory.getLogger(EventStore.class);
@@ -20,10 +21,15 @@ record Snapshots<S>(EventStore<?> store, String kind, Class<S> type, int interva
       """;
 
   Optional<Versioned<S>> load(Connection connection, String stream) {
-    Sql.Row<Versioned<S>> snapshot = row ->
-        new Versioned<>(store.serializer().deserialize(row.getBytes("state"), type), row.getLong("version"));
+    Sql.Row<Versioned<S>> snapshot =
+        row ->
+            new Versioned<>(
+                store.serializer().deserialize(row.getBytes("state"), type),
+                row.getLong("version"));
     try {
-      return Database.on(connection, "read the snapshot of " + stream,
+      return Database.on(
+          connection,
+          "read the snapshot of " + stream,
           reader -> Sql.first(reader, LOAD, snapshot, store.name(), stream, kind));
     } catch (InvalidMessageException e) {
       LOG.warn("the snapshot {} of stream {} is ignored: {}", kind, stream, e.getMessage());
@@ -40,9 +46,12 @@ record Snapshots<S>(EventStore<?> store, String kind, Class<S> type, int interva
       byte[] state = store.serializer().serialize(after.state());
       // A field that the serializer drops would silently corrupt every later decision.
       if (!store.serializer().deserialize(state, type).equals(after.state())) {
-        throw new InvalidMessageException(type.getName() + " does not equal its deserialized copy", null);
+        throw new InvalidMessageException(
+            type.getName() + " does not equal its deserialized copy", null);
       }
-      Database.on(connection, "save a snapshot of " + stream,
+      Database.on(
+          connection,
+          "save a snapshot of " + stream,
           writer -> Sql.update(writer, SAVE, store.name(), stream, kind, after.version(), state));
     } catch (InvalidMessageException e) {
       LOG.warn("no snapshot {} of stream {} is saved: {}", kind, stream, e.getMessage());

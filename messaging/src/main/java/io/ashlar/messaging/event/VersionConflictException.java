@@ -2,6 +2,7 @@ package io.ashlar.messaging.event;
 
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.resilience.Outcome;
+
 /**
  * A stream was not at the expected version, so nothing was appended. Usually another writer was
  * faster: load the stream again, and decide again.
@@ -16,11 +17,24 @@ public final class VersionConflictException extends MessagingException {
    * @param expectedVersion the version that the writer had seen
    */
   public VersionConflictException(String stream, long expectedVersion) {
-    super("stream " + stream + " is not at version " + expectedVersion + ": load it again, and retry", null);
+    super(
+        "stream " + stream + " is not at version " + expectedVersion + ": load it again, and retry",
+        null);
   }
 
   @Override
   public Outcome outcome() {
     return Outcome.NONE;
+  }
+
+  @Override
+  public boolean maybeExecuted() {
+    return false;
+  }
+
+  /** {@return true, for a retry around the whole command, which loads the stream again} */
+  @Override
+  public boolean isRetryable() {
+    return true;
   }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.messaging.event;
 
-
 /**
  * The state of a stream after some events.
  *

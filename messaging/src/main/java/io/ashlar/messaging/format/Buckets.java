@@ -1,9 +1,11 @@
 package io.ashlar.messaging.format;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * Maps keys to buckets, and buckets to partitions. All keys of a bucket share a partition, so the
  * bucket's numbers arrive in order.

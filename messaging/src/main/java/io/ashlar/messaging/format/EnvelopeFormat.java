@@ -1,5 +1,7 @@
 package io.ashlar.messaging.format;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
 import java.nio.BufferUnderflowException;
@@ -8,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * The bytes of an envelope in the database and in the embedded log. An encoded envelope delimits
  * itself, so a batch is their concatenation.
@@ -26,10 +28,12 @@ public final class EnvelopeFormat {
   /** Returns a buffer with the envelope, positioned at a prefix that the caller fills. */
   public static ByteBuffer encode(Envelope envelope, int prefixBytes) {
     List<byte[]> fields = new ArrayList<>();
-    envelope.headers().forEach((name, value) -> {
-      fields.add(name.getBytes(UTF_8));
-      fields.add(value.getBytes(UTF_8));
-    });
+    envelope
+        .headers()
+        .forEach((name, value) -> {
+          fields.add(name.getBytes(UTF_8));
+          fields.add(value.getBytes(UTF_8));
+        });
     fields.add(envelope.payload());
     String key = envelope.key();
     byte[] keyBytes = key == null ? new byte[0] : key.getBytes(UTF_8);
@@ -54,8 +58,12 @@ public final class EnvelopeFormat {
       byte version = buffer.get();
       if (version != VERSION) {
         throw new MessagingException(
-            "a stored envelope has version " + version + ", but this release of Ashlar reads only"
-                + " version " + VERSION + ": upgrade the application",
+            "a stored envelope has version "
+                + version
+                + ", but this release of Ashlar reads only"
+                + " version "
+                + VERSION
+                + ": upgrade the application",
             null);
       }
       int keyLength = buffer.getInt();

@@ -1,12 +1,14 @@
 package io.ashlar.messaging.format;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.UUID;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Ids of messages: UUIDs of version 7 (RFC 9562), which begin with the time in milliseconds. */
 public final class MessageIds {
   /** PostgreSQL's order. {@link UUID#compareTo} compares signed numbers. */
@@ -36,7 +38,9 @@ public final class MessageIds {
     return Instant.ofEpochMilli(id.getMostSignificantBits() >>> 16);
   }
 
-  /** Returns 128 bits of the SHA-256 of a string, which index better than a string of any length. */
+  /**
+   * Returns 128 bits of the SHA-256 of a string, which index better than a string of any length.
+   */
   public static UUID hash(String string) {
     try {
       ByteBuffer hash =

@@ -1,6 +1,7 @@
 package io.ashlar.messaging.format;
 
 import java.util.UUID;
+
 /**
  * The header that gives a message its place in a bucket. Each message names its predecessor, so the
  * chain is unbroken across epochs, too.
@@ -36,7 +37,17 @@ public record Sequence(
 
   public String toHeader() {
     String header =
-        VERSION + " " + topic + " " + bucket + " " + epoch + " " + number + " " + afterMillis
+        VERSION
+            + " "
+            + topic
+            + " "
+            + bucket
+            + " "
+            + epoch
+            + " "
+            + number
+            + " "
+            + afterMillis
             + (isInherited ? " i" : " -");
     return afterEpoch.equals(epoch) ? header : header + " " + afterEpoch + " " + afterNumber;
   }

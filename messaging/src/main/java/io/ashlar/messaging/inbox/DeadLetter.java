@@ -2,6 +2,7 @@ package io.ashlar.messaging.inbox;
 
 import io.ashlar.messaging.Envelope;
 import java.time.Instant;
+
 /**
  * A message that has failed for the last time. Its key stays parked until an operator retries or
  * discards it.

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.inbox;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Gap;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.format.EnvelopeFormat;
@@ -11,12 +13,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import static java.util.Objects.requireNonNull;
+
 /**
  * The messages that arrived before their predecessors: a reorder buffer in the database.
  *
- * <p>Most gaps close by themselves, for example after a send that failed in part, or after partitions
- * were added. A gap that stays proves a loss.
+ * <p>Most gaps close by themselves, for example after a send that failed in part, or after
+ * partitions were added. A gap that stays proves a loss.
  */
 final class Gaps {
   private static final int MAX_LOADED_BYTES = 4 << 20;
@@ -32,6 +34,7 @@ final class Gaps {
       WHERE own.inbox = ? AND EXISTS (SELECT FROM ashlar_inbox_early WHERE inbox = ?)
       ORDER BY e.bucket
       """;
+
   private static final String LOAD =
       """
       SELECT envelope FROM (
@@ -69,17 +72,31 @@ final class Gaps {
     Sql.update(
         connection,
         "INSERT INTO ashlar_inbox_early VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-        group.id(), sequence.epoch(), sequence.number(), sequence.bucket(), sequence.afterEpoch(),
-        sequence.afterNumber(), EnvelopeFormat.encode(message.envelope));
+        group.id(),
+        sequence.epoch(),
+        sequence.number(),
+        sequence.bucket(),
+        sequence.afterEpoch(),
+        sequence.afterNumber(),
+        EnvelopeFormat.encode(message.envelope));
   }
 
   List<Head> heads() {
-    Sql.Row<Head> head = row -> new Head(
-        Sql.uuid(row, "epoch"),
-        new Gap(group.topic(), row.getInt("bucket"), Sql.uuid(row, "after_epoch"),
-            row.getLong("accepted") + 1, row.getLong("after_number")));
-    return group.database().call("find the gaps of " + group,
-        connection -> Sql.query(connection, HEADS, head, group.id(), group.id()));
+    Sql.Row<Head> head =
+        row ->
+            new Head(
+                Sql.uuid(row, "epoch"),
+                new Gap(
+                    group.topic(),
+                    row.getInt("bucket"),
+                    Sql.uuid(row, "after_epoch"),
+                    row.getLong("accepted") + 1,
+                    row.getLong("after_number")));
+    return group
+        .database()
+        .call(
+            "find the gaps of " + group,
+            connection -> Sql.query(connection, HEADS, head, group.id(), group.id()));
   }
 
   List<Gap> list() {
@@ -91,7 +108,8 @@ final class Gaps {
     Set<UUID> stopped = heads.stream().map(Head::epoch).collect(Collectors.toSet());
     return heads.stream()
         .filter(head -> !head.isReady())
-        .filter(head -> head.gap().epoch().equals(head.epoch()) || !stopped.contains(head.gap().epoch()))
+        .filter(head ->
+            head.gap().epoch().equals(head.epoch()) || !stopped.contains(head.gap().epoch()))
         .map(Head::gap)
         .toList();
   }
@@ -99,26 +117,47 @@ final class Gaps {
   /** Returns the oldest stored messages of an epoch. */
   List<Incoming> load(UUID epoch) {
     Sql.Row<Incoming> message =
-        row -> Incoming.of(EnvelopeFormat.decode(row.getBytes(1)), group.topic(), "", Instant.EPOCH);
-    return group.database().call("read stored messages of " + group,
-        connection -> Sql.query(connection, LOAD, message, group.id(), epoch, MAX_LOADED_BYTES));
+        row ->
+            Incoming.of(EnvelopeFormat.decode(row.getBytes(1)), group.topic(), "", Instant.EPOCH);
+    return group
+        .database()
+        .call(
+            "read stored messages of " + group,
+            connection ->
+                Sql.query(connection, LOAD, message, group.id(), epoch, MAX_LOADED_BYTES));
   }
 
   /** Deletes the stored messages of an epoch that have been accepted since. */
   void forgetAccepted(UUID epoch) {
-    group.database().call("delete stored messages of " + group,
-        connection -> Sql.update(connection, FORGET, group.id(), epoch, group.id(), epoch));
+    group
+        .database()
+        .call(
+            "delete stored messages of " + group,
+            connection -> Sql.update(connection, FORGET, group.id(), epoch, group.id(), epoch));
   }
 
   boolean skip(Gap gap) {
     return list().contains(gap)
-        && group.database().call("skip " + gap,
-            connection -> Sql.update(connection, SKIP, gap.last(), group.id(), gap.epoch(), gap.first() - 1) > 0);
+        && group
+            .database()
+            .call(
+                "skip " + gap,
+                connection ->
+                    Sql.update(
+                            connection, SKIP, gap.last(), group.id(), gap.epoch(), gap.first() - 1)
+                        > 0);
   }
 
   static String describe(Gap gap) {
-    return "bucket " + gap.bucket() + " is stopped, because the numbers " + gap.first() + " to "
-        + gap.last() + " of epoch " + gap.epoch() + " are missing. If they do not arrive, call"
+    return "bucket "
+        + gap.bucket()
+        + " is stopped, because the numbers "
+        + gap.first()
+        + " to "
+        + gap.last()
+        + " of epoch "
+        + gap.epoch()
+        + " are missing. If they do not arrive, call"
         + " Outbox.resend or Inbox.skip";
   }
 }

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
+
 /** Calls the user's handler, and counts and reports the outcomes. Thread-safe. */
 final class Handling<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
@@ -28,7 +29,7 @@ final class Handling<T> {
   private final Consumer<? super DeadLetter> onDeadLetter;
   private final Class<T> type;
   private final MessageHandler<T> handler;
- private final Runnable onRetry;
+  private final Runnable onRetry;
   private final Map<Thread, Running> running = new ConcurrentHashMap<>();
   private final LongAdder handled = new LongAdder();
   private final LongAdder duplicates = new LongAdder();
@@ -40,8 +41,13 @@ final class Handling<T> {
   /** A failed attempt and its consequence: a retry after a delay, or {@link RetryPolicy#NEVER}. */
   record Failure(Incoming message, int attempt, Throwable cause, long delayMillis) {}
 
-  Handling(Group group, InboxBuilder options, Class<T> type, MessageHandler<T> handler, Runnable onRetry) {
- this.onRetry = onRetry;
+  Handling(
+      Group group,
+      InboxBuilder options,
+      Class<T> type,
+      MessageHandler<T> handler,
+      Runnable onRetry) {
+    this.onRetry = onRetry;
     this.group = group;
     this.serializer = options.serializer;
     this.retries = options.retries;
@@ -93,17 +99,28 @@ final class Handling<T> {
     Incoming message = failure.message();
     String description = Failures.describe(failure.cause());
     if (failure.delayMillis() != RetryPolicy.NEVER) {
-      LOG.warn("{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
-          group, failure.attempt(), message.id, failure.delayMillis(), description);
- onRetry.run();
- return;
+      LOG.warn(
+          "{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
+          group,
+          failure.attempt(),
+          message.id,
+          failure.delayMillis(),
+          description);
+      onRetry.run();
+      return;
     }
-    LOG.error("{}: message {} is a dead letter after {} attempts; key {} is parked until you call"
+    LOG.error(
+        "{}: message {} is a dead letter after {} attempts; key {} is parked until you call"
             + " retry or discard",
-        group, message.id, failure.attempt(), message.envelope.key(), failure.cause());
+        group,
+        message.id,
+        failure.attempt(),
+        message.envelope.key(),
+        failure.cause());
     Failures.tell(
         onDeadLetter,
-        new DeadLetter(message.id, message.envelope, failure.attempt(), description, Instant.now(), 0));
+        new DeadLetter(
+            message.id, message.envelope, failure.attempt(), description, Instant.now(), 0));
   }
 
   InboxStats stats(Duration lag) {
@@ -113,9 +130,15 @@ final class Handling<T> {
 
   List<String> describeRunning() {
     List<String> lines = new ArrayList<>();
-    running.forEach((thread, call) -> lines.add(
-        "thread \"" + thread.getName() + "\" has been in the handler of message " + call.message().id
-            + " for " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - call.startNanos()) + " ms"));
+    running.forEach((thread, call) ->
+        lines.add(
+            "thread \""
+                + thread.getName()
+                + "\" has been in the handler of message "
+                + call.message().id
+                + " for "
+                + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - call.startNanos())
+                + " ms"));
     return lines;
   }
 }

@@ -1,10 +1,12 @@
 package io.ashlar.messaging.inbox;
 
-import io.ashlar.messaging.engine.CloseActions;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Gap;
 import io.ashlar.messaging.MessageTrace;
 import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.Traces;
@@ -16,7 +18,7 @@ import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
+
 /**
  * A transactional inbox: the database writes of a handler commit exactly once for each message, in
  * order for each key.
@@ -26,9 +28,10 @@ import static java.util.Objects.requireNonNull;
  *     .build(Order.class, (connection, message) -> insertInvoice(connection, message.payload()));
  * }</pre>
  *
- * <p>A broker delivers at-least-once. The inbox calls the handler in a transaction that also records
- * the message as done, so a second delivery is recognized and dropped. For messages of an outbox the
- * record is one number for each bucket of keys. For those of foreign producers it is their id.
+ * <p>A broker delivers at-least-once. The inbox calls the handler in a transaction that also
+ * records the message as done, so a second delivery is recognized and dropped. For messages of an
+ * outbox the record is one number for each bucket of keys. For those of foreign producers it is
+ * their id.
  *
  * <p>The handler itself can run more than once: after a crash, or when another message of the same
  * transaction fails. Only its writes through the given connection are rolled back. Other effects
@@ -46,7 +49,7 @@ public final class Inbox implements AutoCloseable {
   private static final int DESCRIBED = 5;
 
   private final CloseActions closeActions = new CloseActions();
- private final Group group;
+  private final Group group;
   private final Bus bus;
   private final Duration shutdownTimeout;
   private final Handling<?> handling;
@@ -154,9 +157,12 @@ public final class Inbox implements AutoCloseable {
 
   private <R> R repairing(R result) {
     wakeRepairs();
- return result; }
+    return result;
+  }
 
- private void wakeRepairs() { repairs.loop().wake(); }
+  private void wakeRepairs() {
+    repairs.loop().wake();
+  }
 
   /**
    * Returns when a message of an outbox was written, and when groups in this database handled it.
@@ -169,7 +175,9 @@ public final class Inbox implements AutoCloseable {
     return Traces.find(group.database(), id);
   }
 
-  /** {@return the number of messages on the bus that the group has not received; queries the bus} */
+  /**
+   * {@return the number of messages on the bus that the group has not received; queries the bus}
+   */
   public long lag() {
     return bus.lag(group.topic(), group.name());
   }
@@ -231,7 +239,7 @@ public final class Inbox implements AutoCloseable {
   public void close() {
     isClosed = true;
     Loop.stop(loops(), shutdownTimeout);
- closeActions.run();
+    closeActions.run();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.ashlar.messaging.inbox;
 
-
 /**
  * What a consumer group has received, but not handled.
  *

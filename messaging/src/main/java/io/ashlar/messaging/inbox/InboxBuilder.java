@@ -1,5 +1,7 @@
 package io.ashlar.messaging.inbox;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
@@ -13,7 +15,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
+
 /** The options of an {@link Inbox}. Not thread-safe. */
 public final class InboxBuilder {
   final Database database;
@@ -37,8 +39,8 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets how bytes become payloads. A message that cannot be deserialized immediately becomes a dead
-   * letter.
+   * Sets how bytes become payloads. A message that cannot be deserialized immediately becomes a
+   * dead letter.
    *
    * @param serializer {@link Serializer#json} by default
    * @return this builder
@@ -62,8 +64,8 @@ public final class InboxBuilder {
 
   /**
    * Sets the most messages that share a transaction. The inbox never waits to fill a batch, and
-   * commits after a second at the latest. If a handler fails, those before it in the batch are rolled
-   * back and run again. Choose 1 if they have costly effects outside the database.
+   * commits after a second at the latest. If a handler fails, those before it in the batch are
+   * rolled back and run again. Choose 1 if they have costly effects outside the database.
    *
    * @param messages from 1 to 10,000; 500 by default
    * @return this builder
@@ -107,8 +109,8 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets a listener that is called after a dead letter was stored, in the inbox's thread. A crash can
-   * skip the call. What it throws is logged.
+   * Sets a listener that is called after a dead letter was stored, in the inbox's thread. A crash
+   * can skip the call. What it throws is logged.
    *
    * @param listener must not block
    * @return this builder
@@ -131,8 +133,8 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets how long ids are kept: to de-duplicate foreign messages and those of a restored outbox, and
-   * for {@link Inbox#trace}. Numbers and dead letters are kept indefinitely.
+   * Sets how long ids are kept: to de-duplicate foreign messages and those of a restored outbox,
+   * and for {@link Inbox#trace}. Numbers and dead letters are kept indefinitely.
    *
    * @param retention should be at least that of the topic; 7 days by default
    * @return this builder

@@ -1,6 +1,7 @@
 package io.ashlar.messaging.inbox;
 
 import java.time.Duration;
+
 /**
  * What the inbox of one instance has done since its start.
  *

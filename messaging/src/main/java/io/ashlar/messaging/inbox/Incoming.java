@@ -9,6 +9,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** A received message with its identity. Confined to one thread. */
 final class Incoming {
   private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
@@ -45,8 +46,14 @@ final class Incoming {
     String id = envelope.headers().getOrDefault(idHeader, "");
     if (id.isEmpty()) {
       // The timestamp tells the messages of a topic from those of a deleted one with its name.
-      id = topic + "-" + delivery.partition() + "-" + delivery.offset() + "-"
-          + delivery.timestamp().toEpochMilli();
+      id =
+          topic
+              + "-"
+              + delivery.partition()
+              + "-"
+              + delivery.offset()
+              + "-"
+              + delivery.timestamp().toEpochMilli();
     }
     return of(envelope, topic, id, delivery.timestamp());
   }

@@ -1,9 +1,9 @@
 package io.ashlar.messaging.inbox;
 
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Takes received messages into the database: each is handled, dropped or stored.
  *
@@ -166,8 +167,12 @@ final class Intake {
 
     /** Marks the message that has failed this transaction, or returns false if that is unknown. */
     boolean blame(Throwable failure) {
-      boolean isOwnFailure = thrown != null && Failures.causes(thrown).noneMatch(
-          cause -> cause instanceof SQLException e && TRANSACTION_ABORTED.equals(e.getSQLState()));
+      boolean isOwnFailure =
+          thrown != null
+              && Failures.causes(thrown)
+                  .noneMatch(cause ->
+                      cause instanceof SQLException e
+                          && TRANSACTION_ABORTED.equals(e.getSQLState()));
       if (isOwnFailure || batch.size() == 1) {
         called.get(called.size() - 1).failure = thrown != null ? thrown : failure;
         return true;

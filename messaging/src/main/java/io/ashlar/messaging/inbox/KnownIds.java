@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+
 /**
  * The ids that a group has received within the retention time. A foreign message needs a row of its
  * own. The ids of numbered messages are rarely read, so each transaction stores them as one array.
@@ -61,7 +62,16 @@ final class KnownIds {
     if (numbered.length > 0) {
       UUID newest = numbered[numbered.length - 1];
       known.addAll(
-          Sql.query(connection, NUMBERED, id, numbered, group.id(), numbered[0], newest, group.id(), numbered));
+          Sql.query(
+              connection,
+              NUMBERED,
+              id,
+              numbered,
+              group.id(),
+              numbered[0],
+              newest,
+              group.id(),
+              numbered));
     }
     return known;
   }
@@ -78,7 +88,8 @@ final class KnownIds {
   void addHandled(Connection connection, List<Incoming> messages) throws SQLException {
     UUID[] ids = numberedIds(messages);
     if (ids.length > 0) {
-      String sql = "INSERT INTO ashlar_inbox_history (inbox, oldest_id, newest_id, ids) VALUES (?, ?, ?, ?)";
+      String sql =
+          "INSERT INTO ashlar_inbox_history (inbox, oldest_id, newest_id, ids) VALUES (?, ?, ?, ?)";
       Sql.update(connection, sql, group.id(), ids[0], ids[ids.length - 1], ids);
     }
   }
@@ -89,16 +100,24 @@ final class KnownIds {
 
   private static UUID[] numberedIds(List<Incoming> messages) {
     return Sql.array(
-        messages.stream().filter(m -> m.sequence != null).map(m -> m.idHash).sorted(MessageIds.ORDER));
+        messages.stream()
+            .filter(m -> m.sequence != null)
+            .map(m -> m.idHash)
+            .sorted(MessageIds.ORDER));
   }
 
   /** Deletes some ids that are older than the retention time, and returns whether more remain. */
   boolean purge(Duration retention) {
     long millis = retention.toMillis();
     UUID oldest = MessageIds.lowest(Instant.now().minus(retention));
-    return group.database().call("delete old ids of " + group, connection ->
-        Sql.update(connection, PURGE_FOREIGN, group.id(), millis, PURGED_ROWS)
-                + Sql.update(connection, PURGE_NUMBERED, group.id(), oldest, millis, PURGED_ROWS)
-            >= PURGED_ROWS);
+    return group
+        .database()
+        .call(
+            "delete old ids of " + group,
+            connection ->
+                Sql.update(connection, PURGE_FOREIGN, group.id(), millis, PURGED_ROWS)
+                        + Sql.update(
+                            connection, PURGE_NUMBERED, group.id(), oldest, millis, PURGED_ROWS)
+                    >= PURGED_ROWS);
   }
 }

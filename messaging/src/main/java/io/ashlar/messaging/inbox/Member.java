@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+
 /** One member of the consumer group: a thread that polls the bus and feeds the {@link Intake}. */
 final class Member implements Loop.Step {
   private static final Duration MAX_WAIT = Duration.ofMillis(200);

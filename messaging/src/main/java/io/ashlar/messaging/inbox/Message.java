@@ -3,6 +3,7 @@ package io.ashlar.messaging.inbox;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A message for a handler.
  *

@@ -1,6 +1,7 @@
 package io.ashlar.messaging.inbox;
 
 import java.sql.Connection;
+
 /**
  * The application's reaction to a message. Called by several threads, but for one key at a time.
  *

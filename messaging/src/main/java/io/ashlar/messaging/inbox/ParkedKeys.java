@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+
 /**
  * The keys whose first message has failed, and their stored messages.
  *
@@ -44,33 +45,49 @@ final class ParkedKeys {
 
   /** Returns the parked keys of a batch, which stay parked until the transaction ends. */
   Set<UUID> lockAmong(Connection connection, List<Incoming> batch) throws SQLException {
-    String sql = "SELECT key_hash FROM ashlar_inbox_parked WHERE inbox = ? AND key_hash = ANY (?) FOR KEY SHARE";
+    String sql =
+        "SELECT key_hash FROM ashlar_inbox_parked WHERE inbox = ? AND key_hash = ANY (?) FOR KEY SHARE";
     UUID[] keys = Sql.array(batch.stream().map(message -> message.keyHash).distinct());
-    return Set.copyOf(Sql.query(connection, sql, row -> Sql.uuid(row, "key_hash"), group.id(), keys));
+    return Set.copyOf(
+        Sql.query(connection, sql, row -> Sql.uuid(row, "key_hash"), group.id(), keys));
   }
 
   /** Parks the key of a message that has failed for the first time. */
   void park(Connection connection, Handling.Failure failure) throws SQLException {
-    Sql.update(connection, "INSERT INTO ashlar_inbox_parked VALUES (?, ?, 1, " + DUE_AT + ", ?)",
-        group.id(), failure.message().keyHash, failure.delayMillis(), Failures.describe(failure.cause()));
+    Sql.update(
+        connection,
+        "INSERT INTO ashlar_inbox_parked VALUES (?, ?, 1, " + DUE_AT + ", ?)",
+        group.id(),
+        failure.message().keyHash,
+        failure.delayMillis(),
+        Failures.describe(failure.cause()));
     hold(connection, failure.message());
   }
 
   /** Appends a message to its parked key. */
   void hold(Connection connection, Incoming message) throws SQLException {
-    Sql.update(connection, "INSERT INTO ashlar_inbox_held VALUES (?, ?, DEFAULT, ?, ?, ?, ?)",
-        group.id(), message.keyHash, message.id, message.idHash, message.producedAt,
+    Sql.update(
+        connection,
+        "INSERT INTO ashlar_inbox_held VALUES (?, ?, DEFAULT, ?, ?, ?, ?)",
+        group.id(),
+        message.keyHash,
+        message.id,
+        message.idHash,
+        message.producedAt,
         EnvelopeFormat.encode(message.envelope));
   }
 
   /** Locks a key whose retry is due, and returns its first message. */
   Optional<First> lockDue(Connection connection) throws SQLException {
     return lockFirst(
-        connection, "due_at <= now() ORDER BY due_at LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED", group.id());
+        connection,
+        "due_at <= now() ORDER BY due_at LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED",
+        group.id());
   }
 
   private Optional<First> lockDeadLetter(Connection connection, String id) throws SQLException {
-    String key = "SELECT key_hash FROM ashlar_inbox_held WHERE inbox = ? AND id_hash = ANY (?) LIMIT 1";
+    String key =
+        "SELECT key_hash FROM ashlar_inbox_held WHERE inbox = ? AND id_hash = ANY (?) LIMIT 1";
     String condition = "due_at IS NULL AND key_hash = (" + key + ") FOR NO KEY UPDATE";
     return lockFirst(connection, condition, group.id(), group.id(), Sql.array(idHashes(id)))
         .filter(first -> first.message().id.equals(id));
@@ -94,21 +111,35 @@ final class ParkedKeys {
   }
 
   private Optional<First> first(Connection connection, UUID key) throws SQLException {
-    Sql.Row<First> first = row -> new First(
-        Incoming.of(EnvelopeFormat.decode(row.getBytes("envelope")), group.topic(), row.getString("id"),
-            Sql.instant(row, "produced_at")),
-        row.getLong("seq"),
-        row.getInt("attempts"));
-    String sql = "SELECT h.*, attempts FROM " + WITH_FIRST + " WHERE p.inbox = ? AND p.key_hash = ?";
+    Sql.Row<First> first =
+        row ->
+            new First(
+                Incoming.of(
+                    EnvelopeFormat.decode(row.getBytes("envelope")),
+                    group.topic(),
+                    row.getString("id"),
+                    Sql.instant(row, "produced_at")),
+                row.getLong("seq"),
+                row.getInt("attempts"));
+    String sql =
+        "SELECT h.*, attempts FROM " + WITH_FIRST + " WHERE p.inbox = ? AND p.key_hash = ?";
     return Sql.first(connection, sql, first, group.id(), key);
   }
 
-  /** Removes the first message of a locked key. The next one becomes due, or the key is unparked. */
+  /**
+   * Removes the first message of a locked key. The next one becomes due, or the key is unparked.
+   */
   void remove(Connection connection, First first) throws SQLException {
     UUID key = first.message().keyHash;
-    Sql.update(connection, "DELETE FROM ashlar_inbox_held" + OF_KEY + " AND seq = ?", group.id(), key, first.seq());
+    Sql.update(
+        connection,
+        "DELETE FROM ashlar_inbox_held" + OF_KEY + " AND seq = ?",
+        group.id(),
+        key,
+        first.seq());
     if (!makeNextDue(connection, key)) {
-      Sql.update(connection, "SELECT FROM ashlar_inbox_parked" + OF_KEY + " FOR UPDATE", group.id(), key);
+      Sql.update(
+          connection, "SELECT FROM ashlar_inbox_parked" + OF_KEY + " FOR UPDATE", group.id(), key);
       if (!makeNextDue(connection, key)) {
         Sql.update(connection, "DELETE FROM ashlar_inbox_parked" + OF_KEY, group.id(), key);
       }
@@ -116,62 +147,109 @@ final class ParkedKeys {
   }
 
   private boolean makeNextDue(Connection connection, UUID key) throws SQLException {
-    String sql = "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now()" + OF_KEY
-        + " AND EXISTS (SELECT FROM ashlar_inbox_held" + OF_KEY + ")";
+    String sql =
+        "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now()"
+            + OF_KEY
+            + " AND EXISTS (SELECT FROM ashlar_inbox_held"
+            + OF_KEY
+            + ")";
     return Sql.update(connection, sql, group.id(), key, group.id(), key) > 0;
   }
 
   /** Records a failed retry, unless another instance has moved on since. */
   boolean recordFailure(First first, Handling.Failure failure) {
-    String sql = "UPDATE ashlar_inbox_parked SET attempts = attempts + 1, due_at = " + DUE_AT
-        + ", failure = ?, failed_at = clock_timestamp()" + OF_KEY;
+    String sql =
+        "UPDATE ashlar_inbox_parked SET attempts = attempts + 1, due_at = "
+            + DUE_AT
+            + ", failure = ?, failed_at = clock_timestamp()"
+            + OF_KEY;
     UUID key = first.message().keyHash;
-    return group.database().transaction("record a failure of " + group, connection ->
-        lockFirst(connection, "key_hash = ? FOR NO KEY UPDATE", group.id(), key)
-                .filter(now -> now.seq() == first.seq() && now.attempts() == first.attempts())
-                .isPresent()
-            && Sql.update(connection, sql, failure.delayMillis(), Failures.describe(failure.cause()), group.id(), key) > 0);
+    return group
+        .database()
+        .transaction(
+            "record a failure of " + group,
+            connection ->
+                lockFirst(connection, "key_hash = ? FOR NO KEY UPDATE", group.id(), key)
+                        .filter(
+                            now -> now.seq() == first.seq() && now.attempts() == first.attempts())
+                        .isPresent()
+                    && Sql.update(
+                            connection,
+                            sql,
+                            failure.delayMillis(),
+                            Failures.describe(failure.cause()),
+                            group.id(),
+                            key)
+                        > 0);
   }
 
   boolean retry(String id) {
-    return group.database().transaction("retry " + id, connection -> {
-      Optional<First> letter = lockDeadLetter(connection, id);
-      return letter.isPresent() && makeNextDue(connection, letter.get().message().keyHash);
-    });
+    return group
+        .database()
+        .transaction(
+            "retry " + id,
+            connection -> {
+              Optional<First> letter = lockDeadLetter(connection, id);
+              return letter.isPresent() && makeNextDue(connection, letter.get().message().keyHash);
+            });
   }
 
   int retryAll() {
-    String sql = "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now() WHERE inbox = ? AND due_at IS NULL";
-    return group.database().call("retry dead letters", connection -> Sql.update(connection, sql, group.id()));
+    String sql =
+        "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now() WHERE inbox = ? AND due_at IS NULL";
+    return group
+        .database()
+        .call("retry dead letters", connection -> Sql.update(connection, sql, group.id()));
   }
 
   boolean discard(String id) {
-    return group.database().transaction("discard " + id, connection -> {
-      Optional<First> letter = lockDeadLetter(connection, id);
-      if (letter.isPresent()) {
-        remove(connection, letter.get());
-      }
-      return letter.isPresent();
-    });
+    return group
+        .database()
+        .transaction(
+            "discard " + id,
+            connection -> {
+              Optional<First> letter = lockDeadLetter(connection, id);
+              if (letter.isPresent()) {
+                remove(connection, letter.get());
+              }
+              return letter.isPresent();
+            });
   }
 
   List<DeadLetter> deadLetters(int limit) {
-    String sql = "SELECT id, envelope, attempts, failure, failed_at, (SELECT count(*) - 1 FROM"
-        + " ashlar_inbox_held WHERE inbox = p.inbox AND key_hash = p.key_hash) AS waiting FROM "
-        + WITH_FIRST + " WHERE p.inbox = ? AND due_at IS NULL ORDER BY failed_at LIMIT ?";
-    Sql.Row<DeadLetter> letter = row -> new DeadLetter(
-        row.getString("id"), EnvelopeFormat.decode(row.getBytes("envelope")), row.getInt("attempts"),
-        row.getString("failure"), Sql.instant(row, "failed_at"), row.getLong("waiting"));
-    return group.database().call("list dead letters", connection -> Sql.query(connection, sql, letter, group.id(), limit));
+    String sql =
+        "SELECT id, envelope, attempts, failure, failed_at, (SELECT count(*) - 1 FROM"
+            + " ashlar_inbox_held WHERE inbox = p.inbox AND key_hash = p.key_hash) AS waiting FROM "
+            + WITH_FIRST
+            + " WHERE p.inbox = ? AND due_at IS NULL ORDER BY failed_at LIMIT ?";
+    Sql.Row<DeadLetter> letter =
+        row ->
+            new DeadLetter(
+                row.getString("id"),
+                EnvelopeFormat.decode(row.getBytes("envelope")),
+                row.getInt("attempts"),
+                row.getString("failure"),
+                Sql.instant(row, "failed_at"),
+                row.getLong("waiting"));
+    return group
+        .database()
+        .call(
+            "list dead letters",
+            connection -> Sql.query(connection, sql, letter, group.id(), limit));
   }
 
   /** Returns a line for each of the keys that failed last. */
   List<String> latestFailures(int limit) {
-    String sql = "SELECT format('message %s has failed %s times and %s: %s', id, attempts,"
-        + " coalesce('is retried at ' || due_at, 'is a dead letter'), failure) FROM "
-        + WITH_FIRST + " WHERE p.inbox = ? AND attempts > 0 ORDER BY failed_at DESC LIMIT ?";
-    return group.database().call("list failures",
-        connection -> Sql.query(connection, sql, row -> row.getString(1), group.id(), limit));
+    String sql =
+        "SELECT format('message %s has failed %s times and %s: %s', id, attempts,"
+            + " coalesce('is retried at ' || due_at, 'is a dead letter'), failure) FROM "
+            + WITH_FIRST
+            + " WHERE p.inbox = ? AND attempts > 0 ORDER BY failed_at DESC LIMIT ?";
+    return group
+        .database()
+        .call(
+            "list failures",
+            connection -> Sql.query(connection, sql, row -> row.getString(1), group.id(), limit));
   }
 
   InboxBacklog backlog(long gaps) {
@@ -182,8 +260,13 @@ final class ParkedKeys {
                + (SELECT count(*) FROM ashlar_inbox_early WHERE inbox = ?)
         FROM ashlar_inbox_parked WHERE inbox = ?
         """;
-    Sql.Row<InboxBacklog> backlog = row -> new InboxBacklog(row.getLong(1), row.getLong(2), row.getLong(3), gaps);
-    return group.database().call("count stored messages",
-        connection -> Sql.query(connection, sql, backlog, group.id(), group.id(), group.id()).get(0));
+    Sql.Row<InboxBacklog> backlog =
+        row -> new InboxBacklog(row.getLong(1), row.getLong(2), row.getLong(3), gaps);
+    return group
+        .database()
+        .call(
+            "count stored messages",
+            connection ->
+                Sql.query(connection, sql, backlog, group.id(), group.id(), group.id()).get(0));
   }
 }

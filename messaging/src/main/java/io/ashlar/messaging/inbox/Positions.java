@@ -1,5 +1,7 @@
 package io.ashlar.messaging.inbox;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.format.Sequence;
 import java.sql.Connection;
@@ -13,7 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.util.Objects.requireNonNull;
+
 /** The last accepted number of each epoch in a batch, locked for one transaction. */
 final class Positions {
   private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
@@ -73,7 +75,9 @@ final class Positions {
   /** Returns whether all epochs have a row. */
   private boolean lockRows(Connection connection, UUID[] epochs) throws SQLException {
     Sql.Row<Position> position =
-        row -> new Position(Sql.uuid(row, "epoch"), row.getLong("first_number"), row.getLong("number"));
+        row ->
+            new Position(
+                Sql.uuid(row, "epoch"), row.getLong("first_number"), row.getLong("number"));
     for (Position found : Sql.query(connection, LOCK, position, group.id(), epochs)) {
       locked.put(found.epoch(), found);
     }
@@ -112,9 +116,12 @@ final class Positions {
       return Verdict.EARLY;
     }
     if (before.last() > sequence.afterNumber()) {
-      LOG.warn("{}: the producer's database was restored. It has forgotten {} messages of bucket {}"
+      LOG.warn(
+          "{}: the producer's database was restored. It has forgotten {} messages of bucket {}"
               + " that this group has received",
-          group, before.last() - sequence.afterNumber(), sequence.bucket());
+          group,
+          before.last() - sequence.afterNumber(),
+          sequence.bucket());
     }
     long first = own.first() == 0 ? sequence.number() : own.first();
     Position moved = new Position(own.epoch(), first, sequence.number());

@@ -1,9 +1,9 @@
 package io.ashlar.messaging.inbox;
 
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.messaging.Gap;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.sql.Connection;
 import java.time.Duration;
@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * The thread that works on stored messages: it retries failed ones, releases those behind a closed
  * gap, and deletes old ids. Every instance of a group has one, whatever its partitions.
@@ -80,7 +81,8 @@ final class Repairs implements Loop.Step {
         throw e;
       }
       Handling.Failure failure =
-          handling.judge(first.message(), first.attempts() + 1, Objects.requireNonNullElse(thrown, e));
+          handling.judge(
+              first.message(), first.attempts() + 1, Objects.requireNonNullElse(thrown, e));
       if (parkedKeys.recordFailure(first, failure)) {
         handling.failed(failure);
       }
@@ -109,7 +111,8 @@ final class Repairs implements Loop.Step {
   private boolean releaseEarly() {
     List<Gaps.Head> heads = gaps.heads();
     List<Gap> open = Gaps.among(heads);
-    open.stream().filter(gap -> !reported.contains(gap))
+    open.stream()
+        .filter(gap -> !reported.contains(gap))
         .forEach(gap -> LOG.warn("{}: {}", group, Gaps.describe(gap)));
     reported = open;
 

@@ -1,11 +1,12 @@
 package io.ashlar.messaging.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static java.util.Objects.requireNonNull;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -17,7 +18,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 record ClientSettings(
     Map<String, Object> producer, Map<String, Object> consumer, Map<String, Object> admin) {
 
-  private static final Pattern SERVERS = Pattern.compile("\\s*[^,\\s]+:\\d+\\s*(,\\s*[^,\\s]+:\\d+\\s*)*");
+  private static final Pattern SERVERS =
+      Pattern.compile("\\s*[^,\\s]+:\\d+\\s*(,\\s*[^,\\s]+:\\d+\\s*)*");
 
   private static final Map<String, Object> FIXED =
       Map.of(
@@ -68,7 +70,10 @@ record ClientSettings(
   }
 
   static boolean isKnown(String name) {
-    return Stream.of(ProducerConfig.configNames(), ConsumerConfig.configNames(), AdminClientConfig.configNames())
+    return Stream.of(
+            ProducerConfig.configNames(),
+            ConsumerConfig.configNames(),
+            AdminClientConfig.configNames())
         .anyMatch(names -> names.contains(name));
   }
 
@@ -81,7 +86,9 @@ record ClientSettings(
   static String checkServers(String servers) {
     if (!SERVERS.matcher(requireNonNull(servers, "bootstrapServers")).matches()) {
       throw new IllegalArgumentException(
-          "bootstrapServers=\"" + servers + "\", must be host:port, or several separated by commas");
+          "bootstrapServers=\""
+              + servers
+              + "\", must be host:port, or several separated by commas");
     }
     return servers;
   }

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.kafka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.InvalidMessageException;
@@ -16,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -60,8 +61,12 @@ public final class KafkaBus implements Bus {
     ProducerConfig config = new ProducerConfig(settings.producer());
     maxRequestBytes = config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
     sendTimeout = Duration.ofMillis(2L * config.getInt(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG));
-    producer = new LazyClient<>(() -> new KafkaProducer<>(settings.producer()), client -> client.close(CLOSE_TIMEOUT));
-    admin = new LazyClient<>(() -> Admin.create(settings.admin()), client -> client.close(Duration.ZERO));
+    producer =
+        new LazyClient<>(
+            () -> new KafkaProducer<>(settings.producer()), client -> client.close(CLOSE_TIMEOUT));
+    admin =
+        new LazyClient<>(
+            () -> Admin.create(settings.admin()), client -> client.close(Duration.ZERO));
     topics = new Topics(admin, toString());
   }
 
@@ -88,7 +93,8 @@ public final class KafkaBus implements Bus {
       for (Envelope envelope : envelopes) {
         Future<RecordMetadata> reply = client.send(record(topic, partitions, envelope));
         if (reply.isDone()) {
-          Waits.await(reply, deadline, action); // Otherwise each further record would time out, too.
+          Waits.await(
+              reply, deadline, action); // Otherwise each further record would time out, too.
         }
         replies.add(reply);
       }
@@ -109,11 +115,15 @@ public final class KafkaBus implements Bus {
     }
   }
 
-  private static ProducerRecord<byte[], byte[]> record(String topic, int partitions, Envelope envelope) {
+  private static ProducerRecord<byte[], byte[]> record(
+      String topic, int partitions, Envelope envelope) {
     String key = envelope.key();
     ProducerRecord<byte[], byte[]> record =
         new ProducerRecord<>(
-            topic, Buckets.partition(key, partitions), key == null ? null : key.getBytes(UTF_8), envelope.payload());
+            topic,
+            Buckets.partition(key, partitions),
+            key == null ? null : key.getBytes(UTF_8),
+            envelope.payload());
     envelope.headers().forEach((name, value) -> record.headers().add(name, value.getBytes(UTF_8)));
     return record;
   }
@@ -144,7 +154,8 @@ public final class KafkaBus implements Bus {
     try {
       return new KafkaSubscription(new KafkaConsumer<>(settings), topic, group);
     } catch (KafkaException e) {
-      throw new MessagingException("cannot subscribe to " + topic + " on " + this + ": " + Failures.describe(e), e);
+      throw new MessagingException(
+          "cannot subscribe to " + topic + " on " + this + ": " + Failures.describe(e), e);
     }
   }
 

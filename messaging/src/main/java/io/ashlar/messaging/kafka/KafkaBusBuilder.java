@@ -1,8 +1,10 @@
 package io.ashlar.messaging.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.Map;
-import static java.util.Objects.requireNonNull;
+
 /** The options of a {@link KafkaBus}. Not thread-safe. */
 public final class KafkaBusBuilder {
   private final String bootstrapServers;
@@ -13,7 +15,8 @@ public final class KafkaBusBuilder {
   }
 
   /**
-   * Sets a property of Kafka's clients, for each of producer, consumer and admin client that has it.
+   * Sets a property of Kafka's clients, for each of producer, consumer and admin client that has
+   * it.
    *
    * @param name such as {@code security.protocol} or {@code session.timeout.ms}
    * @param value as Kafka takes it
@@ -23,7 +26,9 @@ public final class KafkaBusBuilder {
   public KafkaBusBuilder property(String name, Object value) {
     if (!ClientSettings.isKnown(name)) {
       throw new IllegalArgumentException(
-          "no client of Kafka has the property " + name + ": check its spelling, or call pluginProperty");
+          "no client of Kafka has the property "
+              + name
+              + ": check its spelling, or call pluginProperty");
     }
     return pluginProperty(name, value);
   }

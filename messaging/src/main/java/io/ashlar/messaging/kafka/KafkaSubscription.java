@@ -1,5 +1,7 @@
 package io.ashlar.messaging.kafka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.messaging.Delivery;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
@@ -13,10 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.InvalidOffsetException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -25,6 +23,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A subscription on a consumer of Kafka. */
 final class KafkaSubscription implements Subscription {
@@ -53,8 +54,11 @@ final class KafkaSubscription implements Subscription {
       consumer.poll(wait).forEach(record -> deliveries.add(delivery(record)));
     } catch (InvalidOffsetException e) {
       if (e instanceof OffsetOutOfRangeException) {
-        LOG.warn("{} continues with the oldest records, because retention or truncation has deleted"
-            + " its position: {}", name, e.getMessage());
+        LOG.warn(
+            "{} continues with the oldest records, because retention or truncation has deleted"
+                + " its position: {}",
+            name,
+            e.getMessage());
       }
       consumer.seekToBeginning(e.partitions());
     } catch (InterruptException e) {
@@ -108,7 +112,8 @@ final class KafkaSubscription implements Subscription {
   public String toString() {
     List<Integer> partitions = assignment.stream().map(TopicPartition::partition).sorted().toList();
     return partitions.isEmpty()
-        ? name + " has no partitions: the broker is unreachable, the topic does not exist, or the"
+        ? name
+            + " has no partitions: the broker is unreachable, the topic does not exist, or the"
             + " group is rebalancing or has more members than partitions"
         : name + " has the partitions " + partitions;
   }

@@ -6,8 +6,8 @@ import io.ashlar.messaging.engine.Failures;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 
 /** A client that is created at its first use, and again after a failure. Thread-safe. */
 final class LazyClient<T> {

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
@@ -11,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import static java.util.Objects.requireNonNull;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -45,7 +46,9 @@ final class Topics {
   void create(String topic, int partitions) {
     NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty());
     try {
-      Waits.await(admin.get().createTopics(List.of(wanted)).all(), Waits.within(CREATE_TIMEOUT),
+      Waits.await(
+          admin.get().createTopics(List.of(wanted)).all(),
+          Waits.within(CREATE_TIMEOUT),
           "create " + topic + " on " + bus);
     } catch (MessagingException e) {
       if (!(e.getCause() instanceof TopicExistsException)) {
@@ -75,11 +78,18 @@ final class Topics {
 
   private Future<Integer> askLimit(String topic, AtomicInteger bytes) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    return admin.get().describeConfigs(List.of(resource)).all().thenApply(configs -> {
-      String limit = requireNonNull(configs.get(resource)).get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG).value();
-      bytes.set(Integer.parseInt(limit));
-      return bytes.get();
-    });
+    return admin
+        .get()
+        .describeConfigs(List.of(resource))
+        .all()
+        .thenApply(configs -> {
+          String limit =
+              requireNonNull(configs.get(resource))
+                  .get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG)
+                  .value();
+          bytes.set(Integer.parseInt(limit));
+          return bytes.get();
+        });
   }
 
   void forgetLimit(String topic) {
@@ -93,7 +103,9 @@ final class Topics {
     List<TopicPartition> partitions;
     try {
       partitions =
-          Waits.await(client.describeTopics(List.of(topic)).allTopicNames(), deadline, action).values().stream()
+          Waits.await(client.describeTopics(List.of(topic)).allTopicNames(), deadline, action)
+              .values()
+              .stream()
               .flatMap(description -> description.partitions().stream())
               .map(partition -> new TopicPartition(topic, partition.partition()))
               .toList();
@@ -104,13 +116,18 @@ final class Topics {
       throw e;
     }
     Map<TopicPartition, OffsetAndMetadata> committed =
-        Waits.await(client.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(), deadline, action);
+        Waits.await(
+            client.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+            deadline,
+            action);
     var first = Waits.await(offsets(client, partitions, OffsetSpec.earliest()), deadline, action);
     var end = Waits.await(offsets(client, partitions, OffsetSpec.latest()), deadline, action);
     long lag = 0;
     for (TopicPartition partition : partitions) {
       OffsetAndMetadata commit = committed.get(partition);
-      long next = Math.max(requireNonNull(first.get(partition)).offset(), commit == null ? 0 : commit.offset());
+      long next =
+          Math.max(
+              requireNonNull(first.get(partition)).offset(), commit == null ? 0 : commit.offset());
       lag += Math.max(0, requireNonNull(end.get(partition)).offset() - next);
     }
     return lag;
@@ -118,6 +135,8 @@ final class Topics {
 
   private static Future<Map<TopicPartition, ListOffsetsResultInfo>> offsets(
       Admin client, List<TopicPartition> partitions, OffsetSpec spec) {
-    return client.listOffsets(partitions.stream().collect(Collectors.toMap(p -> p, p -> spec))).all();
+    return client
+        .listOffsets(partitions.stream().collect(Collectors.toMap(p -> p, p -> spec)))
+        .all();
   }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.messaging.log;
 
-
 /**
  * A place in a partition.
  *

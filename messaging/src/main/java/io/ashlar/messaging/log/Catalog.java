@@ -1,5 +1,7 @@
 package io.ashlar.messaging.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.WriteAheadLog;
@@ -9,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * The topics and the committed offsets of all groups, in a log in which the last record for a key
  * wins. Kafka keeps its offsets in the same way, in a compacted topic. Thread-safe.
@@ -32,18 +34,22 @@ final class Catalog {
   record Key(String topic, int partition, String group) {}
 
   Catalog(Path directory) {
-    log = WriteAheadLog.open(
-        directory,
-        new LogOptions(false, 64 << 10, 1),
-        (bytes, offset, length) -> replay(new String(bytes, offset, length, UTF_8)));
+    log =
+        WriteAheadLog.open(
+            directory,
+            new LogOptions(false, 64 << 10, 1),
+            (bytes, offset, length) -> replay(new String(bytes, offset, length, UTF_8)));
   }
 
   private void replay(String record) {
     String[] fields = record.split(" ", -1);
     if (!fields[0].equals(VERSION)) {
       throw new MessagingException(
-          "the catalog has version " + fields[0] + ", but this release of Ashlar reads only version "
-              + VERSION + ": upgrade the application",
+          "the catalog has version "
+              + fields[0]
+              + ", but this release of Ashlar reads only version "
+              + VERSION
+              + ": upgrade the application",
           null);
     }
     records++;
@@ -70,11 +76,12 @@ final class Catalog {
       if (!topics.containsKey(topic)) {
         writeTopic(topic, ends.size());
       }
-      Map.copyOf(commits).forEach((key, commit) -> {
-        if (key.topic().equals(topic) && commit.offset() > ends.get(key.partition()).offset()) {
-          writeCommit(key, ends.get(key.partition()));
-        }
-      });
+      Map.copyOf(commits)
+          .forEach((key, commit) -> {
+            if (key.topic().equals(topic) && commit.offset() > ends.get(key.partition()).offset()) {
+              writeCommit(key, ends.get(key.partition()));
+            }
+          });
       if (records > before) {
         log.sync(log.written());
       }
@@ -115,7 +122,17 @@ final class Catalog {
   }
 
   private void writeCommit(Key key, Bookmark at) {
-    write("commit " + key.topic() + " " + key.partition() + " " + key.group() + " " + at.offset() + " " + at.position());
+    write(
+        "commit "
+            + key.topic()
+            + " "
+            + key.partition()
+            + " "
+            + key.group()
+            + " "
+            + at.offset()
+            + " "
+            + at.position());
     commits.put(key, at);
   }
 

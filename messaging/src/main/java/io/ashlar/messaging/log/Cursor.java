@@ -11,6 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Reads one partition for one subscription. Confined to that subscription's thread. */
 final class Cursor {
   private static final Logger LOG = LoggerFactory.getLogger(LogBus.class);
@@ -31,12 +32,15 @@ final class Cursor {
   /** Adds the next messages to a list, until it has a number of them or they exceed a size. */
   void read(List<Delivery> deliveries, int maxMessages, long maxBytes) {
     long bytes = 0;
-    while (deliveries.size() < maxMessages && bytes < maxBytes && skipDeleted() < partition.highWatermark()) {
+    while (deliveries.size() < maxMessages
+        && bytes < maxBytes
+        && skipDeleted() < partition.highWatermark()) {
       ByteBuffer record;
       try {
         record = ByteBuffer.wrap(nextRecord());
       } catch (StorageException e) {
-        if (offset > partition.firstOffset() || (offset == partition.firstOffset() && position == 0)) {
+        if (offset > partition.firstOffset()
+            || (offset == partition.firstOffset() && position == 0)) {
           throw e;
         }
         if (offset == partition.firstOffset()) {
@@ -47,7 +51,8 @@ final class Cursor {
       long recordOffset = record.getLong();
       Instant timestamp = Instant.ofEpochMilli(record.getLong());
       if (record.hasRemaining() && recordOffset >= offset) {
-        deliveries.add(new Delivery(key.partition(), recordOffset, timestamp, EnvelopeFormat.decode(record)));
+        deliveries.add(
+            new Delivery(key.partition(), recordOffset, timestamp, EnvelopeFormat.decode(record)));
         offset = recordOffset + 1;
         bytes += record.capacity();
       }
@@ -59,8 +64,12 @@ final class Cursor {
     long first = partition.firstOffset();
     if (offset < first) {
       if (position != 0) {
-        LOG.warn("retention has deleted {} messages of {}, partition {}, that group {} had not read",
-            first - offset, key.topic(), key.partition(), key.group());
+        LOG.warn(
+            "retention has deleted {} messages of {}, partition {}, that group {} had not read",
+            first - offset,
+            key.topic(),
+            key.partition(),
+            key.group());
       }
       offset = first;
       restart();
@@ -77,7 +86,8 @@ final class Cursor {
     LogReader open = reader != null ? reader : partition.read(position);
     reader = open;
     if (!open.next()) {
-      throw new MessagingException(key + " ends before offset " + offset + ": its files were replaced", null);
+      throw new MessagingException(
+          key + " ends before offset " + offset + ": its files were replaced", null);
     }
     position = open.position();
     return open.record();

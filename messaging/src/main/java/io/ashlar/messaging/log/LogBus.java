@@ -1,5 +1,7 @@
 package io.ashlar.messaging.log;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
@@ -18,13 +20,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import static java.util.Objects.requireNonNull;
+
 /**
  * A {@link Bus} inside one process, on write-ahead logs in a directory. Thread-safe.
  *
- * <p>It has Kafka's model without the network. Each partition is an append-only log. Reading does not
- * remove a message: a group only stores its offset, so a further group costs a few bytes. Messages
- * are deleted by age or size, a segment at a time, whether or not every group has read them.
+ * <p>It has Kafka's model without the network. Each partition is an append-only log. Reading does
+ * not remove a message: a group only stores its offset, so a further group costs a few bytes.
+ * Messages are deleted by age or size, a segment at a time, whether or not every group has read
+ * them.
  *
  * <p>Unlike Kafka it has no replicas, and only one process can open the directory. An application
  * with several instances needs a broker; its outboxes and inboxes stay the same.
@@ -75,30 +78,34 @@ public final class LogBus implements Bus {
   }
 
   static LogBus open(Path directory, LogSettings settings) {
-    return onDisk("open " + directory, () -> {
-      LogBus bus = new LogBus(directory, settings);
-      try {
-        bus.recover();
-      } catch (Throwable e) {
-        bus.close();
-        throw e;
-      }
-      bus.cleaner.start();
-      return bus;
-    });
+    return onDisk(
+        "open " + directory,
+        () -> {
+          LogBus bus = new LogBus(directory, settings);
+          try {
+            bus.recover();
+          } catch (Throwable e) {
+            bus.close();
+            throw e;
+          }
+          bus.cleaner.start();
+          return bus;
+        });
   }
 
   private void recover() {
-    catalog.topics().forEach((name, partitions) -> {
-      for (int i = 0; i < partitions; i++) {
-        Path folder = folder(name).resolve(Integer.toString(i));
-        if (!Files.isDirectory(folder)) {
-          throw new MessagingException(
-              folder + " is missing: restore it, or create it empty to accept the loss", null);
-        }
-      }
-      topics.put(name, new Topic(name, partitions, folder(name), settings, catalog));
-    });
+    catalog
+        .topics()
+        .forEach((name, partitions) -> {
+          for (int i = 0; i < partitions; i++) {
+            Path folder = folder(name).resolve(Integer.toString(i));
+            if (!Files.isDirectory(folder)) {
+              throw new MessagingException(
+                  folder + " is missing: restore it, or create it empty to accept the loss", null);
+            }
+          }
+          topics.put(name, new Topic(name, partitions, folder(name), settings, catalog));
+        });
   }
 
   private Path folder(String topic) {
@@ -113,7 +120,9 @@ public final class LogBus implements Bus {
   private Topic topic(String name, int partitions) {
     Checks.open(isClosed, this);
     Topic topic = topics.get(requireNonNull(name, "topic"));
-    return topic != null ? topic : onDisk("create the topic " + name, () -> create(name, partitions));
+    return topic != null
+        ? topic
+        : onDisk("create the topic " + name, () -> create(name, partitions));
   }
 
   private Topic create(String name, int partitions) {

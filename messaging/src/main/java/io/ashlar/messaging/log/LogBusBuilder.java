@@ -1,5 +1,7 @@
 package io.ashlar.messaging.log;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.format.Buckets;
@@ -7,7 +9,7 @@ import io.ashlar.storage.log.Durability;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import static java.util.Objects.requireNonNull;
+
 /** The options of a {@link LogBus}. Not thread-safe. */
 public final class LogBusBuilder {
   private final Path directory;
@@ -89,6 +91,7 @@ public final class LogBusBuilder {
   public LogBus build() {
     return LogBus.open(
         directory,
-        new LogSettings(partitions, durability == Durability.SYNC, retention, retentionBytes, clock));
+        new LogSettings(
+            partitions, durability == Durability.SYNC, retention, retentionBytes, clock));
   }
 }

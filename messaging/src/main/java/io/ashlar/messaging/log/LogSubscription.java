@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+
 /** A member of a consumer group of a {@link LogBus}. */
 final class LogSubscription implements Subscription {
   private static final int MAX_MESSAGES = 500;
@@ -50,7 +51,8 @@ final class LogSubscription implements Subscription {
         if (!deliveries.isEmpty()) {
           return deliveries;
         }
-      } while (!deadline.hasPassed() && wakeUps.tryAcquire(deadline.leftNanos(), TimeUnit.NANOSECONDS));
+      } while (!deadline.hasPassed()
+          && wakeUps.tryAcquire(deadline.leftNanos(), TimeUnit.NANOSECONDS));
     } catch (InterruptedException e) {
       throw Waits.interrupted("receive from " + topic.name(), e);
     }

@@ -11,11 +11,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+
 /**
  * One log of messages. Thread-safe.
  *
- * <p>A record is an offset, a timestamp and an envelope. A record without an envelope only preserves
- * the next offset, for the time when retention has deleted all messages.
+ * <p>A record is an offset, a timestamp and an envelope. A record without an envelope only
+ * preserves the next offset, for the time when retention has deleted all messages.
  */
 final class Partition {
   static final int PREFIX_BYTES = 2 * Long.BYTES;
@@ -52,11 +53,16 @@ final class Partition {
 
   Partition(Path directory, LogSettings settings) {
     this.settings = settings;
-    log = WriteAheadLog.open(directory, settings.logOptions(), 0, RecoveryMode.POINT_IN_TIME,
-        (position, array, from, length) -> {
-          ByteBuffer record = ByteBuffer.wrap(array, from, length);
-          index(position, record.getLong(), record.getLong(), length);
-        });
+    log =
+        WriteAheadLog.open(
+            directory,
+            settings.logOptions(),
+            0,
+            RecoveryMode.POINT_IN_TIME,
+            (position, array, from, length) -> {
+              ByteBuffer record = ByteBuffer.wrap(array, from, length);
+              index(position, record.getLong(), record.getLong(), length);
+            });
     firstOffset = segments.isEmpty() ? 0 : segments.getFirst().firstOffset;
     highWatermark.set(nextOffset);
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+
 /** The partitions of a topic, and the members of its groups. Thread-safe. */
 final class Topic {
   private final String name;
@@ -47,7 +48,10 @@ final class Topic {
       if (record.capacity() > maxBytes) {
         Checks.size(name, envelope.sizeBytes(), maxBytes);
       }
-      records.computeIfAbsent(Buckets.partition(envelope.key(), partitions.size()), p -> new ArrayList<>()).add(record);
+      records
+          .computeIfAbsent(
+              Buckets.partition(envelope.key(), partitions.size()), p -> new ArrayList<>())
+          .add(record);
     }
     try {
       records.forEach((partition, batch) -> partitions.get(partition).append(batch));

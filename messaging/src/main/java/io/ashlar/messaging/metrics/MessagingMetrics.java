@@ -8,13 +8,6 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.outbox.OutboxBacklog;
 import io.ashlar.messaging.task.TaskBacklog;
 import io.ashlar.messaging.task.TaskQueue;
-import java.time.Duration;
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -22,14 +15,21 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The meters of an outbox, an inbox, a task queue or a projection, each with the tag {@code name}.
  * {@code docs/metrics.md} lists them. Closing the measured object removes them.
  *
- * <p>Gauges of a backlog query the database, the broker or Redis at most once a second. They are NaN
- * if that fails or takes more than 2 seconds. They describe all instances, so aggregate them by their
- * maximum.
+ * <p>Gauges of a backlog query the database, the broker or Redis at most once a second. They are
+ * NaN if that fails or takes more than 2 seconds. They describe all instances, so aggregate them by
+ * their maximum.
  */
 public final class MessagingMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.messaging.";
@@ -40,7 +40,8 @@ public final class MessagingMetrics implements MeterBinder {
   private final Consumer<Runnable> onClose;
   private final List<Definition> definitions;
 
-  private record Definition(String name, @Nullable String unit, boolean isCounter, DoubleSupplier value) {}
+  private record Definition(
+      String name, @Nullable String unit, boolean isCounter, DoubleSupplier value) {}
 
   private MessagingMetrics(Tags tags, Consumer<Runnable> onClose, List<Definition> definitions) {
     this.tags = tags;
@@ -143,17 +144,20 @@ public final class MessagingMetrics implements MeterBinder {
   /**
    * {@inheritDoc}
    *
-   * @throws IllegalStateException if the registry has the meters of an open object with this name and
-   *     these tags
+   * @throws IllegalStateException if the registry has the meters of an open object with this name
+   *     and these tags
    */
   @Override
   public void bindTo(MeterRegistry registry) {
     if (registry.find(PREFIX + definitions.get(0).name()).tags(tags).meters().stream()
         .anyMatch(meter -> meter.getId().getTags().size() == tags.stream().count())) {
       throw new IllegalStateException(
-          "the registry already has meters with the tags " + tags + ": choose another name, or add tags");
+          "the registry already has meters with the tags "
+              + tags
+              + ": choose another name, or add tags");
     }
-    List<Meter> meters = definitions.stream().map(definition -> register(registry, definition)).toList();
+    List<Meter> meters =
+        definitions.stream().map(definition -> register(registry, definition)).toList();
     onClose.accept(() -> meters.forEach(registry::remove));
   }
 
@@ -162,8 +166,14 @@ public final class MessagingMetrics implements MeterBinder {
     String name = PREFIX + definition.name();
     ToDoubleFunction<Definition> value = unused -> definition.value().getAsDouble();
     return definition.isCounter()
-        ? FunctionCounter.builder(name, definition, value).baseUnit(definition.unit()).tags(tags).register(registry)
-        : Gauge.builder(name, definition, value).baseUnit(definition.unit()).tags(tags).register(registry);
+        ? FunctionCounter.builder(name, definition, value)
+            .baseUnit(definition.unit())
+            .tags(tags)
+            .register(registry)
+        : Gauge.builder(name, definition, value)
+            .baseUnit(definition.unit())
+            .tags(tags)
+            .register(registry);
   }
 
   private static <T> Sample<T> sample(Supplier<T> query) {

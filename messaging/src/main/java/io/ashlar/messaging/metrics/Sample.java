@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+
 /**
  * The result of a query, shared by the gauges of one scrape. The query runs in a thread of its own,
  * because a scrape must not hang with the server whose failure it should reveal. Thread-safe.

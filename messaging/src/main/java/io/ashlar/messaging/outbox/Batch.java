@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+
 /** Consecutive numbered messages of one bucket, ready to be sent. */
 record Batch(Sequence first, List<Envelope> envelopes) {
   static final String COLUMNS =

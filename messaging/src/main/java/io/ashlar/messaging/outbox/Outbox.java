@@ -1,6 +1,7 @@
 package io.ashlar.messaging.outbox;
 
-import io.ashlar.messaging.engine.CloseActions;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Gap;
@@ -10,6 +11,7 @@ import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Sql;
@@ -25,7 +27,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
+
 /**
  * A transactional outbox: a message is sent if and only if the transaction that wrote it commits.
  *
@@ -56,7 +58,7 @@ public final class Outbox implements AutoCloseable {
       "INSERT INTO ashlar_outbox (id, bucket, topic, envelope) VALUES (?, ?, ?, ?)";
 
   private final CloseActions closeActions = new CloseActions();
- private final String name;
+  private final String name;
   private final Database database;
   private final Serializer serializer;
   private final InstantSource clock;
@@ -109,7 +111,8 @@ public final class Outbox implements AutoCloseable {
    * Writes a message in the caller's transaction. It is sent after that has committed.
    *
    * <p>Unless the headers contain a {@code traceparent}, it is taken from SLF4J's MDC, where an
-   * inbox, Micrometer Tracing and OpenTelemetry put the current trace. Otherwise a new trace begins.
+   * inbox, Micrometer Tracing and OpenTelemetry put the current trace. Otherwise a new trace
+   * begins.
    *
    * @param connection the caller's transaction, in the database of this outbox
    * @param topic up to 249 letters, digits, dots, underscores and hyphens
@@ -120,10 +123,15 @@ public final class Outbox implements AutoCloseable {
    * @throws InvalidMessageException if the payload cannot be serialized or the broker would reject
    *     its size; nothing was written
    * @throws MessagingException if the database fails; its cause is the {@link SQLException}
-   * @throws IllegalStateException if the connection is in auto-commit mode, or this outbox is closed
+   * @throws IllegalStateException if the connection is in auto-commit mode, or this outbox is
+   *     closed
    */
   public UUID send(
-      Connection connection, String topic, String key, Object payload, Map<String, String> headers) {
+      Connection connection,
+      String topic,
+      String key,
+      Object payload,
+      Map<String, String> headers) {
     Checks.open(isClosed, this);
     Checks.name("topic", topic);
     requireNonNull(key, "key");
@@ -136,14 +144,18 @@ public final class Outbox implements AutoCloseable {
     Envelope envelope = new Envelope(key, all, serializer.serialize(payload));
     routes.checkSize(topic, envelope.sizeBytes() + SEQUENCE_BYTES + topic.length());
 
-    Database.on(connection, "write to the outbox", transaction -> {
-      if (transaction.getAutoCommit()) {
-        throw new IllegalStateException(
-            "the connection is in auto-commit mode, so the message would not commit together with"
-                + " your data: call setAutoCommit(false), or send inside a transaction");
-      }
-      return Sql.update(transaction, INSERT, id, Buckets.of(key), topic, EnvelopeFormat.encode(envelope));
-    });
+    Database.on(
+        connection,
+        "write to the outbox",
+        transaction -> {
+          if (transaction.getAutoCommit()) {
+            throw new IllegalStateException(
+                "the connection is in auto-commit mode, so the message would not commit together with"
+                    + " your data: call setAutoCommit(false), or send inside a transaction");
+          }
+          return Sql.update(
+              transaction, INSERT, id, Buckets.of(key), topic, EnvelopeFormat.encode(envelope));
+        });
     relay.expectCommit();
     return id;
   }
@@ -194,7 +206,9 @@ public final class Outbox implements AutoCloseable {
     return Traces.find(database, id);
   }
 
-  /** {@return the committed messages of all instances that are not sent yet; queries the database} */
+  /**
+   * {@return the committed messages of all instances that are not sent yet; queries the database}
+   */
   public OutboxBacklog backlog() {
     return tables.backlog(clock.instant());
   }
@@ -240,7 +254,7 @@ public final class Outbox implements AutoCloseable {
   public void close() {
     isClosed = true;
     relay.stop();
- closeActions.run();
+    closeActions.run();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ashlar.messaging.outbox;
 
 import java.time.Duration;
+
 /**
  * The committed messages that the broker has not acknowledged.
  *

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.outbox;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.Serializer;
@@ -8,7 +10,7 @@ import io.ashlar.messaging.engine.Database;
 import java.time.Duration;
 import java.time.InstantSource;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
+
 /** The options of an {@link Outbox}. Not thread-safe. */
 public final class OutboxBuilder {
   final Database database;

@@ -1,6 +1,5 @@
 package io.ashlar.messaging.outbox;
 
-
 /**
  * What the relay of one instance has done since its start.
  *

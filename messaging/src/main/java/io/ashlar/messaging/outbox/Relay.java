@@ -1,10 +1,10 @@
 package io.ashlar.messaging.outbox;
 
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.Trouble;
+import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+
 /**
  * Moves committed rows from the outbox to the broker.
  *
@@ -34,8 +35,9 @@ import java.util.stream.Stream;
  * <h2>A round</h2>
  *
  * <ol>
- *   <li>Claim: one transaction leases some buckets, moves their oldest rows into batches and numbers
- *       them. If a bucket still has an unacknowledged batch, it gets that one again instead.
+ *   <li>Claim: one transaction leases some buckets, moves their oldest rows into batches and
+ *       numbers them. If a bucket still has an unacknowledged batch, it gets that one again
+ *       instead.
  *   <li>Send the batches, and wait for the broker. No connection is held meanwhile.
  *   <li>Acknowledge: one transaction marks the batches as sent and ends the leases.
  * </ol>

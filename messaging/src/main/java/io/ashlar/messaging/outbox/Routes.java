@@ -1,10 +1,12 @@
 package io.ashlar.messaging.outbox;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.engine.Checks;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import static java.util.Objects.requireNonNull;
+
 /** The destination of each topic. Thread-safe. */
 final class Routes {
   /** Every broker takes this size, so the writer's transaction need not wait for its limit. */

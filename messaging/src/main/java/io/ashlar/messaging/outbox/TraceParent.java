@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.slf4j.MDC;
+
 /** The W3C trace context of the current thread, as tracers publish it in SLF4J's MDC. */
 final class TraceParent {
   private static final Pattern VALID =
@@ -17,10 +18,16 @@ final class TraceParent {
   static String current(UUID id) {
     return ofSpan("traceId", "spanId") // Micrometer Tracing
         .or(() -> ofSpan("trace_id", "span_id")) // OpenTelemetry
-        .or(() -> Optional.ofNullable(MDC.get(Envelope.TRACEPARENT)).filter(VALID.asMatchPredicate()))
+        .or(() ->
+            Optional.ofNullable(MDC.get(Envelope.TRACEPARENT)).filter(VALID.asMatchPredicate()))
         .orElseGet(() -> {
           String low = HexFormat.of().toHexDigits(id.getLeastSignificantBits());
-          return "00-" + HexFormat.of().toHexDigits(id.getMostSignificantBits()) + low + "-" + low + "-00";
+          return "00-"
+              + HexFormat.of().toHexDigits(id.getMostSignificantBits())
+              + low
+              + "-"
+              + low
+              + "-00";
         });
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.messaging.engine.Resources;
 import java.sql.Statement;
 import java.util.List;
 import javax.sql.DataSource;
+
 /**
  * Installs the tables and functions of this module in PostgreSQL 13 or newer.
  *
@@ -28,17 +29,20 @@ public final class Schema {
    * @throws MessagingException if the database fails; nothing is then created
    */
   public static void install(DataSource dataSource) {
-    new Database(dataSource).transaction("install the schema", connection -> {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-        statement.execute("SELECT pg_advisory_xact_lock(" + LOCK + ")");
-        for (String part : PARTS) {
-          if (Database.version(connection, part) == 0) {
-            statement.execute(Resources.read(Schema.class, part + "-1.sql"));
-          }
-        }
-      }
-      return true;
-    });
+    new Database(dataSource)
+        .transaction(
+            "install the schema",
+            connection -> {
+              try (Statement statement = connection.createStatement()) {
+                statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+                statement.execute("SELECT pg_advisory_xact_lock(" + LOCK + ")");
+                for (String part : PARTS) {
+                  if (Database.version(connection, part) == 0) {
+                    statement.execute(Resources.read(Schema.class, part + "-1.sql"));
+                  }
+                }
+              }
+              return true;
+            });
   }
 }

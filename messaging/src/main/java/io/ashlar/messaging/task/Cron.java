@@ -1,5 +1,11 @@
 package io.ashlar.messaging.task;
 
+import static java.util.Objects.requireNonNull;
+
+import com.cronutils.model.CronType;
+import com.cronutils.model.definition.CronDefinitionBuilder;
+import com.cronutils.model.time.ExecutionTime;
+import com.cronutils.parser.CronParser;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -12,19 +18,14 @@ import java.time.zone.ZoneRules;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 
 /**
  * The times of a recurring task: a cron expression in a time zone. Immutable. Needs the library
  * {@code com.cronutils:cron-utils}.
  *
  * <p>Clock changes follow the rule of Vixie cron. A local time that is skipped, such as 02:30 in
- * spring, runs when the clock jumps. A local time that occurs twice runs the first time. An expression
- * whose hour is {@code *} follows elapsed time instead, so it keeps its interval.
+ * spring, runs when the clock jumps. A local time that occurs twice runs the first time. An
+ * expression whose hour is {@code *} follows elapsed time instead, so it keeps its interval.
  */
 public final class Cron {
   private static final int UNIX_FIELDS = 5;
@@ -46,7 +47,8 @@ public final class Cron {
     ALL
   }
 
-  private Cron(String expression, ZoneId zone, Missed missed, @Nullable Instant start, Instant end) {
+  private Cron(
+      String expression, ZoneId zone, Missed missed, @Nullable Instant start, Instant end) {
     this.expression = requireNonNull(expression, "expression").strip();
     this.zone = requireNonNull(zone, "zone");
     this.missed = requireNonNull(missed, "missed");
@@ -57,7 +59,8 @@ public final class Cron {
     try {
       times = Parser.parse(this.expression, type);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("cron=\"" + expression + "\" is invalid: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "cron=\"" + expression + "\" is invalid: " + e.getMessage(), e);
     }
     String hour = fields.length < UNIX_FIELDS ? "" : fields[fields.length - HOUR_FROM_THE_END];
     isEveryHour = Set.of("*", "*/1", "0-23").contains(hour) || this.expression.equals("@hourly");
@@ -66,7 +69,9 @@ public final class Cron {
   private static final class Parser {
     static ExecutionTime parse(String expression, CronType type) {
       return ExecutionTime.forCron(
-          new CronParser(CronDefinitionBuilder.instanceDefinitionFor(type)).parse(expression).validate());
+          new CronParser(CronDefinitionBuilder.instanceDefinitionFor(type))
+              .parse(expression)
+              .validate());
     }
   }
 
@@ -98,8 +103,8 @@ public final class Cron {
   }
 
   /**
-   * Leaves out the times up to an instant. If a new schedule starts in the past, the times since then
-   * count as missed. Without a start, it begins when it is first registered.
+   * Leaves out the times up to an instant. If a new schedule starts in the past, the times since
+   * then count as missed. Without a start, it begins when it is first registered.
    *
    * @param start exclusive
    * @return the new times
@@ -125,7 +130,8 @@ public final class Cron {
    * @return the time, or empty if there is no further one
    */
   public Optional<Instant> next(Instant after) {
-    Instant cursor = (start != null && start.isAfter(after) ? start : after).truncatedTo(ChronoUnit.SECONDS);
+    Instant cursor =
+        (start != null && start.isAfter(after) ? start : after).truncatedTo(ChronoUnit.SECONDS);
     ZoneRules rules = zone.getRules();
     ZoneOffset offset = rules.getOffset(cursor);
     ZoneOffsetTransition change = rules.nextTransition(cursor);

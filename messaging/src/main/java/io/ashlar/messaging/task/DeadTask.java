@@ -1,6 +1,7 @@
 package io.ashlar.messaging.task;
 
 import java.time.Instant;
+
 /**
  * A task that has failed for the last time.
  *

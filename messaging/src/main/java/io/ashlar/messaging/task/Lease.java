@@ -5,6 +5,7 @@ import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A task that this instance has claimed. Thread-safe.
  *
@@ -65,7 +66,9 @@ final class Lease {
     return isDecided;
   }
 
-  /** Interrupts the handler if it is running, and returns whether the caller decides the outcome. */
+  /**
+   * Interrupts the handler if it is running, and returns whether the caller decides the outcome.
+   */
   synchronized boolean abort() {
     if (isDecided) {
       return false;

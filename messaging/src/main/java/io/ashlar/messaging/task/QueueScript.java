@@ -1,8 +1,14 @@
 package io.ashlar.messaging.task;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Resources;
 import io.ashlar.messaging.engine.Waits;
+import io.lettuce.core.RedisException;
+import io.lettuce.core.RedisNoScriptException;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -10,11 +16,6 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.lettuce.core.RedisException;
-import io.lettuce.core.RedisNoScriptException;
-import io.lettuce.core.ScriptOutputType;
-import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
 
 /** Calls the operations of {@code queue.lua} on the keys of one queue. Thread-safe. */
 final class QueueScript {
@@ -55,7 +56,8 @@ final class QueueScript {
     }
 
     DeadTask deadTask() {
-      return new DeadTask(string(), string(), (int) number(), string(), Instant.ofEpochMilli(number()));
+      return new DeadTask(
+          string(), string(), (int) number(), string(), Instant.ofEpochMilli(number()));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.ashlar.messaging.task;
 
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,12 +14,13 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Enqueues the times of cron schedules. Every instance has one, and no leader is needed.
  *
- * <p>Redis keeps a watermark for each schedule: the last time that was enqueued. One script moves it
- * by compare-and-set and enqueues the task, so each time is enqueued once. The watermark only grows,
- * so a clock that is set back repeats nothing.
+ * <p>Redis keeps a watermark for each schedule: the last time that was enqueued. One script moves
+ * it by compare-and-set and enqueues the task, so each time is enqueued once. The watermark only
+ * grows, so a clock that is set back repeats nothing.
  */
 final class Scheduler {
   /** Bounds the effect of a jump of Redis's clock on a long wait. */
@@ -78,19 +79,23 @@ final class Scheduler {
   /** Enqueues a time if one is due, and returns when to look again. */
   private Duration advance(String name, Entry entry) {
     Instant known = entry.watermark;
-    QueueScript.Reply reply = script.run("watermark", List.of(name, known == null ? "" : known.toEpochMilli()));
+    QueueScript.Reply reply =
+        script.run("watermark", List.of(name, known == null ? "" : known.toEpochMilli()));
     Instant now = Instant.ofEpochMilli(reply.number());
     Instant last = Instant.ofEpochMilli(reply.number());
     entry.watermark = last;
 
     Instant due = entry.cron.due(last, now).orElse(null);
     if (due == null) {
-      Duration wait = entry.cron.next(last).map(next -> Duration.between(now, next)).orElse(MAX_PAUSE);
+      Duration wait =
+          entry.cron.next(last).map(next -> Duration.between(now, next)).orElse(MAX_PAUSE);
       return Collections.min(List.of(wait, MAX_PAUSE));
     }
     String id = name + "@" + due;
-    List<Object> arguments = new ArrayList<>(List.of(name, last.toEpochMilli(), due.toEpochMilli()));
-    arguments.addAll(submitter.arguments(id, entry.payload, TaskOptions.ofDefaults().withId(id).withTime(due)));
+    List<Object> arguments =
+        new ArrayList<>(List.of(name, last.toEpochMilli(), due.toEpochMilli()));
+    arguments.addAll(
+        submitter.arguments(id, entry.payload, TaskOptions.ofDefaults().withId(id).withTime(due)));
     script.run("fire", arguments);
     onFired.run();
     return Duration.ZERO;
@@ -98,9 +103,18 @@ final class Scheduler {
 
   String describe() {
     StringJoiner lines = new StringJoiner("\n").add(loop.trouble().toString());
-    new TreeMap<>(entries).forEach((name, entry) -> lines.add(
-        "schedule " + name + ", " + entry.cron + ", is next due at "
-            + Optional.ofNullable(entry.watermark).flatMap(entry.cron::next).map(Instant::toString).orElse("no known time")));
+    new TreeMap<>(entries)
+        .forEach((name, entry) ->
+            lines.add(
+                "schedule "
+                    + name
+                    + ", "
+                    + entry.cron
+                    + ", is next due at "
+                    + Optional.ofNullable(entry.watermark)
+                        .flatMap(entry.cron::next)
+                        .map(Instant::toString)
+                        .orElse("no known time")));
     return lines.toString();
   }
 }

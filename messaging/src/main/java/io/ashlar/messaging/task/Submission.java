@@ -1,6 +1,5 @@
 package io.ashlar.messaging.task;
 
-
 /**
  * The result of submitting a task.
  *

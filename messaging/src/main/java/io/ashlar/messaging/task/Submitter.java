@@ -1,15 +1,15 @@
 package io.ashlar.messaging.task;
 
-import java.time.InstantSource;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.format.MessageIds;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+
 /** Puts tasks into Redis, for the application and for the relay of an outbox. Thread-safe. */
 final class Submitter implements Sender {
   /** Covers a command that Lettuce sends again after it has reconnected. */
@@ -22,10 +22,15 @@ final class Submitter implements Sender {
   private final QueueScript script;
   private final Duration retention;
   private final InstantSource clock;
- private final Runnable onSubmitted;
+  private final Runnable onSubmitted;
 
-  Submitter(String name, QueueScript script, Duration retention, InstantSource clock, Runnable onSubmitted) {
- this.clock = clock;
+  Submitter(
+      String name,
+      QueueScript script,
+      Duration retention,
+      InstantSource clock,
+      Runnable onSubmitted) {
+    this.clock = clock;
     this.name = name;
     this.script = script;
     this.retention = retention;
@@ -48,7 +53,8 @@ final class Submitter implements Sender {
   public void send(String topic, List<Envelope> envelopes) {
     for (int from = 0; from < envelopes.size(); from += TASKS_PER_CALL) {
       List<Object> arguments = new ArrayList<>();
-      for (Envelope task : envelopes.subList(from, Math.min(envelopes.size(), from + TASKS_PER_CALL))) {
+      for (Envelope task :
+          envelopes.subList(from, Math.min(envelopes.size(), from + TASKS_PER_CALL))) {
         TaskOptions options = new TaskOptions(task.headers());
         arguments.addAll(arguments(idOf(options), task.payload(), options));
       }
@@ -61,7 +67,9 @@ final class Submitter implements Sender {
   List<Object> arguments(String id, byte[] payload, TaskOptions options) {
     Map<String, String> values = options.values();
     Duration keep =
-        values.containsKey(TaskOptions.ID) ? retention : Collections.min(List.of(retention, GENERATED_ID_RETENTION));
+        values.containsKey(TaskOptions.ID)
+            ? retention
+            : Collections.min(List.of(retention, GENERATED_ID_RETENTION));
     return List.of(
         id,
         payload,

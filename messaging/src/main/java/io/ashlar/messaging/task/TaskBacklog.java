@@ -1,6 +1,7 @@
 package io.ashlar.messaging.task;
 
 import java.time.Duration;
+
 /**
  * The unfinished tasks of a queue, in all instances.
  *

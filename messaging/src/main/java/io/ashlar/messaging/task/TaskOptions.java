@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
+
 /** When and how one task runs. Immutable. */
 public final class TaskOptions {
   private static final TaskOptions DEFAULTS = new TaskOptions(Map.of());
@@ -45,7 +46,8 @@ public final class TaskOptions {
    * @return the new options
    */
   public TaskOptions withDelay(Duration delay) {
-    return with(DELAY, delay.isNegative() ? 0 : Checks.time("delay", delay.plusMillis(1)).toMillis() - 1);
+    return with(
+        DELAY, delay.isNegative() ? 0 : Checks.time("delay", delay.plusMillis(1)).toMillis() - 1);
   }
 
   /**

@@ -1,15 +1,19 @@
 package io.ashlar.messaging.task;
 
-import io.ashlar.messaging.engine.CloseActions;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.Deadline;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.codec.ByteArrayCodec;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,9 +22,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.util.Objects.requireNonNull;
-import io.lettuce.core.cluster.RedisClusterClient;
-import io.lettuce.core.codec.ByteArrayCodec;
 
 /**
  * A queue of background tasks in Redis, shared by all instances of a service.
@@ -36,10 +37,10 @@ import io.lettuce.core.codec.ByteArrayCodec;
  * over. Each lease has a fencing token, so a worker that was only suspended cannot complete or fail
  * the task afterwards. All times are read from Redis's clock, so those of the workers may differ.
  *
- * <p>A queue has one type of payload and one handler. Use a queue for each kind of work, or a sealed
- * interface. Thread-safe. Calls that wait for Redis end at the current {@link Deadline}, or after 10
- * seconds with a {@link MessagingException}. The queue's threads keep the JVM alive until {@link
- * #close}.
+ * <p>A queue has one type of payload and one handler. Use a queue for each kind of work, or a
+ * sealed interface. Thread-safe. Calls that wait for Redis end at the current {@link Deadline}, or
+ * after 10 seconds with a {@link MessagingException}. The queue's threads keep the JVM alive until
+ * {@link #close}.
  *
  * @param <T> the type of the payloads
  */
@@ -47,7 +48,7 @@ public final class TaskQueue<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskQueue.class);
 
   private final CloseActions closeActions = new CloseActions();
- private final String name;
+  private final String name;
   private final Serializer serializer;
   private final @Nullable Outbox outbox;
   private final QueueScript script;
@@ -77,10 +78,13 @@ public final class TaskQueue<T> implements AutoCloseable {
    */
   public static <T> TaskQueueBuilder<T> builder(RedisClient redis, String name, Class<T> type) {
     requireNonNull(redis, "redis");
-    return new TaskQueueBuilder<>(name, type, () -> {
-      var connection = redis.connect(ByteArrayCodec.INSTANCE);
-      return new QueueScript(connection.async(), connection::close, name);
-    });
+    return new TaskQueueBuilder<>(
+        name,
+        type,
+        () -> {
+          var connection = redis.connect(ByteArrayCodec.INSTANCE);
+          return new QueueScript(connection.async(), connection::close, name);
+        });
   }
 
   /**
@@ -92,12 +96,16 @@ public final class TaskQueue<T> implements AutoCloseable {
    * @param type the class of the payloads
    * @return a builder
    */
-  public static <T> TaskQueueBuilder<T> builder(RedisClusterClient redis, String name, Class<T> type) {
+  public static <T> TaskQueueBuilder<T> builder(
+      RedisClusterClient redis, String name, Class<T> type) {
     requireNonNull(redis, "redis");
-    return new TaskQueueBuilder<>(name, type, () -> {
-      var connection = redis.connect(ByteArrayCodec.INSTANCE);
-      return new QueueScript(connection.async(), connection::close, name);
-    });
+    return new TaskQueueBuilder<>(
+        name,
+        type,
+        () -> {
+          var connection = redis.connect(ByteArrayCodec.INSTANCE);
+          return new QueueScript(connection.async(), connection::close, name);
+        });
   }
 
   void start() {
@@ -139,8 +147,9 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   /**
-   * Submits a task if and only if a database transaction commits. It travels through the {@linkplain
-   * TaskQueueBuilder#outbox outbox}, so Redis need not be running. A delay begins when it gets there.
+   * Submits a task if and only if a database transaction commits. It travels through the
+   * {@linkplain TaskQueueBuilder#outbox outbox}, so Redis need not be running. A delay begins when
+   * it gets there.
    *
    * @param connection the caller's transaction
    * @param payload the content
@@ -166,8 +175,8 @@ public final class TaskQueue<T> implements AutoCloseable {
 
   /**
    * Submits a task at each cron time. Every instance makes this call at its start, and each time is
-   * enqueued once. A run does not wait for the previous one. A schedule that no running instance has
-   * registered does not fire.
+   * enqueued once. A run does not wait for the previous one. A schedule that no running instance
+   * has registered does not fire.
    *
    * @param schedule a name that is unique in this queue. A second call replaces the schedule
    * @param cron the times
@@ -175,7 +184,10 @@ public final class TaskQueue<T> implements AutoCloseable {
    */
   public void schedule(String schedule, Cron cron, T payload) {
     Checks.open(isClosed(), this);
-    scheduler.add(Checks.name("schedule", schedule), requireNonNull(cron, "cron"), serialize(payload).clone());
+    scheduler.add(
+        Checks.name("schedule", schedule),
+        requireNonNull(cron, "cron"),
+        serialize(payload).clone());
   }
 
   /**
@@ -246,7 +258,11 @@ public final class TaskQueue<T> implements AutoCloseable {
   public TaskBacklog backlog() {
     QueueScript.Reply reply = run("backlog");
     return new TaskBacklog(
-        reply.number(), reply.number(), reply.number(), reply.number(), Duration.ofMillis(reply.number()));
+        reply.number(),
+        reply.number(),
+        reply.number(),
+        reply.number(),
+        Duration.ofMillis(reply.number()));
   }
 
   private List<String> risks() {
@@ -298,17 +314,18 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   /**
-   * Takes no further tasks, and waits for the running ones while it keeps renewing their leases. After
-   * the {@linkplain TaskQueueBuilder#shutdownTimeout shutdown timeout} they are interrupted and
-   * returned to the queue. Until then they can still submit tasks. Idempotent.
+   * Takes no further tasks, and waits for the running ones while it keeps renewing their leases.
+   * After the {@linkplain TaskQueueBuilder#shutdownTimeout shutdown timeout} they are interrupted
+   * and returned to the queue. Until then they can still submit tasks. Idempotent.
    */
   @Override
   public void close() {
     Loop.stop(List.of(scheduler.loop()), Duration.ZERO);
     workers.stop();
     if (isClosed.compareAndSet(false, true)) {
-      script.close(); }
- closeActions.run();
+      script.close();
+    }
+    closeActions.run();
   }
 
   @Override

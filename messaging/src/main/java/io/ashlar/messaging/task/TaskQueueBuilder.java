@@ -1,20 +1,21 @@
 package io.ashlar.messaging.task;
 
-import java.time.InstantSource;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.retry.Backoff;
+import io.lettuce.core.RedisException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
-import io.lettuce.core.RedisException;
 
 /**
  * The options of a {@link TaskQueue}. Not thread-safe.
@@ -32,7 +33,7 @@ public final class TaskQueueBuilder<T> {
   Consumer<? super DeadTask> onDeadLetter = task -> {};
   @Nullable Outbox outbox;
   InstantSource clock = InstantSource.system();
- int concurrency = 8;
+  int concurrency = 8;
   Duration timeout = Duration.ofMinutes(30);
   Duration lease = Duration.ofSeconds(30);
   Duration pollInterval = Duration.ofMillis(100);
@@ -69,8 +70,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets after how many failed attempts a task is dead. An expired lease counts as one, so a task that
-   * crashes its process does not do so indefinitely.
+   * Sets after how many failed attempts a task is dead. An expired lease counts as one, so a task
+   * that crashes its process does not do so indefinitely.
    *
    * @param attempts at least 1; 20 by default, which take about an hour
    * @return this builder
@@ -104,8 +105,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets a listener that a worker thread calls after a task has died. A crash can skip the call. What
-   * it throws is logged.
+   * Sets a listener that a worker thread calls after a task has died. A crash can skip the call.
+   * What it throws is logged.
    *
    * @param listener occupies a worker while it runs
    * @return this builder
@@ -127,8 +128,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets after what silence of an instance its tasks go to others. It does not limit the duration of
-   * a task, because the lease is renewed three times in this period.
+   * Sets after what silence of an instance its tasks go to others. It does not limit the duration
+   * of a task, because the lease is renewed three times in this period.
    *
    * @param lease longer than any pause of the JVM; 30 seconds by default
    * @return this builder
@@ -150,8 +151,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets how long the {@linkplain TaskOptions#withId id} of a successful task is remembered. Generated
-   * ids are remembered for a minute at most.
+   * Sets how long the {@linkplain TaskOptions#withId id} of a successful task is remembered.
+   * Generated ids are remembered for a minute at most.
    *
    * @param retention at least 1 ms; one day by default
    * @return this builder
@@ -173,8 +174,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets the source of the time in generated ids and in reports to the listener. It has no effect on
-   * when tasks run, which Redis's clock decides.
+   * Sets the source of the time in generated ids and in reports to the listener. It has no effect
+   * on when tasks run, which Redis's clock decides.
    *
    * @param clock the system's by default
    * @return this builder

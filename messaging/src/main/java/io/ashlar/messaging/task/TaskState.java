@@ -1,6 +1,5 @@
 package io.ashlar.messaging.task;
 
-
 /** Where a task is in its life. */
 public enum TaskState {
   /** It waits for its time, or for a retry. */

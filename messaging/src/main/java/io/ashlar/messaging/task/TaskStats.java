@@ -1,6 +1,7 @@
 package io.ashlar.messaging.task;
 
 import java.time.Duration;
+
 /**
  * What the workers of one instance have done since their start.
  *

@@ -1,14 +1,16 @@
 package io.ashlar.messaging.task;
 
-import io.ashlar.messaging.engine.Waits;
-import java.time.InstantSource;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.RetryPolicy;
+import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
+
 /**
  * The worker threads of one instance, and the dispatcher that talks to Redis for them.
  *
@@ -34,8 +35,8 @@ import static java.util.Objects.requireNonNull;
  * and claims tasks. With {@code appendfsync always}, many tasks thus share an fsync.
  *
  * <p>It claims a task for each idle worker. Only if tasks are so short that the workers would wait
- * for Redis does it prefetch, and only what they finish in a few milliseconds. A prefetched task that
- * waits longer is returned, so slow tasks do not hold it back from other instances.
+ * for Redis does it prefetch, and only what they finish in a few milliseconds. A prefetched task
+ * that waits longer is returned, so slow tasks do not hold it back from other instances.
  */
 final class Workers<T> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskQueue.class);
@@ -57,7 +58,7 @@ final class Workers<T> {
   private final RetryPolicy retries;
   private final Consumer<? super DeadTask> onDeadLetter;
   private final InstantSource clock;
- private final Duration timeout;
+  private final Duration timeout;
   private final Duration lease;
   private final Duration renewal;
   private final Duration pollInterval;
@@ -118,7 +119,7 @@ final class Workers<T> {
     retries = options.retries;
     onDeadLetter = options.onDeadLetter;
     clock = options.clock;
- timeout = options.timeout;
+    timeout = options.timeout;
     lease = options.lease;
     renewal = lease.dividedBy(RENEWALS_PER_LEASE);
     pollInterval = options.pollInterval;
@@ -181,7 +182,8 @@ final class Workers<T> {
   private @Nullable Throwable handle(Lease task) {
     try {
       T payload = serializer.deserialize(task.payload, type);
-      requireNonNull(handler).handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
+      requireNonNull(handler)
+          .handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
       return null;
     } catch (Throwable e) {
       return e;
@@ -197,7 +199,8 @@ final class Workers<T> {
 
   private Report failed(Lease task, Throwable failure) {
     long delayMillis = retries.delayMillis(task.attempt, failure);
-    return new Report(task, delayMillis == RetryPolicy.NEVER ? Action.DEAD : Action.RETRY, delayMillis, failure);
+    return new Report(
+        task, delayMillis == RetryPolicy.NEVER ? Action.DEAD : Action.RETRY, delayMillis, failure);
   }
 
   /** The steps of the dispatcher's thread. */
@@ -212,7 +215,9 @@ final class Workers<T> {
       List<Report> reports = new ArrayList<>();
       boolean isRenewing = nextRenewal.hasPassed();
       if (isRenewing) {
-        held.values().stream().filter(task -> !task.isDecided()).forEach(task -> reports.add(new Report(task, Action.RENEW)));
+        held.values().stream()
+            .filter(task -> !task.isDecided())
+            .forEach(task -> reports.add(new Report(task, Action.RENEW)));
       }
       reports.addAll(unreported);
       Deadline following = isRenewing ? Waits.after(renewal) : nextRenewal;
@@ -227,7 +232,9 @@ final class Workers<T> {
     private void decideOverdue() {
       for (Lease task : held.values()) {
         if (task.hasTimedOut() && task.abort()) {
-          decided.add(failed(task, new TimeoutException("the task exceeded its time-out of " + task.timeout)));
+          decided.add(
+              failed(
+                  task, new TimeoutException("the task exceeded its time-out of " + task.timeout)));
         } else if ((isStopping || task.hasWaitedTooLong()) && waiting.remove(task)) {
           decided.add(new Report(task, Action.RELEASE));
           load.decrementAndGet();
@@ -237,27 +244,40 @@ final class Workers<T> {
     }
 
     private int wanted() {
-      if (isStopping || waiting.stream().mapToLong(task -> task.payload.length).sum() > MAX_PREFETCHED_BYTES) {
+      if (isStopping
+          || waiting.stream().mapToLong(task -> task.payload.length).sum() > MAX_PREFETCHED_BYTES) {
         return 0;
       }
-      long prefetched = Math.min(MAX_PREFETCHED, threads.size() * PREFETCHED_NANOS / Math.max(1, meanNanos));
+      long prefetched =
+          Math.min(MAX_PREFETCHED, threads.size() * PREFETCHED_NANOS / Math.max(1, meanNanos));
       return Math.max(0, threads.size() + (int) prefetched - load.get());
     }
 
-    /** If this fails, the outcomes stay in {@link #unreported}. Their tokens make a repetition safe. */
+    /**
+     * If this fails, the outcomes stay in {@link #unreported}. Their tokens make a repetition safe.
+     */
     private void exchange(List<Report> reports, int wanted) {
-      List<Object> arguments = new ArrayList<>(List.of(lease.toMillis(), retries.maxAttempts(), wanted));
+      List<Object> arguments =
+          new ArrayList<>(List.of(lease.toMillis(), retries.maxAttempts(), wanted));
       for (Report report : reports) {
         Lease task = report.lease();
-        arguments.addAll(List.of(task.id, task.token, report.action(), report.delayMillis(), report.description()));
+        arguments.addAll(
+            List.of(
+                task.id, task.token, report.action(), report.delayMillis(), report.description()));
       }
       QueueScript.Reply reply = script.run("exchange", arguments);
       while (reply.hasNext()) {
         switch (reply.string()) {
-          case "claimed" -> claimed(new Lease(reply, timeout, Collections.min(List.of(MAX_PREFETCH_WAIT, renewal))));
+          case "claimed" ->
+              claimed(
+                  new Lease(reply, timeout, Collections.min(List.of(MAX_PREFETCH_WAIT, renewal))));
           case "fenced" -> fenced(reply.string(), reply.number());
           case "dead" -> died(reply.deadTask(), null);
-          default -> LOG.error("{}: task {} is lost, because its key was evicted or deleted", name, reply.string());
+          default ->
+              LOG.error(
+                  "{}: task {} is lost, because its key was evicted or deleted",
+                  name,
+                  reply.string());
         }
       }
       unreported.forEach(this::recorded);
@@ -291,18 +311,30 @@ final class Workers<T> {
         completed.increment();
       } else if (report.action() == Action.RETRY) {
         failures.increment();
-        LOG.warn("{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
-            name, task.attempt, task.id, report.delayMillis(), report.description());
+        LOG.warn(
+            "{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
+            name,
+            task.attempt,
+            task.id,
+            report.delayMillis(),
+            report.description());
       } else if (report.action() == Action.DEAD) {
         failures.increment();
         String payload = new String(task.payload, UTF_8);
-        died(new DeadTask(task.id, payload, task.attempt, report.description(), clock.instant()), report.failure());
+        died(
+            new DeadTask(task.id, payload, task.attempt, report.description(), clock.instant()),
+            report.failure());
       }
     }
 
     private void died(DeadTask task, @Nullable Throwable cause) {
-      LOG.error("{}: task {} is dead after {} attempts; call retry or discard: {}",
-          name, task.id(), task.attempts(), task.failure(), cause);
+      LOG.error(
+          "{}: task {} is dead after {} attempts; call retry or discard: {}",
+          name,
+          task.id(),
+          task.attempts(),
+          task.failure(),
+          cause);
       deaths.add(task);
     }
 
@@ -326,13 +358,19 @@ final class Workers<T> {
   }
 
   TaskStats stats() {
-    return new TaskStats(completed.sum(), failures.sum(), fenced.sum(), Duration.ofNanos(handlerNanos.sum()));
+    return new TaskStats(
+        completed.sum(), failures.sum(), fenced.sum(), Duration.ofNanos(handlerNanos.sum()));
   }
 
   String describe() {
     return handler == null
         ? "this instance has no workers"
-        : dispatcher.trouble() + "; " + threads.size() + " workers have " + load.get() + " tasks, among them "
+        : dispatcher.trouble()
+            + "; "
+            + threads.size()
+            + " workers have "
+            + load.get()
+            + " tasks, among them "
             + held.values().stream().map(task -> task.id).limit(5).toList();
   }
 }

@@ -1,5 +1,9 @@
 package io.ashlar.messaging.engine;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.messaging.Fixture;
 import io.ashlar.resilience.CallAbandonedException;
 import java.io.IOException;
@@ -10,34 +14,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class EngineTest {
   @Test
   void brokenRetryOptionsFallBackToTheDefaultBackoff() {
-    RetryPolicy policy = RetryPolicy.DEFAULT.withRetryIf(failure -> Fixture.sneak(new IOException()));
+    RetryPolicy policy =
+        RetryPolicy.DEFAULT.withRetryIf(failure -> Fixture.sneak(new IOException()));
 
     assertThat(policy.delayMillis(1, new IOException())).isBetween(500L, 1_000L);
   }
 
   @Test
   void backoffThatFollowsItsLastWaitGrows() {
-    RetryPolicy policy = RetryPolicy.DEFAULT.withBackoff((attempt, last, random) -> 2 * last + 1_000_000);
+    RetryPolicy policy =
+        RetryPolicy.DEFAULT.withBackoff((attempt, last, random) -> 2 * last + 1_000_000);
 
     assertThat(policy.delayMillis(4, new IOException())).isEqualTo(15);
   }
 
   @Test
   void describesAnExceptionWhoseMessageThrows() {
-    RuntimeException broken = new RuntimeException() {
-      private static final long serialVersionUID = 1L;
+    RuntimeException broken =
+        new RuntimeException() {
+          private static final long serialVersionUID = 1L;
 
-      @Override
-      public String getMessage() {
-        throw new IllegalStateException();
-      }
-    };
+          @Override
+          public String getMessage() {
+            throw new IllegalStateException();
+          }
+        };
 
     assertThat(Failures.describe(broken)).isEqualTo(broken.getClass().getName());
     assertThat(Failures.describe(new Error("x".repeat(5_000), broken))).hasSize(2_000);
@@ -49,11 +54,14 @@ class EngineTest {
     user.set("ann");
     CompletableFuture<String> seen = new CompletableFuture<>();
     AtomicReference<Loop> loop = new AtomicReference<>();
-    loop.set(new Loop("test", () -> {
-      Loop.stop(List.of(loop.get()), Duration.ofDays(1));
-      seen.complete("user " + user.get());
-      return 0;
-    }));
+    loop.set(
+        new Loop(
+            "test",
+            () -> {
+              Loop.stop(List.of(loop.get()), Duration.ofDays(1));
+              seen.complete("user " + user.get());
+              return 0;
+            }));
 
     loop.get().start();
 
@@ -64,9 +72,11 @@ class EngineTest {
   void waitEndsAtItsLimitOrAnInterrupt() {
     Future<String> never = new CompletableFuture<>();
 
-    assertThatThrownBy(() -> Waits.await(never, Waits.within(Duration.ZERO), "x")).hasMessage("cannot x: no response in time");
+    assertThatThrownBy(() -> Waits.await(never, Waits.within(Duration.ZERO), "x"))
+        .hasMessage("cannot x: no response in time");
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> Waits.await(never, Waits.within(Duration.ofDays(1)), "x")).isInstanceOf(CallAbandonedException.class);
+    assertThatThrownBy(() -> Waits.await(never, Waits.within(Duration.ofDays(1)), "x"))
+        .isInstanceOf(CallAbandonedException.class);
     assertThat(Thread.interrupted()).isTrue();
   }
 
@@ -75,7 +85,10 @@ class EngineTest {
     for (String id : List.of("", "x".repeat(501), "a\0")) {
       assertThatIllegalArgumentException().isThrownBy(() -> Checks.id("id", id));
     }
-    assertThatIllegalArgumentException().isThrownBy(() -> Checks.range("n", 3, 1, 2)).withMessage("n=3, must be from 1 to 2");
-    assertThatIllegalArgumentException().isThrownBy(() -> Checks.time("lease", ChronoUnit.FOREVER.getDuration()));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Checks.range("n", 3, 1, 2))
+        .withMessage("n=3, must be from 1 to 2");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Checks.time("lease", ChronoUnit.FOREVER.getDuration()));
   }
 }

@@ -1,5 +1,10 @@
 package io.ashlar.messaging.event;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Sql;
@@ -16,10 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class EventStoreTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -29,12 +31,16 @@ class EventStoreTest {
 
   record AddedInEuros(int euros) {}
 
-  enum Signal { STOP {} }
+  enum Signal {
+    STOP {}
+  }
 
-  private final EventStore<Object> store = builder().event("Added", Added.class).event("Signal", Signal.class).build();
+  private final EventStore<Object> store =
+      builder().event("Added", Added.class).event("Signal", Signal.class).build();
 
   private EventStoreBuilder<Object> builder() {
-    return EventStore.builder(test.database(), "accounts", Object.class).serializer(Serializer.json());
+    return EventStore.builder(test.database(), "accounts", Object.class)
+        .serializer(Serializer.json());
   }
 
   private static List<Added> added(int... cents) {
@@ -51,7 +57,8 @@ class EventStoreTest {
     return connection;
   }
 
-  private static void record(Connection connection, RecordedEvent<Object> event) throws SQLException {
+  private static void record(Connection connection, RecordedEvent<Object> event)
+      throws SQLException {
     Sql.update(connection, "INSERT INTO effects (value) VALUES (?)", "" + event.position());
   }
 
@@ -61,21 +68,28 @@ class EventStoreTest {
     Connection second = begin();
     store.append(first, "a", 0, added(1));
 
-    CompletableFuture<Long> loser = CompletableFuture.supplyAsync(() -> store.append(second, "a", 0, added(2, 3)), work -> new Thread(work).start());
-    eventually(() -> assertThat(test.number("SELECT count(*) FROM pg_locks WHERE NOT granted")).isPositive());
+    CompletableFuture<Long> loser =
+        CompletableFuture.supplyAsync(
+            () -> store.append(second, "a", 0, added(2, 3)), work -> new Thread(work).start());
+    eventually(() ->
+        assertThat(test.number("SELECT count(*) FROM pg_locks WHERE NOT granted")).isPositive());
     first.commit();
 
-    assertThatThrownBy(loser::join).hasCauseInstanceOf(VersionConflictException.class)
+    assertThatThrownBy(loser::join)
+        .hasCauseInstanceOf(VersionConflictException.class)
         .satisfies(failure -> assertThat(Outcome.of(failure)).isEqualTo(Outcome.NONE));
     assertThat(store.append(second, "a", 1, List.of(Signal.STOP))).isEqualTo(2);
-    assertThat(store.read(second, "a")).extracting(RecordedEvent::event).containsExactly(new Added(1), Signal.STOP);
+    assertThat(store.read(second, "a"))
+        .extracting(RecordedEvent::event)
+        .containsExactly(new Added(1), Signal.STOP);
   }
 
   @Test
   void versionAheadOfTheStreamIsAConflict() {
     append("a", 0, 1);
 
-    assertThatThrownBy(() -> append("a", 2, 1)).hasMessageContaining("stream a is not at version 2");
+    assertThatThrownBy(() -> append("a", 2, 1))
+        .hasMessageContaining("stream a is not at version 2");
     assertThat(append("a", 1)).isEqualTo(1);
   }
 
@@ -91,65 +105,102 @@ class EventStoreTest {
     assertThat(store.readAll(0, 10)).extracting(RecordedEvent::stream).containsExactly("fast");
     slow.commit();
 
-    assertThat(store.readAll(1, 10)).extracting(e -> e.position() + " " + e.stream() + e.version()).containsExactly("2 slow1", "3 slow2");
+    assertThat(store.readAll(1, 10))
+        .extracting(e -> e.position() + " " + e.stream() + e.version())
+        .containsExactly("2 slow1", "3 slow2");
   }
 
   @Test
   void concurrentWritersAndProjectorsAgreeOnOneOrderWithoutGaps() {
     Aggregate<Integer, Object> counters = store.aggregate(0, (count, event) -> count + 1);
-    Projection first = test.own(store.projection("log", 1).pollInterval(Duration.ofMillis(1)).build(EventStoreTest::record));
-    test.own(store.projection("log", 1).pollInterval(Duration.ofMillis(1)).build(EventStoreTest::record));
-    Runnable writer = () -> {
-      for (int done = 0; done < 25; ) {
-        try {
-          String stream = "s" + done % 2;
-          test.transaction(connection -> counters.update(connection, stream, count -> added(count, count + 1)));
-          done++;
-        } catch (VersionConflictException retry) {
-          Thread.onSpinWait();
-        }
-      }
-    };
+    Projection first =
+        test.own(
+            store
+                .projection("log", 1)
+                .pollInterval(Duration.ofMillis(1))
+                .build(EventStoreTest::record));
+    test.own(
+        store
+            .projection("log", 1)
+            .pollInterval(Duration.ofMillis(1))
+            .build(EventStoreTest::record));
+    Runnable writer =
+        () -> {
+          for (int done = 0; done < 25; ) {
+            try {
+              String stream = "s" + done % 2;
+              test.transaction(connection ->
+                  counters.update(connection, stream, count -> added(count, count + 1)));
+              done++;
+            } catch (VersionConflictException retry) {
+              Thread.onSpinWait();
+            }
+          }
+        };
 
-    Stream.generate(() -> CompletableFuture.runAsync(writer, work -> new Thread(work).start())).limit(4).toList().forEach(CompletableFuture::join);
+    Stream.generate(() -> CompletableFuture.runAsync(writer, work -> new Thread(work).start()))
+        .limit(4)
+        .toList()
+        .forEach(CompletableFuture::join);
 
     assertThat(first.awaitCaughtUp(LONG)).isTrue();
-    assertThat(test.effects()).isEqualTo(IntStream.rangeClosed(1, 200).mapToObj(Integer::toString).toList());
+    assertThat(test.effects())
+        .isEqualTo(IntStream.rangeClosed(1, 200).mapToObj(Integer::toString).toList());
     List<RecordedEvent<Object>> all = store.readAll(0, 1_000);
     assertThat(all).allMatch(event -> ((Added) event.event()).cents() == event.version() - 1);
-    assertThat(all.stream().filter(event -> event.stream().equals("s0")).map(RecordedEvent::version)).isSorted();
+    assertThat(
+            all.stream().filter(event -> event.stream().equals("s0")).map(RecordedEvent::version))
+        .isSorted();
   }
 
   @Test
   void oldEventsAreConvertedAndUnknownOnesAreNamed() {
     EventStore<Object> oldRelease = builder().event("AddedInEuros", AddedInEuros.class).build();
-    test.transaction(connection -> oldRelease.append(connection, "a", 0, List.of(new AddedInEuros(2))));
-    EventStore<Object> newRelease = builder().event("Added", Added.class)
-        .convert("AddedInEuros", AddedInEuros.class, old -> new Added(100 * old.euros())).build();
+    test.transaction(
+        connection -> oldRelease.append(connection, "a", 0, List.of(new AddedInEuros(2))));
+    EventStore<Object> newRelease =
+        builder()
+            .event("Added", Added.class)
+            .convert("AddedInEuros", AddedInEuros.class, old -> new Added(100 * old.euros()))
+            .build();
 
-    assertThat(newRelease.readAll(0, 1)).extracting(RecordedEvent::event).containsExactly(new Added(200));
-    assertThatThrownBy(() -> store.readAll(0, 1)).hasMessageContainingAll("version 1 of stream a", "AddedInEuros is unknown");
-    assertThatThrownBy(() -> store.append(begin(), "a", 1, List.of("x"))).hasMessageContaining("String has no name");
-    assertThatIllegalArgumentException().isThrownBy(() -> builder().event("A", Added.class).event("B", Added.class));
-    assertThatIllegalArgumentException().isThrownBy(() -> builder().event("A", Added.class).event("A", Signal.class));
+    assertThat(newRelease.readAll(0, 1))
+        .extracting(RecordedEvent::event)
+        .containsExactly(new Added(200));
+    assertThatThrownBy(() -> store.readAll(0, 1))
+        .hasMessageContainingAll("version 1 of stream a", "AddedInEuros is unknown");
+    assertThatThrownBy(() -> store.append(begin(), "a", 1, List.of("x")))
+        .hasMessageContaining("String has no name");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder().event("A", Added.class).event("B", Added.class));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder().event("A", Added.class).event("A", Signal.class));
   }
 
   @Test
   void snapshotSavesTheReplayAndAnUnreadableOneIsIgnored() {
     AtomicInteger replayed = new AtomicInteger();
-    Aggregate<Integer, Object> sum = store.aggregate(0, (total, event) -> {
-      replayed.incrementAndGet();
-      return total + ((Added) event).cents();
-    }).withSnapshots("sum-1", Integer.class, 500);
-    test.transaction(connection -> sum.update(connection, "a", total -> Collections.nCopies(600, new Added(1))));
+    Aggregate<Integer, Object> sum =
+        store
+            .aggregate(
+                0,
+                (total, event) -> {
+                  replayed.incrementAndGet();
+                  return total + ((Added) event).cents();
+                })
+            .withSnapshots("sum-1", Integer.class, 500);
+    test.transaction(
+        connection -> sum.update(connection, "a", total -> Collections.nCopies(600, new Added(1))));
     test.transaction(connection -> sum.update(connection, "a", total -> added(5)));
 
     replayed.set(0);
-    assertThat(test.<Versioned<Integer>>transaction(connection -> sum.load(connection, "a"))).isEqualTo(new Versioned<>(605, 601));
+    assertThat(test.<Versioned<Integer>>transaction(connection -> sum.load(connection, "a")))
+        .isEqualTo(new Versioned<>(605, 601));
     assertThat(replayed).hasValue(1);
 
     test.run("UPDATE ashlar_event_snapshot SET state = 'corrupt'");
-    assertThat(test.<Versioned<Integer>>transaction(connection -> sum.load(connection, "a"))).isEqualTo(new Versioned<>(605, 601));
+    assertThat(test.<Versioned<Integer>>transaction(connection -> sum.load(connection, "a")))
+        .isEqualTo(new Versioned<>(605, 601));
     assertThat(replayed).hasValue(602);
   }
 
@@ -157,7 +208,10 @@ class EventStoreTest {
 
   @Test
   void stateThatTheSerializerChangesGetsNoSnapshot() {
-    Aggregate<Lossy, Object> lossy = store.aggregate(new Lossy(0), (state, event) -> new Lossy(1)).withSnapshots("lossy", Lossy.class, 1);
+    Aggregate<Lossy, Object> lossy =
+        store
+            .aggregate(new Lossy(0), (state, event) -> new Lossy(1))
+            .withSnapshots("lossy", Lossy.class, 1);
 
     test.transaction(connection -> lossy.update(connection, "a", state -> added(1)));
 
@@ -168,20 +222,27 @@ class EventStoreTest {
   void failingProjectionStopsAtItsEventAndContinuesAfterTheFix() {
     AtomicBoolean hasBug = new AtomicBoolean(true);
     append("a", 0, 1, 2, 3);
-    Projection projection = test.own(store.projection("log", 1).build((connection, event) -> {
-      record(connection, event);
-      if (hasBug.get() && event.position() == 2) {
-        throw new AssertionError("a bug");
-      }
-    }));
+    Projection projection =
+        test.own(
+            store
+                .projection("log", 1)
+                .build((connection, event) -> {
+                  record(connection, event);
+                  if (hasBug.get() && event.position() == 2) {
+                    throw new AssertionError("a bug");
+                  }
+                }));
 
-    eventually(() -> assertThat(projection.describe()).contains("BUILDING", "lag=3", "position 2, version 2 of stream a", "a bug"));
+    eventually(() ->
+        assertThat(projection.describe())
+            .contains("BUILDING", "lag=3", "position 2, version 2 of stream a", "a bug"));
     assertThat(projection.awaitCaughtUp(Duration.ofMillis(10))).isFalse();
     hasBug.set(false);
 
     assertThat(projection.awaitCaughtUp(LONG)).isTrue();
     assertThat(test.effects()).containsExactly("1", "2", "3");
-    assertThat(projection.status()).isEqualTo(new ProjectionStatus(ProjectionStatus.State.LIVE, 3, 0, Duration.ZERO));
+    assertThat(projection.status())
+        .isEqualTo(new ProjectionStatus(ProjectionStatus.State.LIVE, 3, 0, Duration.ZERO));
   }
 
   @Test
@@ -190,13 +251,18 @@ class EventStoreTest {
     Projection old = test.own(store.projection("log", 1).build((connection, event) -> {}));
     assertThat(old.awaitCaughtUp(LONG)).isTrue();
 
-    Projection changed = test.own(store.projection("log", 2).onTakeOver("INSERT INTO effects (value) VALUES ('switch')").build((connection, event) -> {
-      if (event.position() == 1) {
-        append("a", 1, 2);
-        old.awaitCaughtUp(LONG);
-      }
-      record(connection, event);
-    }));
+    Projection changed =
+        test.own(
+            store
+                .projection("log", 2)
+                .onTakeOver("INSERT INTO effects (value) VALUES ('switch')")
+                .build((connection, event) -> {
+                  if (event.position() == 1) {
+                    append("a", 1, 2);
+                    old.awaitCaughtUp(LONG);
+                  }
+                  record(connection, event);
+                }));
 
     assertThat(changed.awaitCaughtUp(LONG)).isTrue();
     assertThat(test.effects()).containsExactly("1", "2", "switch");
@@ -204,11 +270,19 @@ class EventStoreTest {
 
   @Test
   void olderVersionThatStartsLaterDoesNotTakeOver() {
-    assertThat(test.own(store.projection("log", 2).build(EventStoreTest::record)).awaitCaughtUp(LONG)).isTrue();
+    assertThat(
+            test.own(store.projection("log", 2).build(EventStoreTest::record)).awaitCaughtUp(LONG))
+        .isTrue();
 
-    Projection older = test.own(store.projection("log", 1).onTakeOver("DROP TABLE effects").build((connection, event) -> {}));
+    Projection older =
+        test.own(
+            store
+                .projection("log", 1)
+                .onTakeOver("DROP TABLE effects")
+                .build((connection, event) -> {}));
 
-    eventually(() -> assertThat(older.status().state()).isEqualTo(ProjectionStatus.State.SUPERSEDED));
+    eventually(
+        () -> assertThat(older.status().state()).isEqualTo(ProjectionStatus.State.SUPERSEDED));
     assertThat(older.awaitCaughtUp(LONG)).isTrue();
     assertThat(test.effects()).isEmpty();
   }

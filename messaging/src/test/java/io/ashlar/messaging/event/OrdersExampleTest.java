@@ -1,5 +1,9 @@
 package io.ashlar.messaging.event;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.engine.Sql;
 import java.sql.Connection;
@@ -13,9 +17,7 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 /** Orders as events: a write side, two read models, and a look into the past. */
 class OrdersExampleTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -52,7 +54,8 @@ class OrdersExampleTest {
           .event("Paid", Paid.class)
           .clock(() -> now)
           .build();
-  private final Aggregate<Order, OrderEvent> orders = store.aggregate(new Order(0, false), Order::after);
+  private final Aggregate<Order, OrderEvent> orders =
+      store.aggregate(new Order(0, false), Order::after);
 
   private void command(String id, Function<Order, List<OrderEvent>> command) {
     test.transaction(connection -> orders.update(connection, id, command));
@@ -86,7 +89,8 @@ class OrdersExampleTest {
   void commandIsCheckedAgainstTheEvents() {
     command("order-17", order -> List.of(new ItemAdded("book", 1_200), new Paid()));
 
-    assertThatIllegalStateException().isThrownBy(() -> command("order-17", order -> order.add("pen", 300)));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> command("order-17", order -> order.add("pen", 300)));
   }
 
   @Test
@@ -103,17 +107,27 @@ class OrdersExampleTest {
               }
             });
     // end
-    Projection unpaid = store.projection("unpaid", 1).onCreate("CREATE TABLE unpaid (id text PRIMARY KEY)")
-        .build((connection, recorded) -> update(connection,
-            recorded.event() instanceof Paid ? "DELETE FROM unpaid WHERE id = ?" : "INSERT INTO unpaid VALUES (?) ON CONFLICT DO NOTHING",
-            recorded.stream()));
+    Projection unpaid =
+        store
+            .projection("unpaid", 1)
+            .onCreate("CREATE TABLE unpaid (id text PRIMARY KEY)")
+            .build((connection, recorded) ->
+                update(
+                    connection,
+                    recorded.event() instanceof Paid
+                        ? "DELETE FROM unpaid WHERE id = ?"
+                        : "INSERT INTO unpaid VALUES (?) ON CONFLICT DO NOTHING",
+                    recorded.stream()));
     List.of(sales, unpaid).forEach(test::own);
 
     command("order-17", order -> order.add("book", 1_200));
     command("order-18", order -> order.add("book", 1_100));
     command("order-17", order -> List.of(new Paid()));
 
-    assertThat(sales.awaitCaughtUp(Duration.ofMinutes(2)) && unpaid.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
+    assertThat(
+            sales.awaitCaughtUp(Duration.ofMinutes(2))
+                && unpaid.awaitCaughtUp(Duration.ofMinutes(2)))
+        .isTrue();
     assertThat(test.number("SELECT sum(cents) FROM sales WHERE item = 'book'")).isEqualTo(2_300);
     assertThat(test.column("TABLE unpaid")).containsExactly("order-18");
   }
@@ -133,20 +147,29 @@ class OrdersExampleTest {
     });
 
     assertThat(changed.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
-    assertThat(seen).as("readers never see the model go back").isSorted().allMatch(count -> count >= 1_200);
-    assertThat(test.number("SELECT count(*) FROM sales WHERE currency = 'EUR'")).isEqualTo(1_200 + seen.size());
+    assertThat(seen)
+        .as("readers never see the model go back")
+        .isSorted()
+        .allMatch(count -> count >= 1_200);
+    assertThat(test.number("SELECT count(*) FROM sales WHERE currency = 'EUR'"))
+        .isEqualTo(1_200 + seen.size());
   }
 
   private Projection sales(int version, String currency) {
     String table = "sales_" + version;
-    return store.projection("sales", version)
+    return store
+        .projection("sales", version)
         .onCreate("CREATE TABLE " + table + " (cents bigint, currency text)")
         .onTakeOver("CREATE OR REPLACE VIEW sales AS TABLE " + table)
         .build((connection, recorded) ->
-            update(connection, "INSERT INTO " + table + " VALUES (?" + currency + ")", ((ItemAdded) recorded.event()).cents()));
+            update(
+                connection,
+                "INSERT INTO " + table + " VALUES (?" + currency + ")",
+                ((ItemAdded) recorded.event()).cents()));
   }
 
-  private static void update(Connection connection, String sql, Object... values) throws SQLException {
+  private static void update(Connection connection, String sql, Object... values)
+      throws SQLException {
     Sql.update(connection, sql, values);
   }
 }

@@ -1,19 +1,21 @@
 package io.ashlar.messaging.format;
 
-import io.ashlar.messaging.Envelope;
-import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.messaging.Envelope;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
 
 /** The examples of docs/formats/messages.md. Stored data depends on them. */
 class FormatTest {
-  private static final byte[] GOLDEN = HexFormat.of().parseHex("01000000016b00000001000000016100000001620000000207ff");
+  private static final byte[] GOLDEN =
+      HexFormat.of().parseHex("01000000016b00000001000000016100000001620000000207ff");
 
   @Test
   void envelopeHasItsDocumentedBytes() {
@@ -29,16 +31,20 @@ class FormatTest {
       byte[] truncated = Arrays.copyOf(GOLDEN, length);
       assertThatThrownBy(() -> EnvelopeFormat.decode(truncated)).hasMessageContaining("corrupt");
     }
-    assertThatThrownBy(() -> EnvelopeFormat.decode(new byte[] {1, -2, 0, 0, 0})).hasMessageContaining("corrupt");
-    assertThatThrownBy(() -> EnvelopeFormat.decode(new byte[] {2})).hasMessageContaining("has version 2");
+    assertThatThrownBy(() -> EnvelopeFormat.decode(new byte[] {1, -2, 0, 0, 0}))
+        .hasMessageContaining("corrupt");
+    assertThatThrownBy(() -> EnvelopeFormat.decode(new byte[] {2}))
+        .hasMessageContaining("has version 2");
   }
 
   @Test
   void sequenceHeaderSurvivesParsing() {
-    String first = "1 orders 5 00000000-0000-0000-0000-000000000002 1 1700000000000 i 00000000-0000-0000-0000-000000000001 41";
+    String first =
+        "1 orders 5 00000000-0000-0000-0000-000000000002 1 1700000000000 i 00000000-0000-0000-0000-000000000001 41";
 
     assertThat(Sequence.parse(first).toHeader()).isEqualTo(first);
-    assertThat(Sequence.parse(first).next(7).toHeader()).isEqualTo("1 orders 5 00000000-0000-0000-0000-000000000002 2 7 i");
+    assertThat(Sequence.parse(first).next(7).toHeader())
+        .isEqualTo("1 orders 5 00000000-0000-0000-0000-000000000002 2 7 i");
     assertThatIllegalArgumentException().isThrownBy(() -> Sequence.parse("1 orders"));
   }
 
@@ -46,7 +52,8 @@ class FormatTest {
   void keysGoToThePartitionsOfKafkasDefaultPartitioner() {
     for (int i = 0; i < 2_000; i++) {
       String key = "ü".repeat(i % 3) + Integer.toString(i * i, 36);
-      assertThat(Buckets.partition(key, 16)).isEqualTo(Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % 16);
+      assertThat(Buckets.partition(key, 16))
+          .isEqualTo(Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % 16);
     }
   }
 }

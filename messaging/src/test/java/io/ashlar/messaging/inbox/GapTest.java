@@ -1,5 +1,9 @@
 package io.ashlar.messaging.inbox;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.Gap;
@@ -14,19 +18,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Messages that are lost, overtaken, or numbered by a restored database. */
 class GapTest {
-  private static final List<String> OUTBOX_TABLES = List.of("ashlar_outbox", "ashlar_outbox_bucket", "ashlar_outbox_batch");
+  private static final List<String> OUTBOX_TABLES =
+      List.of("ashlar_outbox", "ashlar_outbox_bucket", "ashlar_outbox_batch");
 
   @RegisterExtension final Fixture test = new Fixture();
 
   /** What the relay has sent, by payload. A test decides what reaches the bus. */
   private final Map<String, Envelope> sent = new ConcurrentHashMap<>();
 
-  private final Outbox outbox = test.outbox((topic, envelopes) -> envelopes.forEach(e -> sent.put(new String(e.payload(), UTF_8), e)));
+  private final Outbox outbox =
+      test.outbox((topic, envelopes) ->
+          envelopes.forEach(e -> sent.put(new String(e.payload(), UTF_8), e)));
 
   private Inbox start() {
     return test.own(test.inbox().build(String.class, Fixture::record));
@@ -108,7 +113,9 @@ class GapTest {
 
   @Test
   void copyInAnotherTopicIsAForeignMessage() {
-    test.own(Inbox.builder(test.database(), test.bus(), "large-orders", "billing").build(String.class, Fixture::record));
+    test.own(
+        Inbox.builder(test.database(), test.bus(), "large-orders", "billing")
+            .build(String.class, Fixture::record));
     write("a1", "a2");
 
     test.bus().send("large-orders", List.of(sent.get("a2")));
@@ -125,11 +132,13 @@ class GapTest {
   @Test
   @Tag("ci")
   void databaseRestoredFromASnapshotBeginsANewEpoch() {
-    restoreAndContinue("DELETE FROM ", () -> {
-      PostgresServer.shared().kill();
-      PostgresServer.shared().restart();
-      test.database().getHikariPoolMXBean().softEvictConnections();
-    });
+    restoreAndContinue(
+        "DELETE FROM ",
+        () -> {
+          PostgresServer.shared().kill();
+          PostgresServer.shared().restart();
+          test.database().getHikariPoolMXBean().softEvictConnections();
+        });
   }
 
   private void restoreAndContinue(String clear, Runnable afterRestore) {
@@ -152,7 +161,10 @@ class GapTest {
     test.send(writer, "a4 would get the number of a3");
     relayAll();
 
-    eventually(() -> assertThat(test.effects()).extracting(effect -> effect.substring(0, 2)).containsExactly("a1", "a2", "a3", "a4"));
+    eventually(() ->
+        assertThat(test.effects())
+            .extracting(effect -> effect.substring(0, 2))
+            .containsExactly("a1", "a2", "a3", "a4"));
     assertThat(inbox.gaps()).isEmpty();
   }
 

@@ -1,5 +1,10 @@
 package io.ashlar.messaging.inbox;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Fixture;
@@ -29,10 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class InboxTest {
   @RegisterExtension final Fixture test = new Fixture();
 
@@ -53,7 +55,9 @@ class InboxTest {
   }
 
   private void sendForeign(String id, String key, String payload) {
-    test.bus().send("orders", List.of(new Envelope(key, Map.of(Envelope.ID, id), payload.getBytes(UTF_8))));
+    test.bus()
+        .send(
+            "orders", List.of(new Envelope(key, Map.of(Envelope.ID, id), payload.getBytes(UTF_8))));
   }
 
   @Test
@@ -66,28 +70,35 @@ class InboxTest {
     test.outbox(test.bus());
     Inbox inbox = start(test.inbox(), Fixture::record);
 
-    eventually(() -> assertThat(inbox.trace(id)).satisfies(trace -> {
-      assertThat(trace.isUnsent()).isFalse();
-      assertThat(trace.sentAt()).isAfterOrEqualTo(trace.writtenAt());
-      assertThat(trace.handledAt().get("billing")).isAfterOrEqualTo(trace.writtenAt());
-    }));
+    eventually(() ->
+        assertThat(inbox.trace(id))
+            .satisfies(trace -> {
+              assertThat(trace.isUnsent()).isFalse();
+              assertThat(trace.sentAt()).isAfterOrEqualTo(trace.writtenAt());
+              assertThat(trace.handledAt().get("billing")).isAfterOrEqualTo(trace.writtenAt());
+            }));
   }
 
   @Test
   void handlerGetsAStableIdempotencyKeyAndPassesTheTraceOn() {
     List<Message<String>> calls = new CopyOnWriteArrayList<>();
-    start(test.inbox(), (connection, message) -> {
-      calls.add(message);
-      if (message.payload().equals("a1")) {
-        outbox.send(connection, "orders", "b", "b1");
-        assertThat(message.attempt()).isEqualTo(3);
-      }
-    });
+    start(
+        test.inbox(),
+        (connection, message) -> {
+          calls.add(message);
+          if (message.payload().equals("a1")) {
+            outbox.send(connection, "orders", "b", "b1");
+            assertThat(message.attempt()).isEqualTo(3);
+          }
+        });
 
     UUID id = test.send(outbox, "a1").get(0);
 
-    eventually(() -> assertThat(calls).extracting(Message::payload).containsExactly("a1", "a1", "a1", "b1"));
-    assertThat(calls.subList(0, 3)).extracting(Message::idempotencyKey).containsOnly("billing/orders/" + id);
+    eventually(() ->
+        assertThat(calls).extracting(Message::payload).containsExactly("a1", "a1", "a1", "b1"));
+    assertThat(calls.subList(0, 3))
+        .extracting(Message::idempotencyKey)
+        .containsOnly("billing/orders/" + id);
     assertThat(calls.stream().map(call -> call.headers().get("traceparent")).distinct()).hasSize(1);
   }
 
@@ -95,12 +106,15 @@ class InboxTest {
   void failingMessageParksItsKeyWhileOthersGoOn() {
     List<DeadLetter> reported = new CopyOnWriteArrayList<>();
     List<UUID> ids = test.send(outbox, "a1", "b1", "a2", "a3", "b2");
-    Inbox inbox = start(
-        test.inbox().maxAttempts(3).onDeadLetter(letter -> {
-          reported.add(letter);
-          throw new AssertionError("a broken listener");
-        }),
-        failing(message -> message.payload().equals("a2")));
+    Inbox inbox =
+        start(
+            test.inbox()
+                .maxAttempts(3)
+                .onDeadLetter(letter -> {
+                  reported.add(letter);
+                  throw new AssertionError("a broken listener");
+                }),
+            failing(message -> message.payload().equals("a2")));
 
     eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 1, 2, 0)));
     eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("a1", "b1", "b2"));
@@ -108,7 +122,8 @@ class InboxTest {
     DeadLetter letter = inbox.deadLetters(10).get(0);
     assertThat(letter.id()).isEqualTo(ids.get(2).toString());
     assertThat(letter).extracting(DeadLetter::attempts, DeadLetter::waiting).containsExactly(3, 1L);
-    assertThat(inbox.describe()).contains("has failed 3 times and is a dead letter: java.io.IOException: cannot bill a2");
+    assertThat(inbox.describe())
+        .contains("has failed 3 times and is a dead letter: java.io.IOException: cannot bill a2");
     assertThat(inbox.trace(ids.get(3)).parkedBy()).containsKey("billing");
     assertThat(inbox.discard(ids.get(3).toString())).as("a waiting message").isFalse();
 
@@ -121,22 +136,32 @@ class InboxTest {
 
   @Test
   void retryWaitsForItsBackoff() {
-    Inbox inbox = start(test.inbox().backoff(Backoff.fixed(Duration.ofHours(1))), failing(message -> true));
+    Inbox inbox =
+        start(test.inbox().backoff(Backoff.fixed(Duration.ofHours(1))), failing(message -> true));
 
     test.send(outbox, "a1");
 
     eventually(() -> assertThat(inbox.describe()).contains("has failed 1 times and is retried at"));
-    assertThat(test.number("SELECT extract(epoch FROM due_at - failed_at)::int FROM ashlar_inbox_parked")).isBetween(3500L, 3601L);
+    assertThat(
+            test.number(
+                "SELECT extract(epoch FROM due_at - failed_at)::int FROM ashlar_inbox_parked"))
+        .isBetween(3500L, 3601L);
     assertThat(inbox.deadLetters(1)).isEmpty();
   }
 
   @Test
   void retryAllRevivesTheDeadLettersOfAnOutage() {
     AtomicBoolean isDown = new AtomicBoolean(true);
-    Inbox inbox = start(test.inbox().retryIf(failure -> !(failure instanceof IOException)), failing(message -> isDown.get()));
+    Inbox inbox =
+        start(
+            test.inbox().retryIf(failure -> !(failure instanceof IOException)),
+            failing(message -> isDown.get()));
     test.send(outbox, "a1", "b1");
     sendForeign("x", null, "c1");
-    eventually(() -> assertThat(inbox.deadLetters(10)).extracting(DeadLetter::attempts).containsExactly(1, 1, 1));
+    eventually(() ->
+        assertThat(inbox.deadLetters(10))
+            .extracting(DeadLetter::attempts)
+            .containsExactly(1, 1, 1));
 
     isDown.set(false);
     assertThat(inbox.retry("x")).isTrue();
@@ -150,14 +175,24 @@ class InboxTest {
   @Test
   void undecodableMessageImmediatelyBecomesADeadLetter() {
     List<Order> handled = new CopyOnWriteArrayList<>();
-    Inbox inbox = test.own(test.inbox().serializer(Serializer.json()).build(Order.class, (c, message) -> handled.add(message.payload())));
+    Inbox inbox =
+        test.own(
+            test.inbox()
+                .serializer(Serializer.json())
+                .build(Order.class, (c, message) -> handled.add(message.payload())));
 
-    test.transaction(c -> List.of(outbox.send(c, "orders", "a", "{\"cents\": \"many\"}"), outbox.send(c, "orders", "b", new Order(5))));
+    test.transaction(c ->
+        List.of(
+            outbox.send(c, "orders", "a", "{\"cents\": \"many\"}"),
+            outbox.send(c, "orders", "b", new Order(5))));
 
-    eventually(() -> assertThat(inbox.deadLetters(1)).singleElement().satisfies(letter -> {
-      assertThat(letter.attempts()).isEqualTo(1);
-      assertThat(letter.failure()).contains("cannot deserialize", "InboxTest$Order");
-    }));
+    eventually(() ->
+        assertThat(inbox.deadLetters(1))
+            .singleElement()
+            .satisfies(letter -> {
+              assertThat(letter.attempts()).isEqualTo(1);
+              assertThat(letter.failure()).contains("cannot deserialize", "InboxTest$Order");
+            }));
     eventually(() -> assertThat(handled).contains(new Order(5)));
   }
 
@@ -166,25 +201,42 @@ class InboxTest {
     test.run("CREATE TABLE deferred (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
     // Without keys, all are independent; in one partition, they share a batch.
     test.bus().createTopic("orders", 1);
-    List<String> kinds = List.of("ok1", "swallows", "ok2", "deferred", "ok3", "commits", "error", "ok4", "interrupts", "closes", "autocommit");
+    List<String> kinds =
+        List.of(
+            "ok1",
+            "swallows",
+            "ok2",
+            "deferred",
+            "ok3",
+            "commits",
+            "error",
+            "ok4",
+            "interrupts",
+            "closes",
+            "autocommit");
     kinds.forEach(kind -> sendForeign(kind, null, kind));
 
-    Inbox inbox = start(test.inbox().maxAttempts(2), (connection, message) -> {
-      Fixture.record(connection, message);
-      switch (message.payload()) {
-        case "swallows" -> assertThatThrownBy(() -> Sql.update(connection, "SELECT 1/0"));
-        case "deferred" -> Sql.update(connection, "INSERT INTO deferred VALUES (1), (1)");
-        case "commits" -> connection.commit();
-        case "autocommit" -> connection.setAutoCommit(true);
-        case "error" -> throw new StackOverflowError();
-        case "interrupts" -> Thread.currentThread().interrupt();
-        case "closes" -> connection.close();
-        default -> assertThat(connection).isEqualTo(connection);
-      }
-    });
+    Inbox inbox =
+        start(
+            test.inbox().maxAttempts(2),
+            (connection, message) -> {
+              Fixture.record(connection, message);
+              switch (message.payload()) {
+                case "swallows" -> assertThatThrownBy(() -> Sql.update(connection, "SELECT 1/0"));
+                case "deferred" -> Sql.update(connection, "INSERT INTO deferred VALUES (1), (1)");
+                case "commits" -> connection.commit();
+                case "autocommit" -> connection.setAutoCommit(true);
+                case "error" -> throw new StackOverflowError();
+                case "interrupts" -> Thread.currentThread().interrupt();
+                case "closes" -> connection.close();
+                default -> assertThat(connection).isEqualTo(connection);
+              }
+            });
 
-    eventually(() -> assertThat(inbox.deadLetters(10)).extracting(DeadLetter::id)
-        .containsExactlyInAnyOrder("swallows", "deferred", "commits", "error", "autocommit"));
+    eventually(() ->
+        assertThat(inbox.deadLetters(10))
+            .extracting(DeadLetter::id)
+            .containsExactlyInAnyOrder("swallows", "deferred", "commits", "error", "autocommit"));
     assertThat(test.effects()).containsExactly("ok1", "ok2", "ok3", "ok4", "interrupts", "closes");
   }
 
@@ -201,22 +253,28 @@ class InboxTest {
 
     start(test.inbox().retention(Duration.ofMillis(1)), Fixture::record);
 
-    eventually(() -> assertThat(test.column("SELECT inbox FROM ashlar_inbox_seen UNION SELECT inbox FROM ashlar_inbox_history")).isEmpty());
+    eventually(() ->
+        assertThat(
+                test.column(
+                    "SELECT inbox FROM ashlar_inbox_seen UNION SELECT inbox FROM ashlar_inbox_history"))
+            .isEmpty());
   }
 
   @Test
   void rebalanceDuringATransactionHandlesTheMessageOnce() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     AtomicInteger calls = new AtomicInteger();
-    MessageHandler<String> handler = (connection, message) -> {
-      calls.incrementAndGet();
-      Fixture.record(connection, message);
-      release.join();
-    };
+    MessageHandler<String> handler =
+        (connection, message) -> {
+          calls.incrementAndGet();
+          Fixture.record(connection, message);
+          release.join();
+        };
     Inbox oldOwner = start(test.inbox(), handler);
     test.own(() -> release.complete(null));
     test.send(outbox, "a1");
-    eventually(() -> assertThat(oldOwner.describe()).contains("has been in the handler of message"));
+    eventually(
+        () -> assertThat(oldOwner.describe()).contains("has been in the handler of message"));
 
     // A copy of the topic stands in for a broker that has given the partition to another member.
     LogBus copy = test.own(LogBus.open(test.directory()));
@@ -224,7 +282,8 @@ class InboxTest {
       copy.send("orders", List.of(reader.poll(Duration.ofMinutes(1)).get(0).envelope()));
     }
     Inbox newOwner = start(Inbox.builder(test.database(), copy, "orders", "billing"), handler);
-    eventually(() -> assertThat(test.number("SELECT count(*) FROM pg_locks WHERE NOT granted")).isPositive());
+    eventually(() ->
+        assertThat(test.number("SELECT count(*) FROM pg_locks WHERE NOT granted")).isPositive());
     release.complete(null);
 
     eventually(() -> assertThat(newOwner.stats().duplicates()).isEqualTo(1));
@@ -235,23 +294,36 @@ class InboxTest {
   @Test
   void instancesKeepEachKeyInOrderThroughRandomFailures() {
     int count = Tier.select(300, 2_000, 20_000);
-    MessageHandler<String> flaky = failing(message -> new SplittableRandom(31L * message.payload().hashCode() + message.attempt()).nextInt(10) == 0);
+    MessageHandler<String> flaky =
+        failing(message ->
+            new SplittableRandom(31L * message.payload().hashCode() + message.attempt()).nextInt(10)
+                == 0);
     start(test.inbox().concurrency(2), flaky);
     Inbox second = start(test.inbox(), flaky);
 
     for (int i = 0; i < count; i += 20) {
-      test.send(outbox, IntStream.range(i, i + 20).mapToObj(n -> (char) ('a' + n % 7) + "%06d".formatted(n)).toArray(String[]::new));
+      test.send(
+          outbox,
+          IntStream.range(i, i + 20)
+              .mapToObj(n -> (char) ('a' + n % 7) + "%06d".formatted(n))
+              .toArray(String[]::new));
     }
 
     eventually(() -> assertThat(test.number("SELECT count(*) FROM effects")).isEqualTo(count));
     assertThat(test.effects()).doesNotHaveDuplicates();
-    test.effects().stream().collect(Collectors.groupingBy(effect -> effect.charAt(0))).values().forEach(ofKey -> assertThat(ofKey).isSorted());
+    test.effects().stream()
+        .collect(Collectors.groupingBy(effect -> effect.charAt(0)))
+        .values()
+        .forEach(ofKey -> assertThat(ofKey).isSorted());
     assertThat(second.backlog()).isEqualTo(new InboxBacklog(0, 0, 0, 0));
   }
 
   @Test
   void closeInterruptsAHandlerThatHangsWithoutCountingAFailure() {
-    Inbox inbox = start(test.inbox().maxAttempts(1).shutdownTimeout(Duration.ofMillis(10)), (connection, message) -> new CountDownLatch(1).await());
+    Inbox inbox =
+        start(
+            test.inbox().maxAttempts(1).shutdownTimeout(Duration.ofMillis(10)),
+            (connection, message) -> new CountDownLatch(1).await());
     test.send(outbox, "a1");
     eventually(() -> assertThat(inbox.describe()).contains("has been in the handler"));
 
@@ -269,10 +341,13 @@ class InboxTest {
     pool.setAutoCommit(false);
     pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
     Schema.install(pool);
-    Outbox strict = test.own(Outbox.builder(pool, test.bus()).lease(Duration.ofMillis(500)).build());
-    Inbox inbox = start(Inbox.builder(pool, test.bus(), "orders", "billing"), (connection, message) -> {});
+    Outbox strict =
+        test.own(Outbox.builder(pool, test.bus()).lease(Duration.ofMillis(500)).build());
+    Inbox inbox =
+        start(Inbox.builder(pool, test.bus(), "orders", "billing"), (connection, message) -> {});
 
-    new Database(pool).transaction("send", connection -> strict.send(connection, "orders", "a", "a1"));
+    new Database(pool)
+        .transaction("send", connection -> strict.send(connection, "orders", "a", "a1"));
 
     eventually(() -> assertThat(inbox.stats().handled()).isEqualTo(1));
   }

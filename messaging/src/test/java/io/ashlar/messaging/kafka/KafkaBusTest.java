@@ -1,5 +1,10 @@
 package io.ashlar.messaging.kafka;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.BusContract;
 import io.ashlar.messaging.Fixture;
@@ -17,12 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -33,6 +32,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("ci")
 class KafkaBusTest extends BusContract {
@@ -45,7 +46,9 @@ class KafkaBusTest extends BusContract {
   }
 
   private KafkaBusBuilder builder() {
-    return KafkaBus.builder(servers).property("heartbeat.interval.ms", 100).property("fetch.max.wait.ms", 50);
+    return KafkaBus.builder(servers)
+        .property("heartbeat.interval.ms", 100)
+        .property("fetch.max.wait.ms", 50);
   }
 
   private Admin admin() {
@@ -53,7 +56,8 @@ class KafkaBusTest extends BusContract {
   }
 
   private void send(Outbox outbox, String... payloads) {
-    test.transaction(connection -> Stream.of(payloads).map(p -> outbox.send(connection, topic, "key", p)).toList());
+    test.transaction(connection ->
+        Stream.of(payloads).map(p -> outbox.send(connection, topic, "key", p)).toList());
   }
 
   private InboxBuilder inbox(Bus source) {
@@ -66,15 +70,21 @@ class KafkaBusTest extends BusContract {
     KafkaBus impatient = test.own(builder().property("max.poll.interval.ms", 1000).build());
     CountDownLatch started = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
-    Inbox slow = test.own(inbox(impatient).build(String.class, (connection, message) -> {
-      started.countDown();
-      release.await();
-      Fixture.record(connection, message);
-    }));
+    Inbox slow =
+        test.own(
+            inbox(impatient)
+                .build(
+                    String.class,
+                    (connection, message) -> {
+                      started.countDown();
+                      release.await();
+                      Fixture.record(connection, message);
+                    }));
     send(test.outbox(bus), "1", "2", "3");
     eventually(() -> assertThat(started.getCount()).isZero());
 
-    // Kafka gives the partition to another member, which then waits for the first one's transaction.
+    // Kafka gives the partition to another member, which then waits for the first one's
+    // transaction.
     Inbox other = test.own(inbox(bus).build(String.class, Fixture::record));
     eventually(() -> assertThat(other.stats().lag()).isPositive());
     release.countDown();
@@ -87,7 +97,12 @@ class KafkaBusTest extends BusContract {
 
   @Test
   void outboxRejectsAMessageAboveTheLimitOfItsTopic() throws Exception {
-    admin().createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("max.message.bytes", "10000")))).all().get();
+    admin()
+        .createTopics(
+            List.of(
+                new NewTopic(topic, 1, (short) 1).configs(Map.of("max.message.bytes", "10000"))))
+        .all()
+        .get();
     eventually(() -> assertThat(bus.maxMessageBytes(topic)).isLessThan(10_000));
     Outbox outbox = test.outbox(bus);
 
@@ -103,11 +118,17 @@ class KafkaBusTest extends BusContract {
   void learnsALoweredLimitFromARejection() throws Exception {
     bus.createTopic(topic, 1);
     bus.maxMessageBytes(topic);
-    AlterConfigOp lower = new AlterConfigOp(new ConfigEntry("max.message.bytes", "5000"), AlterConfigOp.OpType.SET);
-    admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(lower))).all().get();
+    AlterConfigOp lower =
+        new AlterConfigOp(new ConfigEntry("max.message.bytes", "5000"), AlterConfigOp.OpType.SET);
+    admin()
+        .incrementalAlterConfigs(
+            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(lower)))
+        .all()
+        .get();
 
-    eventually(() -> assertThatThrownBy(() -> bus.send(topic, List.of(envelope("key", "x".repeat(6000)))))
-        .isInstanceOf(InvalidMessageException.class));
+    eventually(() ->
+        assertThatThrownBy(() -> bus.send(topic, List.of(envelope("key", "x".repeat(6000)))))
+            .isInstanceOf(InvalidMessageException.class));
 
     eventually(() -> assertThat(bus.maxMessageBytes(topic)).isLessThan(5000));
   }
@@ -115,14 +136,18 @@ class KafkaBusTest extends BusContract {
   @Test
   void retentionThatDeletesUnreadMessagesIsReportedAndRepaired() throws Exception {
     bus.createTopic(topic, 1);
-    Outbox outbox = test.own(Outbox.builder(test.database(), bus).lease(Duration.ofHours(1)).build());
+    Outbox outbox =
+        test.own(Outbox.builder(test.database(), bus).lease(Duration.ofHours(1)).build());
     try (Inbox before = inbox(bus).build(String.class, Fixture::record)) {
       send(outbox, "1");
       eventually(() -> assertThat(before.stats().handled() - before.lag()).isEqualTo(1));
     }
     send(outbox, "2", "3", "4");
     eventually(() -> assertThat(bus.lag(topic, group)).isEqualTo(3));
-    admin().deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(3))).all().get();
+    admin()
+        .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(3)))
+        .all()
+        .get();
 
     Inbox inbox = test.own(inbox(bus).build(String.class, Fixture::record));
     eventually(() -> assertThat(inbox.gaps()).hasSize(1));
@@ -135,10 +160,15 @@ class KafkaBusTest extends BusContract {
   @Test
   void foreignRecordsAreDeduplicatedAndMayLackKeyAndValue() {
     bus.createTopic(topic, 1);
-    try (var foreign = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer())) {
+    try (var foreign =
+        new KafkaProducer<>(
+            Map.<String, Object>of("bootstrap.servers", servers),
+            new StringSerializer(),
+            new StringSerializer())) {
       ProducerRecord<String, String> record = new ProducerRecord<>(topic, "key", "once");
       record.headers().add("ce_id", new byte[] {0, 1}).add("empty", null);
-      List.of(record, record, new ProducerRecord<String, String>(topic, null)).forEach(foreign::send);
+      List.of(record, record, new ProducerRecord<String, String>(topic, null))
+          .forEach(foreign::send);
     }
 
     test.own(inbox(bus).idHeader("ce_id").build(String.class, Fixture::record));
@@ -149,23 +179,43 @@ class KafkaBusTest extends BusContract {
   @Test
   void unreachableBrokerIsNamed() {
     KafkaBus unresolved = test.own(KafkaBus.builder("kafka.invalid:9092").build());
-    KafkaBus down = test.own(KafkaBus.builder("127.0.0.1:1").property("max.block.ms", 10).pluginProperty("my.key", 1).build());
+    KafkaBus down =
+        test.own(
+            KafkaBus.builder("127.0.0.1:1")
+                .property("max.block.ms", 10)
+                .pluginProperty("my.key", 1)
+                .build());
     Subscription subscription = test.own(down.subscribe(topic, group));
 
-    assertThatThrownBy(() -> unresolved.send(topic, numbered(0, 1))).isInstanceOf(MessagingException.class).hasMessageContaining("bootstrap");
-    assertThatThrownBy(() -> unresolved.subscribe(topic, group)).hasMessageContaining("kafka.invalid");
+    assertThatThrownBy(() -> unresolved.send(topic, numbered(0, 1)))
+        .isInstanceOf(MessagingException.class)
+        .hasMessageContaining("bootstrap");
+    assertThatThrownBy(() -> unresolved.subscribe(topic, group))
+        .hasMessageContaining("kafka.invalid");
     assertThat(unresolved.maxMessageBytes(topic)).isGreaterThan(1_000_000);
-    assertThatThrownBy(() -> down.send(topic, numbered(0, 1))).isInstanceOf(MessagingException.class).hasMessageContaining("127.0.0.1:1");
-    assertThatThrownBy(() -> Deadline.after(Duration.ofMillis(10)).call(() -> down.lag(topic, group))).isInstanceOf(CallAbandonedException.class);
+    assertThatThrownBy(() -> down.send(topic, numbered(0, 1)))
+        .isInstanceOf(MessagingException.class)
+        .hasMessageContaining("127.0.0.1:1");
+    assertThatThrownBy(
+            () -> Deadline.after(Duration.ofMillis(10)).call(() -> down.lag(topic, group)))
+        .isInstanceOf(CallAbandonedException.class);
     assertThat(subscription.toString()).contains("has no partitions");
   }
 
   @Test
   void rejectsMistakesInTheConfiguration() {
-    assertThatIllegalArgumentException().isThrownBy(() -> KafkaBus.builder("localhost")).withMessageContaining("host:port");
-    assertThatIllegalArgumentException().isThrownBy(() -> builder().property("sesion.timeout.ms", 1)).withMessageContaining("spelling");
-    assertThatIllegalArgumentException().isThrownBy(() -> builder().property("acks", "1")).withMessageContaining("set by the bus");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> KafkaBus.builder("localhost"))
+        .withMessageContaining("host:port");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder().property("sesion.timeout.ms", 1))
+        .withMessageContaining("spelling");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder().property("acks", "1"))
+        .withMessageContaining("set by the bus");
     assertThatIllegalArgumentException().isThrownBy(() -> builder().property("group.id", "a"));
-    assertThatIllegalArgumentException().isThrownBy(() -> builder().property("linger.ms", "soon").build()).withMessageContaining("linger.ms");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder().property("linger.ms", "soon").build())
+        .withMessageContaining("linger.ms");
   }
 }

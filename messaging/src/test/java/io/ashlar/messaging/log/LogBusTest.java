@@ -1,32 +1,33 @@
 package io.ashlar.messaging.log;
 
-import io.ashlar.messaging.Fixture;
-import io.ashlar.testkit.files.CrashPolicy;
-import java.util.Random;
-import io.ashlar.messaging.Bus;
-import io.ashlar.messaging.BusContract;
-import io.ashlar.messaging.Delivery;
-import io.ashlar.messaging.MessagingException;
-import io.ashlar.messaging.Subscription;
-import io.ashlar.storage.log.Durability;
-import io.ashlar.storage.log.LogOptions;
-import io.ashlar.storage.log.WriteAheadLog;
-import java.io.File;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import static io.ashlar.messaging.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.BusContract;
+import io.ashlar.messaging.Delivery;
+import io.ashlar.messaging.Fixture;
+import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Subscription;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.LogOptions;
+import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 
 class LogBusTest extends BusContract {
   @Override
@@ -51,7 +52,9 @@ class LogBusTest extends BusContract {
     LogBus reopened = test.own(LogBus.open(directory));
     reopened.send(topic, numbered(3, 4));
 
-    assertThat(receive(test.own(reopened.subscribe(topic, group)), 2)).extracting(Delivery::offset).containsExactly(2L, 3L);
+    assertThat(receive(test.own(reopened.subscribe(topic, group)), 2))
+        .extracting(Delivery::offset)
+        .containsExactly(2L, 3L);
   }
 
   @Test
@@ -63,7 +66,9 @@ class LogBusTest extends BusContract {
     Path image = disk.crash(CrashPolicy.LOSE_UNSYNCED, new Random(1)).getPath("/bus");
 
     LogBus recovered = test.own(LogBus.open(image));
-    assertThat(numbers(receive(test.own(recovered.subscribe(topic, group)), 50))).hasSize(50).doesNotHaveDuplicates();
+    assertThat(numbers(receive(test.own(recovered.subscribe(topic, group)), 50)))
+        .hasSize(50)
+        .doesNotHaveDuplicates();
   }
 
   @Test
@@ -83,13 +88,19 @@ class LogBusTest extends BusContract {
     LogBus reopened = test.own(LogBus.open(directory));
     reopened.send(topic, numbered(5, 7));
 
-    assertThat(numbers(receive(test.own(reopened.subscribe(topic, group)), 2))).containsExactly(5, 6);
+    assertThat(numbers(receive(test.own(reopened.subscribe(topic, group)), 2)))
+        .containsExactly(5, 6);
   }
 
   @Test
   void retentionBySizeOvertakesASlowGroup() {
-    LogBus bus = test.own(LogBus.builder(test.directory()).partitions(1).retentionBytes(8192)
-        .durability(Durability.OS_BUFFERED).build());
+    LogBus bus =
+        test.own(
+            LogBus.builder(test.directory())
+                .partitions(1)
+                .retentionBytes(8192)
+                .durability(Durability.OS_BUFFERED)
+                .build());
     Subscription slow = test.own(bus.subscribe(topic, group));
     bus.send(topic, numbered(0, 1));
     receive(slow, 1);
@@ -98,14 +109,16 @@ class LogBusTest extends BusContract {
 
     int retained = (int) bus.lag(topic, group);
     assertThat(retained).isBetween(100, 300);
-    assertThat(numbers(receive(slow, retained))).isEqualTo(IntStream.range(1000 - retained, 1000).boxed().toList());
+    assertThat(numbers(receive(slow, retained)))
+        .isEqualTo(IntStream.range(1000 - retained, 1000).boxed().toList());
   }
 
   @Test
   void retentionByAgeEmptiesAnIdleTopicAndKeepsItsOffsets() {
     Path directory = test.directory();
     AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
-    LogBusBuilder builder = LogBus.builder(directory).partitions(1).retention(Duration.ofMillis(5)).clock(now::get);
+    LogBusBuilder builder =
+        LogBus.builder(directory).partitions(1).retention(Duration.ofMillis(5)).clock(now::get);
     try (LogBus bus = builder.build();
         Subscription caughtUp = bus.subscribe(topic, group)) {
       bus.send(topic, numbered(0, 3));
@@ -119,7 +132,9 @@ class LogBusTest extends BusContract {
     LogBus reopened = test.own(builder.build());
     reopened.send(topic, numbered(3, 4));
     for (String reader : List.of(group, "new")) {
-      assertThat(receive(test.own(reopened.subscribe(topic, reader)), 1)).extracting(Delivery::offset).containsExactly(3L);
+      assertThat(receive(test.own(reopened.subscribe(topic, reader)), 1))
+          .extracting(Delivery::offset)
+          .containsExactly(3L);
     }
   }
 
@@ -133,7 +148,9 @@ class LogBusTest extends BusContract {
     catalog.close();
 
     AtomicInteger records = new AtomicInteger();
-    try (WriteAheadLog log = WriteAheadLog.open(directory, LogOptions.synced(), (a, b, c) -> records.incrementAndGet())) {
+    try (WriteAheadLog log =
+        WriteAheadLog.open(
+            directory, LogOptions.synced(), (a, b, c) -> records.incrementAndGet())) {
       assertThat(log.written()).isPositive();
     }
     Catalog reopened = new Catalog(directory);
@@ -147,12 +164,15 @@ class LogBusTest extends BusContract {
   @Test
   void rejectsANewerCatalogAndImpossibleOptions() {
     Path directory = test.directory();
-    try (WriteAheadLog log = WriteAheadLog.open(directory.resolve("catalog"), LogOptions.synced(), (a, b, c) -> {})) {
+    try (WriteAheadLog log =
+        WriteAheadLog.open(directory.resolve("catalog"), LogOptions.synced(), (a, b, c) -> {})) {
       log.append("2 topic orders".getBytes(UTF_8));
     }
 
     assertThatThrownBy(() -> LogBus.open(directory)).hasMessageContaining("has version 2");
-    assertThatIllegalArgumentException().isThrownBy(() -> LogBus.builder(directory).durability(Durability.NONE));
-    assertThatIllegalArgumentException().isThrownBy(() -> LogBus.builder(directory).retention(Duration.ZERO));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> LogBus.builder(directory).durability(Durability.NONE));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> LogBus.builder(directory).retention(Duration.ZERO));
   }
 }

@@ -1,5 +1,10 @@
 package io.ashlar.messaging.metrics;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.event.EventStore;
 import io.ashlar.messaging.event.Projection;
@@ -8,6 +13,8 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.task.TaskQueue;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -17,12 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import io.ashlar.conventions.MarkdownSnippets;
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
 class MessagingMetricsTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -36,10 +37,15 @@ class MessagingMetricsTest {
   @Test
   void showsTheLagInMessagesAndSeconds() {
     CompletableFuture<Void> finishes = new CompletableFuture<>();
-    Inbox inbox = test.own(test.inbox().build(String.class, (connection, message) -> finishes.join()));
+    Inbox inbox =
+        test.own(test.inbox().build(String.class, (connection, message) -> finishes.join()));
     test.own(() -> finishes.complete(null));
-    Outbox outbox = test.own(Outbox.builder(test.database(), test.bus()).lease(Duration.ofHours(1))
-        .clock(() -> Instant.now().minusSeconds(60)).build());
+    Outbox outbox =
+        test.own(
+            Outbox.builder(test.database(), test.bus())
+                .lease(Duration.ofHours(1))
+                .clock(() -> Instant.now().minusSeconds(60))
+                .build());
     test.send(outbox, "a1", "a2");
     eventually(() -> assertThat(inbox.stats().lag()).isPositive());
 
@@ -54,18 +60,32 @@ class MessagingMetricsTest {
     RedisClient redis = test.own(RedisClient.create(test.own(RedisServer.startOrSkip()).uri()));
     Outbox outbox = test.outbox(test.bus());
     Inbox inbox = test.own(test.inbox().build(String.class, Fixture::record));
-    TaskQueue<String> queue = test.own(TaskQueue.builder(redis, "mails", String.class).buildWithoutWorkers());
-    Projection projection = test.own(EventStore.builder(test.database(), "orders", Object.class).build().projection("sales", 1).build((c, event) -> {}));
-    String page = Files.readString(MarkdownSnippets.moduleDirectory().resolve("../docs/metrics.md"));
+    TaskQueue<String> queue =
+        test.own(TaskQueue.builder(redis, "mails", String.class).buildWithoutWorkers());
+    Projection projection =
+        test.own(
+            EventStore.builder(test.database(), "orders", Object.class)
+                .build()
+                .projection("sales", 1)
+                .build((c, event) -> {}));
+    String page =
+        Files.readString(MarkdownSnippets.moduleDirectory().resolve("../docs/metrics.md"));
 
-    Stream.of(MessagingMetrics.of(outbox), MessagingMetrics.of(inbox), MessagingMetrics.of(queue), MessagingMetrics.of(projection))
+    Stream.of(
+            MessagingMetrics.of(outbox),
+            MessagingMetrics.of(inbox),
+            MessagingMetrics.of(queue),
+            MessagingMetrics.of(projection))
         .forEach(metrics -> metrics.bindTo(registry));
 
-    assertThat(registry.getMeters()).hasSize(25).allSatisfy(meter -> {
-      assertThat(page).contains("`" + meter.getId().getName() + "`");
-      eventually(() -> assertThat(meter.measure().iterator().next().getValue()).isZero());
-    });
-    assertThatIllegalStateException().isThrownBy(() -> MessagingMetrics.of(outbox).bindTo(registry));
+    assertThat(registry.getMeters())
+        .hasSize(25)
+        .allSatisfy(meter -> {
+          assertThat(page).contains("`" + meter.getId().getName() + "`");
+          eventually(() -> assertThat(meter.measure().iterator().next().getValue()).isZero());
+        });
+    assertThatIllegalStateException()
+        .isThrownBy(() -> MessagingMetrics.of(outbox).bindTo(registry));
     MessagingMetrics.of(outbox).withTags(Tags.of("shard", "2")).bindTo(registry);
     outbox.close();
     inbox.close();
@@ -79,7 +99,11 @@ class MessagingMetricsTest {
   void queryThatHangsDoesNotHangTheScrape() {
     CompletableFuture<Long> reply = new CompletableFuture<>();
     AtomicInteger queries = new AtomicInteger();
-    Sample<Long> sample = new Sample<>(() -> queries.incrementAndGet() + reply.join(), Duration.ofMillis(1), Duration.ofHours(1));
+    Sample<Long> sample =
+        new Sample<>(
+            () -> queries.incrementAndGet() + reply.join(),
+            Duration.ofMillis(1),
+            Duration.ofHours(1));
 
     assertThat(sample.get(Long::doubleValue)).isNaN();
     assertThat(sample.get(Long::doubleValue)).isNaN();

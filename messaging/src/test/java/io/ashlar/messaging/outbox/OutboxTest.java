@@ -1,5 +1,12 @@
 package io.ashlar.messaging.outbox;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.InvalidMessageException;
@@ -32,12 +39,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.MDC;
-import static io.ashlar.messaging.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class OutboxTest {
   @RegisterExtension final Fixture test = new Fixture();
 
@@ -72,38 +74,51 @@ class OutboxTest {
     slow.commit();
 
     eventually(() -> assertThat(payloads()).containsExactly("a committed first", "written first"));
-    assertThat(sent).extracting(e -> Sequence.parse(e.headers().get(Sequence.HEADER)).number()).containsExactly(1L, 2L);
+    assertThat(sent)
+        .extracting(e -> Sequence.parse(e.headers().get(Sequence.HEADER)).number())
+        .containsExactly(1L, 2L);
   }
 
   @Test
   void headersCarryIdTimeAndTraceContext() {
     Instant now = Instant.parse("2026-03-01T10:00:00Z");
-    Outbox outbox = test.own(builder(collector).clock(() -> now).serializer(Serializer.json()).build());
+    Outbox outbox =
+        test.own(builder(collector).clock(() -> now).serializer(Serializer.json()).build());
     String trace = "4bf92f3577b34da6a3ce929d0e0e4736";
 
     UUID id = test.send(outbox, "a1").get(0);
     MDC.put("traceId", trace);
     MDC.put("spanId", "00f067aa0ba902b7");
-    test.transaction(c -> outbox.send(c, "orders", "a", "a2", Map.of("tenant", "x", Envelope.ID, "forged")));
+    test.transaction(
+        c -> outbox.send(c, "orders", "a", "a2", Map.of("tenant", "x", Envelope.ID, "forged")));
     MDC.clear();
 
     eventually(() -> assertThat(payloads()).hasSize(2));
-    assertThat(sent.get(0).headers()).containsEntry("message-id", id.toString()).containsEntry("produced-at", now.toString());
-    assertThat(sent.get(0).headers().get("traceparent")).startsWith("00-" + id.toString().replace("-", ""));
-    assertThat(sent.get(1).headers()).containsEntry("tenant", "x").doesNotContainValue("forged")
+    assertThat(sent.get(0).headers())
+        .containsEntry("message-id", id.toString())
+        .containsEntry("produced-at", now.toString());
+    assertThat(sent.get(0).headers().get("traceparent"))
+        .startsWith("00-" + id.toString().replace("-", ""));
+    assertThat(sent.get(1).headers())
+        .containsEntry("tenant", "x")
+        .doesNotContainValue("forged")
         .containsEntry("traceparent", "00-" + trace + "-00f067aa0ba902b7-01");
   }
 
   @Test
   void relaysShareTheWorkAndKeepEachKeyInOrder() {
     CountDownLatch bothAtWork = new CountDownLatch(2);
-    Sender meeting = (topic, envelopes) -> {
-      bothAtWork.countDown();
-      eventually(() -> assertThat(bothAtWork.getCount()).isZero());
-      sent.addAll(envelopes);
-    };
+    Sender meeting =
+        (topic, envelopes) -> {
+          bothAtWork.countDown();
+          eventually(() -> assertThat(bothAtWork.getCount()).isZero());
+          sent.addAll(envelopes);
+        };
     Outbox writer = test.own(builder(collector).withoutRelay().build());
-    test.transaction(c -> IntStream.range(0, 1000).mapToObj(i -> writer.send(c, "orders", "key" + i % 100, "" + i)).toList());
+    test.transaction(c ->
+        IntStream.range(0, 1000)
+            .mapToObj(i -> writer.send(c, "orders", "key" + i % 100, "" + i))
+            .toList());
     assertThat(writer.describe()).contains("messages=1000", "no relay");
 
     Outbox first = test.own(builder(meeting).lease(Duration.ofHours(1)).build());
@@ -112,8 +127,12 @@ class OutboxTest {
     eventually(() -> assertThat(writer.backlog()).isEqualTo(new OutboxBacklog(0, Duration.ZERO)));
     assertThat(List.of(first.stats().sent(), second.stats().sent())).allMatch(count -> count > 0);
     assertThat(sent).hasSize(1000);
-    sent.stream().collect(Collectors.groupingBy(Envelope::key)).values().forEach(ofKey ->
-        assertThat(ofKey.stream().map(e -> Integer.valueOf(new String(e.payload(), UTF_8)))).isSorted());
+    sent.stream()
+        .collect(Collectors.groupingBy(Envelope::key))
+        .values()
+        .forEach(ofKey ->
+            assertThat(ofKey.stream().map(e -> Integer.valueOf(new String(e.payload(), UTF_8))))
+                .isSorted());
   }
 
   @Test
@@ -121,11 +140,16 @@ class OutboxTest {
     Inbox inbox = test.own(test.inbox().build(String.class, Fixture::record));
     CountDownLatch suspended = new CountDownLatch(1);
     CompletableFuture<Void> resumed = new CompletableFuture<>();
-    Outbox zombie = test.own(builder((topic, envelopes) -> {
-      suspended.countDown();
-      resumed.join();
-      test.bus().send(topic, envelopes);
-    }).lease(Duration.ofMillis(1)).build());
+    Outbox zombie =
+        test.own(
+            builder(
+                    (topic, envelopes) -> {
+                      suspended.countDown();
+                      resumed.join();
+                      test.bus().send(topic, envelopes);
+                    })
+                .lease(Duration.ofMillis(1))
+                .build());
     test.send(zombie, "a1", "a2");
     eventually(() -> assertThat(suspended.getCount()).isZero());
     assertThat(zombie.describe()).contains("topic orders is being sent");
@@ -144,12 +168,20 @@ class OutboxTest {
   void brokerDownForADayLosesNothing() {
     AtomicBoolean isDown = new AtomicBoolean(true);
     AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-03-01T10:00:00Z"));
-    Outbox outbox = test.own(builder((topic, envelopes) -> {
-      if (isDown.get()) {
-        Fixture.sneak(new IOException("connection refused"));
-      }
-      sent.addAll(envelopes);
-    }).clock(now::get).lease(Duration.ofMillis(10)).retention(Duration.ofMillis(1)).pollInterval(Duration.ofMillis(5)).build());
+    Outbox outbox =
+        test.own(
+            builder(
+                    (topic, envelopes) -> {
+                      if (isDown.get()) {
+                        Fixture.sneak(new IOException("connection refused"));
+                      }
+                      sent.addAll(envelopes);
+                    })
+                .clock(now::get)
+                .lease(Duration.ofMillis(10))
+                .retention(Duration.ofMillis(1))
+                .pollInterval(Duration.ofMillis(5))
+                .build());
     List<String> written = IntStream.range(0, 24).mapToObj(hour -> "a" + hour).toList();
 
     for (String payload : written) {
@@ -169,12 +201,13 @@ class OutboxTest {
   @Test
   void topicThatHangsDoesNotStopOthers() {
     CompletableFuture<Void> never = new CompletableFuture<>();
-    Outbox outbox = test.outbox((topic, envelopes) -> {
-      if (topic.equals("audit")) {
-        never.join();
-      }
-      sent.addAll(envelopes);
-    });
+    Outbox outbox =
+        test.outbox((topic, envelopes) -> {
+          if (topic.equals("audit")) {
+            never.join();
+          }
+          sent.addAll(envelopes);
+        });
     test.own(() -> never.complete(null));
 
     test.transaction(connection -> outbox.send(connection, "audit", "a", "stuck"));
@@ -191,20 +224,23 @@ class OutboxTest {
     String large = "a".repeat(5_000);
     test.send(writer, large, "a2", "b1");
 
-    Outbox outbox = test.outbox(new Sender() {
-      @Override
-      public void send(String topic, List<Envelope> envelopes) {
-        sent.addAll(envelopes);
-      }
+    Outbox outbox =
+        test.outbox(
+            new Sender() {
+              @Override
+              public void send(String topic, List<Envelope> envelopes) {
+                sent.addAll(envelopes);
+              }
 
-      @Override
-      public int maxMessageBytes(String topic) {
-        return limit.get();
-      }
-    });
+              @Override
+              public int maxMessageBytes(String topic) {
+                return limit.get();
+              }
+            });
 
     eventually(() -> assertThat(payloads()).containsExactly("b1"));
-    assertThat(outbox.describe()).contains("bucket " + Buckets.of("a"), "exceeds the maximum of 3000");
+    assertThat(outbox.describe())
+        .contains("bucket " + Buckets.of("a"), "exceeds the maximum of 3000");
     assertThatThrownBy(() -> test.send(outbox, large)).isInstanceOf(InvalidMessageException.class);
     limit.set(10_000);
     eventually(() -> assertThat(payloads()).containsExactly("b1", large, "a2"));
@@ -216,15 +252,19 @@ class OutboxTest {
     test.send(writer, Stream.generate(() -> "a".repeat(200_000)).limit(5).toArray(String[]::new));
 
     assertThat(new OutboxTables(new Database(test.database())).claim("orders", Duration.ofHours(1)))
-        .singleElement().satisfies(batch -> assertThat(batch.envelopes()).hasSize(2));
+        .singleElement()
+        .satisfies(batch -> assertThat(batch.envelopes()).hasSize(2));
   }
 
   @Test
   void pollDoesNotScanTheBacklog() throws SQLException {
-    String poll = "SELECT count(*) FROM ashlar_outbox_topics(), ashlar_outbox_claim('orders', 2, 100, 100000, 1)";
-    String rowsRead = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relid = 'ashlar_outbox'::regclass";
-    String fill = "INSERT INTO ashlar_outbox (id, bucket, topic, envelope)"
-        + " SELECT '01900000-0000-7000-8000-000000000000', i % 64, 'orders', 'x' FROM generate_series(1, ?) i";
+    String poll =
+        "SELECT count(*) FROM ashlar_outbox_topics(), ashlar_outbox_claim('orders', 2, 100, 100000, 1)";
+    String rowsRead =
+        "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relid = 'ashlar_outbox'::regclass";
+    String fill =
+        "INSERT INTO ashlar_outbox (id, bucket, topic, envelope)"
+            + " SELECT '01900000-0000-7000-8000-000000000000', i % 64, 'orders', 'x' FROM generate_series(1, ?) i";
     // The worst case: statistics and cached plans are those of an almost empty table.
     Connection connection = begin();
     Sql.update(connection, fill, 3);
@@ -232,7 +272,8 @@ class OutboxTest {
     for (int i = 0; i < 10; i++) {
       Sql.update(connection, poll);
     }
-    Sql.update(connection, "UPDATE ashlar_outbox_bucket SET sent = numbered, leased_until = '-infinity'");
+    Sql.update(
+        connection, "UPDATE ashlar_outbox_bucket SET sent = numbered, leased_until = '-infinity'");
     Sql.update(connection, fill, Tier.select(30_000, 1_000_000, 1_000_000));
 
     long before = Sql.query(connection, rowsRead, row -> row.getLong(1)).get(0);
@@ -247,7 +288,8 @@ class OutboxTest {
     Outbox writer = test.own(builder(collector).withoutRelay().build());
     Outbox relay = test.outbox((topic, envelopes) -> {});
     assertThatIllegalArgumentException().isThrownBy(() -> writer.route("orders", collector));
-    assertThatIllegalArgumentException().isThrownBy(() -> test.transaction(c -> writer.send(c, "ashlar.x", "a", "1")));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> test.transaction(c -> writer.send(c, "ashlar.x", "a", "1")));
     writer.route("ashlar.x", collector);
 
     test.transaction(connection -> writer.send(connection, "ashlar.x", "a", "1"));
@@ -262,15 +304,21 @@ class OutboxTest {
     Outbox outbox = test.own(builder(collector).name("shop").build());
     Connection autoCommitting = test.own(test.database().getConnection());
 
-    assertThatIllegalStateException().isThrownBy(() -> outbox.send(autoCommitting, "orders", "a", "1")).withMessageContaining("auto-commit");
-    assertThatIllegalArgumentException().isThrownBy(() -> outbox.send(autoCommitting, "my orders", "a", "1"));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> outbox.send(autoCommitting, "orders", "a", "1"))
+        .withMessageContaining("auto-commit");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> outbox.send(autoCommitting, "my orders", "a", "1"));
     assertThatIllegalArgumentException().isThrownBy(() -> outbox.trace(UUID.randomUUID()));
     autoCommitting.close();
     assertThatThrownBy(() -> outbox.send(autoCommitting, "orders", "a", "1"))
-        .isInstanceOf(MessagingException.class).hasCauseInstanceOf(SQLException.class);
+        .isInstanceOf(MessagingException.class)
+        .hasCauseInstanceOf(SQLException.class);
     outbox.close();
     assertThat(outbox.isClosed()).isTrue();
-    assertThatIllegalStateException().isThrownBy(() -> test.send(outbox, "a1")).withMessage("Outbox[shop] is closed");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> test.send(outbox, "a1"))
+        .withMessage("Outbox[shop] is closed");
     test.database().close();
     assertThat(outbox.describe()).contains("is closed", "unsent: unknown");
   }

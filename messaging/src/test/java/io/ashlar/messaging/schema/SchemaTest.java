@@ -1,5 +1,7 @@
 package io.ashlar.messaging.schema;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.outbox.Outbox;
 import java.util.concurrent.CompletableFuture;
@@ -7,17 +9,23 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 class SchemaTest {
   @RegisterExtension final Fixture test = new Fixture();
 
   @Test
   void instancesCanInstallAtTheSameTime() {
     DataSource database = test.emptyDatabase();
-    assertThatIllegalStateException().isThrownBy(() -> Outbox.builder(database, test.bus()).build()).withMessageContaining("Schema.install");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> Outbox.builder(database, test.bus()).build())
+        .withMessageContaining("Schema.install");
 
-    Stream.generate(() -> CompletableFuture.runAsync(() -> Schema.install(database), work -> new Thread(work).start()))
-        .limit(3).toList().forEach(CompletableFuture::join);
+    Stream.generate(() ->
+            CompletableFuture.runAsync(
+                () -> Schema.install(database), work -> new Thread(work).start()))
+        .limit(3)
+        .toList()
+        .forEach(CompletableFuture::join);
 
     Outbox.builder(database, test.bus()).build().close();
   }
@@ -26,6 +34,8 @@ class SchemaTest {
   void newerSchemaIsRejectedByName() {
     test.run("UPDATE ashlar_schema SET version = 2");
 
-    assertThatIllegalStateException().isThrownBy(() -> test.outbox(test.bus())).withMessageContaining("\"messaging\" has version 2");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> test.outbox(test.bus()))
+        .withMessageContaining("\"messaging\" has version 2");
   }
 }

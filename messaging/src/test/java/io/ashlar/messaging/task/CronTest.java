@@ -1,5 +1,8 @@
 package io.ashlar.messaging.task;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
@@ -7,40 +10,52 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 class CronTest {
   private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
 
   private static List<String> times(String expression, String after, int count) {
     Cron cron = Cron.of(expression, BERLIN);
-    return Stream.iterate(OffsetDateTime.parse(after).toInstant(), time -> cron.next(time).orElseThrow())
-        .skip(1).limit(count).map(time -> time.atZone(BERLIN).toOffsetDateTime().toString().substring(5)).toList();
+    return Stream.iterate(
+            OffsetDateTime.parse(after).toInstant(), time -> cron.next(time).orElseThrow())
+        .skip(1)
+        .limit(count)
+        .map(time -> time.atZone(BERLIN).toOffsetDateTime().toString().substring(5))
+        .toList();
   }
 
   @Test
   void missingLocalTimeRunsWhenTheClockJumps() {
-    assertThat(times("30 2 * * *", "2025-03-29T00:00+01:00", 3)).containsExactly("03-29T02:30+01:00", "03-30T03:00+02:00", "03-31T02:30+02:00");
-    assertThat(times("0 0,30 2,3 * * *", "2025-03-30T00:00+01:00", 3)).containsExactly("03-30T03:00+02:00", "03-30T03:30+02:00", "03-31T02:00+02:00");
+    assertThat(times("30 2 * * *", "2025-03-29T00:00+01:00", 3))
+        .containsExactly("03-29T02:30+01:00", "03-30T03:00+02:00", "03-31T02:30+02:00");
+    assertThat(times("0 0,30 2,3 * * *", "2025-03-30T00:00+01:00", 3))
+        .containsExactly("03-30T03:00+02:00", "03-30T03:30+02:00", "03-31T02:00+02:00");
   }
 
   @Test
   void doubledLocalTimeRunsOnce() {
-    assertThat(times("30 2 * * *", "2025-10-25T12:00+02:00", 2)).containsExactly("10-26T02:30+02:00", "10-27T02:30+01:00");
-    assertThat(times("30 2 * * *", "2025-10-26T02:10+01:00", 1)).containsExactly("10-27T02:30+01:00");
+    assertThat(times("30 2 * * *", "2025-10-25T12:00+02:00", 2))
+        .containsExactly("10-26T02:30+02:00", "10-27T02:30+01:00");
+    assertThat(times("30 2 * * *", "2025-10-26T02:10+01:00", 1))
+        .containsExactly("10-27T02:30+01:00");
   }
 
   @Test
   void hourlyExpressionKeepsItsInterval() {
-    assertThat(times("30 * * * *", "2025-10-26T01:45+02:00", 3)).containsExactly("10-26T02:30+02:00", "10-26T02:30+01:00", "10-26T03:30+01:00");
-    assertThat(times("30 * * * *", "2025-03-30T01:00+01:00", 2)).containsExactly("03-30T01:30+01:00", "03-30T03:30+02:00");
-    assertThat(times("@hourly", "2025-10-26T01:45+02:00", 2)).containsExactly("10-26T02:00+02:00", "10-26T02:00+01:00");
+    assertThat(times("30 * * * *", "2025-10-26T01:45+02:00", 3))
+        .containsExactly("10-26T02:30+02:00", "10-26T02:30+01:00", "10-26T03:30+01:00");
+    assertThat(times("30 * * * *", "2025-03-30T01:00+01:00", 2))
+        .containsExactly("03-30T01:30+01:00", "03-30T03:30+02:00");
+    assertThat(times("@hourly", "2025-10-26T01:45+02:00", 2))
+        .containsExactly("10-26T02:00+02:00", "10-26T02:00+01:00");
   }
 
   @Test
   void findsATimeBeyondSeveralClockChanges() {
-    assertThat(times("0 12 29 2 *", "2025-01-01T00:00+01:00", 1)).containsExactly("02-29T12:00+01:00");
-    assertThat(times("0 9 * * MON-FRI", "2025-07-04T09:00:00.5+02:00", 1)).containsExactly("07-07T09:00+02:00");
+    assertThat(times("0 12 29 2 *", "2025-01-01T00:00+01:00", 1))
+        .containsExactly("02-29T12:00+01:00");
+    assertThat(times("0 9 * * MON-FRI", "2025-07-04T09:00:00.5+02:00", 1))
+        .containsExactly("07-07T09:00+02:00");
   }
 
   @Test
@@ -52,7 +67,8 @@ class CronTest {
 
     assertThat(everySecond.due(last, now)).contains(Instant.parse("2026-01-01T05:00:00Z"));
     assertThat(daily.due(last, now)).contains(Instant.parse("2025-12-31T06:00:00Z"));
-    assertThat(daily.withMissed(Cron.Missed.ALL).due(last, now)).contains(Instant.parse("2025-01-02T06:00:00Z"));
+    assertThat(daily.withMissed(Cron.Missed.ALL).due(last, now))
+        .contains(Instant.parse("2025-01-02T06:00:00Z"));
     assertThat(daily.withStart(now).due(last, now)).isEmpty();
     assertThat(daily.withEnd(last).next(last)).isEmpty();
   }
@@ -60,7 +76,9 @@ class CronTest {
   @Test
   void rejectsAnInvalidOrImpossibleExpression() {
     for (String expression : List.of("", "61 * * * *", "* * *", "0 0 30 2 *")) {
-      assertThatIllegalArgumentException().isThrownBy(() -> Cron.of(expression, BERLIN)).withMessageContaining("cron=\"" + expression);
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> Cron.of(expression, BERLIN))
+          .withMessageContaining("cron=\"" + expression);
     }
   }
 }

@@ -1,5 +1,11 @@
 package io.ashlar.messaging.task;
 
+import static io.ashlar.messaging.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
@@ -9,6 +15,8 @@ import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.cluster.RedisClusterClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,14 +35,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ashlar.messaging.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.ashlar.testkit.process.ChildJvm;
-import io.lettuce.core.api.sync.RedisCommands;
-import io.lettuce.core.cluster.RedisClusterClient;
 
 class TaskQueueTest {
   private static final TaskOptions NOW = TaskOptions.ofDefaults();
@@ -62,7 +62,9 @@ class TaskQueueTest {
   }
 
   private TaskQueueBuilder<String> builder() {
-    return TaskQueue.builder(redis, name, String.class).backoff(Backoff.none()).pollInterval(Duration.ofMillis(10));
+    return TaskQueue.builder(redis, name, String.class)
+        .backoff(Backoff.none())
+        .pollInterval(Duration.ofMillis(10));
   }
 
   private RedisCommands<String, String> commands() {
@@ -78,21 +80,31 @@ class TaskQueueTest {
     TaskQueue<String> client = test.own(builder().buildWithoutWorkers());
     client.submit("low 1");
     client.submit("urgent", NOW.withPriority(9));
-    String id = client.submit("low 2", NOW.withTime(Instant.EPOCH).withDelay(Duration.ofDays(-1))).id();
+    String id =
+        client.submit("low 2", NOW.withTime(Instant.EPOCH).withDelay(Duration.ofDays(-1))).id();
     client.submit("high", NOW.withPriority(5));
     assertThat(client.state(id)).isEqualTo(TaskState.READY);
     assertThat(client.describe()).contains("ready=4", "no workers", "risks: []");
 
     test.own(builder().concurrency(1).build(runs::add));
 
-    eventually(() -> assertThat(runs).extracting(Task::payload).containsExactly("urgent", "high", "low 1", "low 2"));
+    eventually(() ->
+        assertThat(runs)
+            .extracting(Task::payload)
+            .containsExactly("urgent", "high", "low 1", "low 2"));
   }
 
   @Test
   void submissionWithAnIdIsIdempotentAlsoAfterTheRun() {
-    TaskQueue<String> queue = test.own(builder().retention(Duration.ofHours(1)).serializer(Serializer.json()).build(runs::add));
+    TaskQueue<String> queue =
+        test.own(
+            builder()
+                .retention(Duration.ofHours(1))
+                .serializer(Serializer.json())
+                .build(runs::add));
 
-    assertThat(queue.submit("first", NOW.withId("x").withDelay(Duration.ofMillis(20)))).isEqualTo(new Submission("x", true));
+    assertThat(queue.submit("first", NOW.withId("x").withDelay(Duration.ofMillis(20))))
+        .isEqualTo(new Submission("x", true));
     assertThat(queue.submit("second", NOW.withId("x")).isNew()).isFalse();
     eventually(() -> assertThat(queue.state("x")).isEqualTo(TaskState.DONE));
     assertThat(queue.submit("third", NOW.withId("x")).isNew()).isFalse();
@@ -118,16 +130,28 @@ class TaskQueueTest {
   void failingTaskIsRetriedDiesAndIsRevived() {
     AtomicBoolean hasBug = new AtomicBoolean(true);
     List<DeadTask> reported = new CopyOnWriteArrayList<>();
-    TaskQueue<String> queue = test.own(builder().maxAttempts(3).retryIf(IOException.class::isInstance).onDeadLetter(reported::add).build(task -> {
-      if (hasBug.get()) {
-        Fixture.sneak(task.id().equals("a") ? new IOException("mail server is down") : new AssertionError());
-      }
-      runs.add(task);
-    }));
+    TaskQueue<String> queue =
+        test.own(
+            builder()
+                .maxAttempts(3)
+                .retryIf(IOException.class::isInstance)
+                .onDeadLetter(reported::add)
+                .build(task -> {
+                  if (hasBug.get()) {
+                    Fixture.sneak(
+                        task.id().equals("a")
+                            ? new IOException("mail server is down")
+                            : new AssertionError());
+                  }
+                  runs.add(task);
+                }));
     List.of("a", "b").forEach(id -> queue.submit("mail", NOW.withId(id)));
 
-    eventually(() -> assertThat(reported).extracting(DeadTask::attempts).containsExactlyInAnyOrder(3, 1));
-    assertThat(queue.deadLetters(10)).extracting(DeadTask::failure).contains("java.io.IOException: mail server is down");
+    eventually(
+        () -> assertThat(reported).extracting(DeadTask::attempts).containsExactlyInAnyOrder(3, 1));
+    assertThat(queue.deadLetters(10))
+        .extracting(DeadTask::failure)
+        .contains("java.io.IOException: mail server is down");
     hasBug.set(false);
     assertThat(queue.retry("a")).isTrue();
     assertThat(queue.retry("a")).isFalse();
@@ -140,35 +164,53 @@ class TaskQueueTest {
 
   @Test
   void taskThatExceedsItsTimeoutIsInterrupted() {
-    TaskQueue<String> queue = test.own(builder().timeout(Duration.ofHours(1)).concurrency(1).maxAttempts(2).build(task -> {
-      assertThat(Deadline.current().leftNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
-      new CountDownLatch(1).await();
-    }));
+    TaskQueue<String> queue =
+        test.own(
+            builder()
+                .timeout(Duration.ofHours(1))
+                .concurrency(1)
+                .maxAttempts(2)
+                .build(task -> {
+                  assertThat(Deadline.current().leftNanos())
+                      .isLessThan(TimeUnit.SECONDS.toNanos(1));
+                  new CountDownLatch(1).await();
+                }));
 
     queue.submit("hangs", NOW.withTimeout(Duration.ofMillis(20)));
 
-    eventually(() -> assertThat(queue.deadLetters(1)).singleElement().satisfies(dead -> {
-      assertThat(dead.attempts()).isEqualTo(2);
-      assertThat(dead.failure()).contains("exceeded its time-out of PT0.02S");
-    }));
+    eventually(() ->
+        assertThat(queue.deadLetters(1))
+            .singleElement()
+            .satisfies(dead -> {
+              assertThat(dead.attempts()).isEqualTo(2);
+              assertThat(dead.failure()).contains("exceeded its time-out of PT0.02S");
+            }));
   }
 
   @Test
   void suspendedWorkerCannotCompleteATaskThatAnotherHasTakenOver() {
     CompletableFuture<Void> wakesUp = new CompletableFuture<>();
     CompletableFuture<Void> finishes = new CompletableFuture<>();
-    TaskQueue<String> suspended = test.own(builder().concurrency(1).lease(Duration.ofHours(1)).build(task -> {
-      runs.add(task);
-      wakesUp.join();
-    }));
+    TaskQueue<String> suspended =
+        test.own(
+            builder()
+                .concurrency(1)
+                .lease(Duration.ofHours(1))
+                .build(task -> {
+                  runs.add(task);
+                  wakesUp.join();
+                }));
     String id = suspended.submit("x").id();
     eventually(() -> assertThat(runs).hasSize(1));
 
     commands().zadd(key("running"), 0, id); // The hour passes.
-    TaskQueue<String> successor = test.own(builder().build(task -> {
-      runs.add(task);
-      finishes.join();
-    }));
+    TaskQueue<String> successor =
+        test.own(
+            builder()
+                .build(task -> {
+                  runs.add(task);
+                  finishes.join();
+                }));
     eventually(() -> assertThat(runs).hasSize(2));
     wakesUp.complete(null);
 
@@ -183,36 +225,53 @@ class TaskQueueTest {
   @Test
   void taskWhoseLastLeaseExpiresIsDead() {
     List<DeadTask> reported = new CopyOnWriteArrayList<>();
-    TaskQueue<String> queue = test.own(builder().maxAttempts(1).lease(Duration.ofSeconds(3)).onDeadLetter(reported::add).build(task -> {
-      runs.add(task);
-      new CountDownLatch(1).await();
-    }));
+    TaskQueue<String> queue =
+        test.own(
+            builder()
+                .maxAttempts(1)
+                .lease(Duration.ofSeconds(3))
+                .onDeadLetter(reported::add)
+                .build(task -> {
+                  runs.add(task);
+                  new CountDownLatch(1).await();
+                }));
     String id = queue.submit("crashes").id();
     eventually(() -> assertThat(runs).hasSize(1));
     RedisCommands<String, String> commands = commands();
 
     eventually(() -> {
       commands.zadd(key("running"), io.lettuce.core.ZAddArgs.Builder.xx(), 0, id);
-      assertThat(reported).singleElement().satisfies(dead -> assertThat(dead.failure()).contains("lease expired"));
+      assertThat(reported)
+          .singleElement()
+          .satisfies(dead -> assertThat(dead.failure()).contains("lease expired"));
     });
 
-    eventually(() -> assertThat(queue.describe()).as("the handler is interrupted").contains("have 0 tasks"));
+    eventually(() ->
+        assertThat(queue.describe()).as("the handler is interrupted").contains("have 0 tasks"));
   }
 
-  /** After db-scheduler#365: a task ran twice because heartbeats stopped at the start of a shutdown. */
+  /**
+   * After db-scheduler#365: a task ran twice because heartbeats stopped at the start of a shutdown.
+   */
   @Test
   void closeRenewsTheLeaseUntilTheRunningTaskHasFinished() {
     CompletableFuture<Void> finishes = new CompletableFuture<>();
     TaskQueue<String> client = test.own(builder().buildWithoutWorkers());
-    TaskQueue<String> queue = builder().concurrency(1).lease(Duration.ofMillis(300)).shutdownTimeout(Duration.ofMinutes(5)).build(task -> {
-      runs.add(task);
-      finishes.join();
-    });
+    TaskQueue<String> queue =
+        builder()
+            .concurrency(1)
+            .lease(Duration.ofMillis(300))
+            .shutdownTimeout(Duration.ofMinutes(5))
+            .build(task -> {
+              runs.add(task);
+              finishes.join();
+            });
     String id = client.submit("slow").id();
     eventually(() -> assertThat(runs).hasSize(1));
     RedisCommands<String, String> commands = commands();
 
-    CompletableFuture<Void> closed = CompletableFuture.runAsync(queue::close, work -> new Thread(work).start());
+    CompletableFuture<Void> closed =
+        CompletableFuture.runAsync(queue::close, work -> new Thread(work).start());
     double expiry = commands.zscore(key("running"), id);
     eventually(() -> assertThat(commands.zscore(key("running"), id)).isGreaterThan(expiry + 300));
     finishes.complete(null);
@@ -224,10 +283,14 @@ class TaskQueueTest {
 
   @Test
   void closeReturnsATaskThatItHasToInterrupt() {
-    TaskQueue<String> queue = builder().maxAttempts(1).shutdownTimeout(Duration.ofMillis(1)).build(task -> {
-      runs.add(task);
-      new CountDownLatch(1).await();
-    });
+    TaskQueue<String> queue =
+        builder()
+            .maxAttempts(1)
+            .shutdownTimeout(Duration.ofMillis(1))
+            .build(task -> {
+              runs.add(task);
+              new CountDownLatch(1).await();
+            });
     queue.submit("long");
     eventually(() -> assertThat(runs).hasSize(1));
 
@@ -242,12 +305,15 @@ class TaskQueueTest {
     CompletableFuture<Void> finishes = new CompletableFuture<>();
     TaskQueue<String> client = test.own(builder().buildWithoutWorkers());
     IntStream.range(0, 200).forEach(i -> client.submit(i == 150 ? "slow" : "short"));
-    test.own(builder().concurrency(1).build(task -> {
-      runs.add(task);
-      if (task.payload().equals("slow")) {
-        finishes.join();
-      }
-    }));
+    test.own(
+        builder()
+            .concurrency(1)
+            .build(task -> {
+              runs.add(task);
+              if (task.payload().equals("slow")) {
+                finishes.join();
+              }
+            }));
     test.own(() -> finishes.complete(null));
     eventually(() -> assertThat(runs).extracting(Task::payload).contains("slow"));
 
@@ -262,55 +328,89 @@ class TaskQueueTest {
   void aWeekOfCronTimesAcrossEachClockChangeIsEnqueuedOnce() {
     ZoneId berlin = ZoneId.of("Europe/Berlin");
     for (int instance = 0; instance < 3; instance++) {
-      TaskQueue<String> queue = test.own(builder().retention(Duration.ofMillis(1)).build(runs::add));
+      TaskQueue<String> queue =
+          test.own(builder().retention(Duration.ofMillis(1)).build(runs::add));
       for (String monday : List.of("2024-03-28", "2024-10-24")) {
         Instant start = LocalDate.parse(monday).atStartOfDay(berlin).toInstant();
-        Cron cron = Cron.of("30 2 * * *", berlin).withStart(start).withEnd(start.plus(Duration.ofDays(7)));
+        Cron cron =
+            Cron.of("30 2 * * *", berlin).withStart(start).withEnd(start.plus(Duration.ofDays(7)));
         queue.schedule("all-" + monday, cron.withMissed(Cron.Missed.ALL), "all");
         queue.schedule("latest-" + monday, cron, "latest");
       }
       eventually(() -> assertThat(queue.describe().split("no known time", -1)).hasSize(5));
     }
 
-    eventually(() -> assertThat(localTimes("all", berlin)).containsExactly(
-        "03-28T02:30+01:00", "03-29T02:30+01:00", "03-30T02:30+01:00", "03-31T03:00+02:00", "04-01T02:30+02:00",
-        "04-02T02:30+02:00", "04-03T02:30+02:00", "10-24T02:30+02:00", "10-25T02:30+02:00", "10-26T02:30+02:00",
-        "10-27T02:30+02:00", "10-28T02:30+01:00", "10-29T02:30+01:00", "10-30T02:30+01:00"));
-    eventually(() -> assertThat(localTimes("latest", berlin)).containsExactly("04-03T02:30+02:00", "10-30T02:30+01:00"));
+    eventually(() ->
+        assertThat(localTimes("all", berlin))
+            .containsExactly(
+                "03-28T02:30+01:00",
+                "03-29T02:30+01:00",
+                "03-30T02:30+01:00",
+                "03-31T03:00+02:00",
+                "04-01T02:30+02:00",
+                "04-02T02:30+02:00",
+                "04-03T02:30+02:00",
+                "10-24T02:30+02:00",
+                "10-25T02:30+02:00",
+                "10-26T02:30+02:00",
+                "10-27T02:30+02:00",
+                "10-28T02:30+01:00",
+                "10-29T02:30+01:00",
+                "10-30T02:30+01:00"));
+    eventually(() ->
+        assertThat(localTimes("latest", berlin))
+            .containsExactly("04-03T02:30+02:00", "10-30T02:30+01:00"));
   }
 
   private List<String> localTimes(String payload, ZoneId zone) {
-    return runs.stream().filter(task -> task.payload().equals(payload)).map(Task::scheduledAt).sorted()
-        .map(time -> time.atZone(zone).toOffsetDateTime().toString().substring(5)).toList();
+    return runs.stream()
+        .filter(task -> task.payload().equals(payload))
+        .map(Task::scheduledAt)
+        .sorted()
+        .map(time -> time.atZone(zone).toOffsetDateTime().toString().substring(5))
+        .toList();
   }
 
   @Test
   void workersWhoseClocksDifferByADayAgreeOnEveryTime() {
-    TaskQueue<String> ahead = test.own(builder().clock(() -> Instant.now().plus(Duration.ofDays(1))).build(runs::add));
-    TaskQueue<String> behind = test.own(builder().clock(() -> Instant.now().minus(Duration.ofDays(1))).build(runs::add));
+    TaskQueue<String> ahead =
+        test.own(builder().clock(() -> Instant.now().plus(Duration.ofDays(1))).build(runs::add));
+    TaskQueue<String> behind =
+        test.own(builder().clock(() -> Instant.now().minus(Duration.ofDays(1))).build(runs::add));
 
     String later = behind.submit("in an hour", NOW.withDelay(Duration.ofHours(1))).id();
     ahead.submit("now");
-    List.of(ahead, behind).forEach(queue -> queue.schedule("tick", Cron.of("* * * * * *", ZoneOffset.UTC), "tick"));
+    List.of(ahead, behind)
+        .forEach(queue -> queue.schedule("tick", Cron.of("* * * * * *", ZoneOffset.UTC), "tick"));
 
     eventually(() -> assertThat(runs).extracting(Task::payload).contains("now", "tick"));
     assertThat(ahead.state(later)).isEqualTo(TaskState.DELAYED);
-    assertThat(runs).allSatisfy(task -> assertThat(task.scheduledAt()).isBetween(Instant.now().minusSeconds(3_000), Instant.now()));
+    assertThat(runs)
+        .allSatisfy(task ->
+            assertThat(task.scheduledAt())
+                .isBetween(Instant.now().minusSeconds(3_000), Instant.now()));
   }
 
   @Test
   void tasksAndLeasesSurviveAKillOfRedis() {
     CompletableFuture<Void> finishes = new CompletableFuture<>();
-    TaskQueue<String> queue = test.own(builder().concurrency(1).lease(Duration.ofHours(1)).build(task -> {
-      runs.add(task);
-      finishes.join();
-    }));
+    TaskQueue<String> queue =
+        test.own(
+            builder()
+                .concurrency(1)
+                .lease(Duration.ofHours(1))
+                .build(task -> {
+                  runs.add(task);
+                  finishes.join();
+                }));
     queue.submit("running");
     eventually(() -> assertThat(runs).hasSize(1));
     queue.submit("ready");
 
     server.kill();
-    assertThatThrownBy(() -> Deadline.after(Duration.ofMillis(20)).call(() -> queue.submit("rejected"))).isInstanceOf(ResilienceException.class);
+    assertThatThrownBy(
+            () -> Deadline.after(Duration.ofMillis(20)).call(() -> queue.submit("rejected")))
+        .isInstanceOf(ResilienceException.class);
     finishes.complete(null);
     server.restart();
 
@@ -345,12 +445,17 @@ class TaskQueueTest {
   @Test
   @Tag("ci")
   void runsOnAClusterAndNamesRiskySettings() {
-    RedisServer node = test.own(RedisServer.start("--cluster-enabled", "yes", "--maxmemory-policy", "allkeys-lru"));
+    RedisServer node =
+        test.own(
+            RedisServer.start("--cluster-enabled", "yes", "--maxmemory-policy", "allkeys-lru"));
     RedisCommands<String, String> admin = test.own(RedisClient.create(node.uri())).connect().sync();
     admin.clusterAddSlots(IntStream.range(0, 16_384).toArray());
     eventually(() -> assertThat(admin.clusterInfo()).contains("cluster_state:ok"));
 
-    TaskQueue<String> queue = test.own(TaskQueue.builder(test.own(RedisClusterClient.create(node.uri())), name, String.class).build(runs::add));
+    TaskQueue<String> queue =
+        test.own(
+            TaskQueue.builder(test.own(RedisClusterClient.create(node.uri())), name, String.class)
+                .build(runs::add));
     queue.submit("x");
 
     eventually(() -> assertThat(runs).hasSize(1));
@@ -361,11 +466,18 @@ class TaskQueueTest {
   void rejectsMisuse() {
     TaskQueue<String> queue = test.own(builder().buildWithoutWorkers());
 
-    assertThatThrownBy(() -> queue.submit("x".repeat(1_000_001))).isInstanceOf(InvalidMessageException.class);
-    assertThatIllegalStateException().isThrownBy(() -> queue.submit(null, "x", NOW)).withMessageContaining("no outbox");
+    assertThatThrownBy(() -> queue.submit("x".repeat(1_000_001)))
+        .isInstanceOf(InvalidMessageException.class);
+    assertThatIllegalStateException()
+        .isThrownBy(() -> queue.submit(null, "x", NOW))
+        .withMessageContaining("no outbox");
     assertThatIllegalArgumentException().isThrownBy(() -> NOW.withPriority(10));
     assertThat(NOW.withPriority(1)).hasToString("TaskOptions{task-priority=1}");
-    assertThatThrownBy(() -> TaskQueue.builder(test.own(RedisClient.create("redis://127.0.0.1:1")), name, String.class).build(runs::add))
-        .isInstanceOf(MessagingException.class).hasMessageContaining("127.0.0.1");
+    assertThatThrownBy(() ->
+            TaskQueue.builder(
+                    test.own(RedisClient.create("redis://127.0.0.1:1")), name, String.class)
+                .build(runs::add))
+        .isInstanceOf(MessagingException.class)
+        .hasMessageContaining("127.0.0.1");
   }
 }

@@ -2,11 +2,9 @@ package io.ashlar.testkit.redis;
 
 import static io.ashlar.testkit.server.ServerProcess.unchecked;
 
-import io.ashlar.testkit.server.ServerProcess;
 import io.ashlar.testkit.process.ChildProcessException;
-import java.io.File;
+import io.ashlar.testkit.server.ServerProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -17,12 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /**

@@ -1,0 +1,127 @@
+package io.ashlar.spring.messaging;
+
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.kafka.KafkaBus;
+import io.ashlar.messaging.kafka.KafkaBusBuilder;
+import io.ashlar.messaging.log.LogBus;
+import io.ashlar.messaging.metrics.MessagingMetrics;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.messaging.outbox.OutboxBuilder;
+import io.ashlar.messaging.schema.Schema;
+import io.ashlar.spring.config.Section;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.nio.file.Path;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/** Supplies a bus, an outbox and the inboxes, if the application has a database. */
+@AutoConfiguration(
+    afterName = {
+      "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
+      "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration" // Boot 4
+    })
+@ConditionalOnClass({Outbox.class, DataSourceUtils.class})
+@EnableConfigurationProperties(MessagingProperties.class)
+class AshlarMessagingAutoConfiguration {
+  static final Section SECTION = new Section("ashlar.messaging");
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnSingleCandidate(DataSource.class)
+  @ConditionalOnProperty(name = "ashlar.messaging.enabled", matchIfMissing = true)
+  static class Parts {
+    @Bean
+    @ConditionalOnMissingBean
+    Bus ashlarBus(MessagingProperties properties) {
+      String directory = properties.directory();
+      MessagingProperties.Kafka kafka = properties.kafka();
+      if (kafka.bootstrapServers().isEmpty() == (directory == null)) {
+        throw SECTION.invalid(
+            "directory",
+            directory,
+            "set either this property, for the embedded bus, or ashlar.messaging.kafka.bootstrap-servers");
+      }
+      return directory != null
+          ? LogBus.open(Path.of(directory))
+          : SECTION
+              .child("kafka")
+              .build(() -> {
+                KafkaBusBuilder builder =
+                    KafkaBus.builder(String.join(",", kafka.bootstrapServers()));
+                kafka.properties().forEach(builder::property);
+                return builder.build();
+              });
+    }
+
+    @Bean
+    @Lazy(false) // The relay has work even if no bean sends.
+    @ConditionalOnMissingBean
+    @DependsOnDatabaseInitialization
+    Outbox ashlarOutbox(
+        MessagingProperties properties,
+        DataSource dataSource,
+        Bus bus,
+        ObjectProvider<Serializer> serializer) {
+      if (properties.installSchema()) {
+        Schema.install(dataSource);
+      }
+      OutboxBuilder builder = Outbox.builder(dataSource, bus);
+      serializer.ifAvailable(builder::serializer);
+      Section section = SECTION.child("outbox");
+      section.set("poll-interval", properties.outbox().pollInterval(), builder::pollInterval);
+      section.set("retention", properties.outbox().retention(), builder::retention);
+      try {
+        return builder.build();
+      } catch (IllegalStateException e) {
+        throw SECTION.invalid(
+            "install-schema", properties.installSchema(), String.valueOf(e.getMessage()));
+      }
+    }
+
+    @Bean
+    TransactionalOutbox ashlarTransactionalOutbox(Outbox outbox, DataSource dataSource) {
+      return new TransactionalOutbox(outbox, dataSource);
+    }
+
+    @Bean
+    Inboxes ashlarInboxes(
+        MessagingProperties properties,
+        DataSource dataSource,
+        PlatformTransactionManager transactions,
+        Bus bus,
+        ObjectProvider<Serializer> serializer,
+        ConfigurableListableBeanFactory beans) {
+      return new Inboxes(
+          properties.inboxes(),
+          new SpringTransactions(dataSource, transactions),
+          bus,
+          serializer.getIfAvailable(Serializer::json),
+          beans);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class Meters {
+      @Bean
+      MeterBinder ashlarMessagingMetrics(Outbox outbox, Inboxes inboxes) {
+        return registry -> {
+          MessagingMetrics.of(outbox).bindTo(registry);
+          inboxes.follow(inbox -> MessagingMetrics.of(inbox).bindTo(registry));
+        };
+      }
+    }
+  }
+}

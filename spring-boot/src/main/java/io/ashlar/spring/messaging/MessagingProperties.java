@@ -1,0 +1,60 @@
+package io.ashlar.spring.messaging;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties of the outbox, the inboxes and their bus.
+ *
+ * @param enabled Whether the outbox and the inboxes are configured.
+ * @param installSchema Whether missing tables are created at the start, instead of by migrations.
+ * @param directory Directory of the embedded bus, for an application with a single instance.
+ * @param kafka The bus for several instances.
+ * @param outbox The outbox.
+ * @param inboxes Inboxes by consumer group.
+ */
+@ConfigurationProperties(prefix = "ashlar.messaging", ignoreUnknownFields = false)
+record MessagingProperties(
+    @DefaultValue("true") boolean enabled,
+    @DefaultValue("false") boolean installSchema,
+    @Nullable String directory,
+    @DefaultValue Kafka kafka,
+    @DefaultValue Relay outbox,
+    @DefaultValue Map<String, Group> inboxes) {
+  /**
+   * The properties of Kafka.
+   *
+   * @param bootstrapServers Brokers, each as host:port.
+   * @param properties Further properties of Kafka's clients, by their own names.
+   */
+  record Kafka(
+      @DefaultValue List<String> bootstrapServers, @DefaultValue Map<String, String> properties) {}
+
+  /**
+   * The properties of the outbox.
+   *
+   * @param pollInterval How often an idle relay looks for messages. Default: 100 ms.
+   * @param retention How long sent messages are kept. Default: 7 days.
+   */
+  record Relay(@Nullable Duration pollInterval, @Nullable Duration retention) {}
+
+  /**
+   * The properties of one consumer group.
+   *
+   * @param concurrency Number of threads for each topic. Default: 1.
+   * @param maxBatch Maximum number of messages in a transaction. Default: 500.
+   * @param maxAttempts Number of failures after which a message is a dead letter. Default: 20.
+   * @param idHeader Header that identifies messages of foreign producers. Default: message-id.
+   * @param retention How long ids are kept. Default: 7 days.
+   */
+  record Group(
+      @Nullable Integer concurrency,
+      @Nullable Integer maxBatch,
+      @Nullable Integer maxAttempts,
+      @Nullable String idHeader,
+      @Nullable Duration retention) {}
+}

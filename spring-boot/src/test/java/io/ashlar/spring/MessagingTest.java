@@ -1,0 +1,191 @@
+package io.ashlar.spring;
+
+import static io.ashlar.spring.Applications.messages;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.messaging.inbox.Message;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.spring.messaging.Inboxes;
+import io.ashlar.spring.messaging.TransactionalOutbox;
+import io.ashlar.testkit.postgres.PostgresServer;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+
+class MessagingTest {
+  private static final Duration LONG = Duration.ofMinutes(2);
+
+  private final DataSource database =
+      new DriverManagerDataSource(PostgresServer.shared().createDatabase());
+  private final JdbcTemplate jdbc = new JdbcTemplate(database);
+
+  @TempDir Path directory;
+
+  record Order(String id, long cents) {}
+
+  static class Shop {
+    final JdbcTemplate jdbc;
+    final TransactionalOutbox outbox;
+
+    Shop(JdbcTemplate jdbc, TransactionalOutbox outbox) {
+      this.jdbc = jdbc;
+      this.outbox = outbox;
+    }
+
+    // snippet: messaging
+    @Transactional
+    public void place(Order order) {
+      outbox.send("orders", order.id(), order); // a TransactionalOutbox
+      jdbc.update("INSERT INTO orders VALUES (?, ?)", order.id(), order.cents());
+    }
+
+    @InboxListener(topic = "orders", group = "billing")
+    public void bill(Order order) {
+      jdbc.update("INSERT INTO invoices VALUES (?, ?)", order.id(), order.cents());
+    }
+
+    // end
+
+    @Transactional
+    @InboxListener(topic = "${topic:orders}", group = "audit")
+    public void audit(Message<Order> message) throws IOException {
+      jdbc.update("INSERT INTO audits VALUES (?, ?)", message.key(), message.attempt());
+      if (message.payload().cents() == 13) {
+        throw new IOException("unlucky");
+      }
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableTransactionManagement
+  static class Transactions {}
+
+  static class Twice {
+    @InboxListener(topic = "a", group = "b")
+    void one(String payload) {}
+
+    @InboxListener(topic = "a", group = "b")
+    void other(int payload) {}
+  }
+
+  static class Generic {
+    @InboxListener(topic = "a", group = "b")
+    void handle(List<Order> payload) {}
+  }
+
+  static class Asynchronous {
+    @InboxListener(topic = "a", group = "b")
+    CompletableFuture<Void> handle(String payload) {
+      return new CompletableFuture<>();
+    }
+  }
+
+  private ApplicationContextRunner unconfigured(Class<?>... beans) {
+    return Applications.runner(beans)
+        .withUserConfiguration(Transactions.class)
+        .withBean(DataSource.class, () -> database)
+        .withBean(JdbcTemplate.class, () -> jdbc)
+        .withBean(PlatformTransactionManager.class, () -> new JdbcTransactionManager(database));
+  }
+
+  private ApplicationContextRunner application(Class<?>... beans) {
+    return unconfigured(beans)
+        .withPropertyValues(
+            "ashlar.messaging.install-schema=true", "ashlar.messaging.directory=" + directory);
+  }
+
+  private List<String> ids(String table) {
+    return jdbc.queryForList("SELECT id FROM " + table, String.class);
+  }
+
+  @Test
+  void messagesAndHandlersCommitWithSpringsTransactions() {
+    Stream.of("orders", "invoices", "audits")
+        .forEach(
+            table -> jdbc.execute("CREATE TABLE " + table + " (id text, n bigint CHECK (n > 0))"));
+
+    application(Shop.class)
+        .withPropertyValues("ashlar.messaging.inboxes.audit.max-attempts=1")
+        .run(context -> {
+          Shop shop = context.getBean(Shop.class);
+          Inboxes inboxes = context.getBean(Inboxes.class);
+          SimpleMeterRegistry registry = new SimpleMeterRegistry();
+          context.getBean("ashlarMessagingMetrics", MeterBinder.class).bindTo(registry);
+
+          assertThatThrownBy(() -> shop.place(new Order("rolled back", 0)))
+              .hasMessageContaining("check constraint");
+          shop.place(new Order("unlucky", 13));
+          shop.place(new Order("fine", 5));
+
+          await()
+              .atMost(LONG)
+              .untilAsserted(() -> {
+                assertThat(ids("invoices")).containsExactlyInAnyOrder("unlucky", "fine");
+                assertThat(inboxes.get("orders", "audit").deadLetters(9))
+                    .singleElement()
+                    .satisfies(letter ->
+                        assertThat(letter.failure()).isEqualTo("java.io.IOException: unlucky"));
+                assertThat(ids("audits")).containsExactly("fine");
+              });
+          assertThat(inboxes.healthDetails()).containsOnlyKeys("audit/orders", "billing/orders");
+          assertThatIllegalArgumentException().isThrownBy(() -> inboxes.get("orders", "nobody"));
+          assertThatThrownBy(
+                  () -> context.getBean(TransactionalOutbox.class).send("orders", "a", "b"))
+              .isInstanceOf(IllegalTransactionStateException.class);
+
+          inboxes.stop();
+          inboxes.start();
+          assertThat(registry.find("ashlar.messaging.inbox.lag").gauges()).hasSize(2);
+        });
+  }
+
+  @Test
+  @Tag("ci")
+  void mistakesStopTheStartAndAreNamed() {
+    String kafka = "ashlar.messaging.kafka.bootstrap-servers=localhost:1";
+    fails(unconfigured(), "ashlar.messaging.kafka.bootstrap-servers");
+    fails(application().withPropertyValues(kafka), "set either this property");
+    fails(unconfigured().withPropertyValues(kafka), "ashlar.messaging.install-schema");
+    fails(
+        unconfigured().withPropertyValues(kafka, "ashlar.messaging.kafka.properties.lingr.ms=1"),
+        "the property lingr.ms");
+    fails(
+        application(Shop.class).withPropertyValues("ashlar.messaging.inboxes.biling.concurrency=2"),
+        "inboxes.biling matches no");
+    fails(
+        application(Shop.class)
+            .withPropertyValues("ashlar.messaging.inboxes.billing.concurrency=0"),
+        "inboxes.billing.concurrency");
+    fails(application(Twice.class), "a group of its own");
+    fails(application(Generic.class), "not generic");
+    fails(application(Asynchronous.class), "must return void");
+    unconfigured()
+        .withPropertyValues("ashlar.messaging.enabled=false")
+        .run(context -> assertThat(context).doesNotHaveBean(Outbox.class));
+  }
+
+  private static void fails(ApplicationContextRunner runner, String message) {
+    runner.run(context -> assertThat(messages(context.getStartupFailure())).contains(message));
+  }
+}
