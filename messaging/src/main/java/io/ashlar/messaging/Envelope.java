@@ -53,7 +53,7 @@ public final class Envelope {
 
   /** {@return the length of the key, the headers and the payload together, in bytes of UTF-8} */
   public long sizeBytes() {
-    long size = payload.length + (key == null ? 0 : key.getBytes(UTF_8).length);
+    long size = (long) payload.length + (key == null ? 0 : key.getBytes(UTF_8).length);
     for (Map.Entry<String, String> header : headers.entrySet()) {
       size += header.getKey().getBytes(UTF_8).length + header.getValue().getBytes(UTF_8).length;
     }

@@ -84,7 +84,8 @@ class DeathAtEveryStepTest {
   private void dieAt(Step step) {
     try (Service service = new Service(step)) {
       eventually(() -> {
-        if (!service.isDead) {
+        // A key that stays parked would never be parked again, so wait for the earlier orders.
+        if (!service.isDead && test.number("SELECT count(*) FROM effects") == orders) {
           placeOrders();
         }
         assertThat(service.isDead).as("reached %s", step).isTrue();

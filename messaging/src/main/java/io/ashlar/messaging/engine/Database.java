@@ -122,6 +122,7 @@ public record Database(DataSource source) {
   }
 
   /** Returns a view of a connection for user code, which cannot end the transaction through it. */
+  @SuppressWarnings("ReferenceEquality") // A connection equals only itself.
   public static Connection lend(Connection connection) {
     InvocationHandler guard =
         (proxy, method, arguments) -> {

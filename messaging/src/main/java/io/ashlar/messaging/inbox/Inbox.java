@@ -67,7 +67,7 @@ public final class Inbox implements AutoCloseable {
     parkedKeys = new ParkedKeys(group);
     gaps = new Gaps(group);
     Intake intake = new Intake(group, options.maxBatch, handling, () -> isClosed);
-    repairs = new Repairs(group, options.retention, handling, intake);
+    repairs = new Repairs(group, options, handling, intake);
     for (int i = 0; i < options.concurrency; i++) {
       members.add(new Member(group, i, bus, options.idHeader, intake));
     }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Intake {
   /** Bounds the time for which a slow handler holds the locks and delays the messages before it. */
-  private static final Duration MAX_TRANSACTION = Duration.ofSeconds(1);
+  static final Duration MAX_TRANSACTION = Duration.ofSeconds(1);
 
   /** An earlier statement of the transaction has failed, and its exception was swallowed. */
   private static final String TRANSACTION_ABORTED = "25P02";

@@ -110,7 +110,8 @@ final class ParkedKeys {
     return key.isEmpty() ? Optional.empty() : first(connection, key.get());
   }
 
-  private Optional<First> first(Connection connection, UUID key) throws SQLException {
+  /** Returns the first message of a locked key, or empty if it is no longer parked. */
+  Optional<First> first(Connection connection, UUID key) throws SQLException {
     Sql.Row<First> first =
         row ->
             new First(

@@ -8,6 +8,7 @@ import io.ashlar.resilience.Deadline;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -23,9 +24,11 @@ final class Repairs implements Loop.Step {
   private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
+  private static final int MAX_RETRIED = 32;
 
   private final Group group;
   private final Duration retention;
+  private final int maxBatch;
   private final Handling<?> handling;
   private final Intake intake;
   private final ParkedKeys parkedKeys;
@@ -37,14 +40,18 @@ final class Repairs implements Loop.Step {
   private Deadline nextPurge = Waits.passed();
   private List<Gap> reported = List.of();
 
-  /** The message whose handler the current transaction has called. */
-  private ParkedKeys.@Nullable First retried;
+  private int nextLimit;
+
+  /** The messages whose handler the current transaction has called. */
+  private final List<ParkedKeys.First> called = new ArrayList<>();
 
   private @Nullable Throwable thrown;
 
-  Repairs(Group group, Duration retention, Handling<?> handling, Intake intake) {
+  Repairs(Group group, InboxBuilder options, Handling<?> handling, Intake intake) {
     this.group = group;
-    this.retention = retention;
+    this.retention = options.retention;
+    this.maxBatch = Math.min(options.maxBatch, MAX_RETRIED);
+    this.nextLimit = maxBatch;
     this.handling = handling;
     this.intake = intake;
     parkedKeys = new ParkedKeys(group);
@@ -59,7 +66,7 @@ final class Repairs implements Loop.Step {
 
   @Override
   public long run() {
-    boolean hasRetried = retryOne();
+    boolean hasRetried = retryKey();
     boolean hasReleased = releaseEarly();
     if (nextPurge.hasPassed() && !knownIds.purge(retention)) {
       nextPurge = Waits.after(Collections.min(List.of(PURGE_INTERVAL, retention)));
@@ -67,43 +74,53 @@ final class Repairs implements Loop.Step {
     return hasRetried || hasReleased ? 0 : POLL_INTERVAL.toNanos();
   }
 
-  /** Returns whether a retry was due. */
-  private boolean retryOne() {
-    retried = null;
+  /** Retries the first message of a due key, and those behind it. Returns whether one was due. */
+  private boolean retryKey() {
+    int limit = nextLimit;
+    nextLimit = maxBatch;
+    called.clear();
     thrown = null;
     try {
-      boolean wasDue = group.database().transaction("retry a message of " + group, this::retry);
-      handling.committed(wasDue ? 1 : 0, 0);
-      return wasDue;
+      group
+          .database()
+          .transaction("retry a message of " + group, connection -> retry(connection, limit));
+      handling.committed(called.size(), 0);
     } catch (Throwable e) {
-      ParkedKeys.First first = retried;
-      if (first == null || loop.isStopped()) {
+      if (called.isEmpty() || loop.isStopped()) {
         throw e;
       }
+      if (called.size() > 1) {
+        nextLimit = thrown != null ? called.size() - 1 : 1; // Commits those before the culprit.
+        return true;
+      }
+      ParkedKeys.First first = called.get(0);
       Handling.Failure failure =
           handling.judge(
               first.message(), first.attempts() + 1, Objects.requireNonNullElse(thrown, e));
       if (parkedKeys.recordFailure(first, failure)) {
         handling.failed(failure);
       }
-      return true;
     }
+    return !called.isEmpty();
   }
 
-  private boolean retry(Connection connection) throws Exception {
-    ParkedKeys.First first = parkedKeys.lockDue(connection).orElse(null);
-    if (first == null) {
-      return false;
+  /** Several messages share the commit, or a busy key would never catch up and stay parked. */
+  private boolean retry(Connection connection, int limit) throws Exception {
+    Deadline end = Waits.after(Intake.MAX_TRANSACTION);
+    ParkedKeys.First next = parkedKeys.lockDue(connection).orElse(null);
+    while (next != null) {
+      called.add(next);
+      try {
+        handling.call(Database.lend(connection), next.message(), next.attempts() + 1);
+      } catch (Throwable e) {
+        thrown = e;
+        throw e;
+      }
+      parkedKeys.remove(connection, next);
+      boolean goesOn = called.size() < limit && !end.hasPassed() && !loop.isStopped();
+      next = goesOn ? parkedKeys.first(connection, next.message().keyHash).orElse(null) : null;
     }
-    retried = first;
-    try {
-      handling.call(Database.lend(connection), first.message(), first.attempts() + 1);
-    } catch (Throwable e) {
-      thrown = e;
-      throw e;
-    }
-    parkedKeys.remove(connection, first);
-    knownIds.addHandled(connection, List.of(first.message()));
+    knownIds.addHandled(connection, called.stream().map(ParkedKeys.First::message).toList());
     return true;
   }
 

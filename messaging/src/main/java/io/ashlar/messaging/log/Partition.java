@@ -107,7 +107,8 @@ final class Partition {
   }
 
   private void write(ByteBuffer record, long millis) {
-    long position = log.append(record.putLong(nextOffset).putLong(millis).array());
+    record.putLong(nextOffset).putLong(millis);
+    long position = log.append(record.array(), record.arrayOffset(), record.capacity());
     index(position, nextOffset, millis, record.capacity());
   }
 

@@ -45,9 +45,7 @@ public final class KafkaServer implements AutoCloseable {
       """
       process.roles=broker,controller
       node.id=1
-      listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
       controller.listener.names=CONTROLLER
-      controller.quorum.voters=1@127.0.0.1:%2$d
       log.dirs=data
       num.partitions=4
       offsets.topic.num.partitions=1
@@ -142,9 +140,12 @@ public final class KafkaServer implements AutoCloseable {
 
   private static Path configure(int port, String... settings) throws IOException {
     Path folder = Files.createTempDirectory("kafka-" + port + "-");
+    String controller = "127.0.0.1:" + ServerProcess.freePort();
+    String addresses =
+        "listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://%s\ncontroller.quorum.voters=1@%s\n"
+            .formatted(port, controller, controller);
     Files.writeString(
-        folder.resolve("server.properties"),
-        SETTINGS.formatted(port, ServerProcess.freePort()) + String.join("\n", settings));
+        folder.resolve("server.properties"), addresses + SETTINGS + String.join("\n", settings));
     Files.writeString(folder.resolve("logback.xml"), LOGGING);
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.writeString(data.resolve("meta.properties"), FORMAT);
