@@ -49,7 +49,9 @@ final class Jackson {
               .findAndRegisterModules()
               .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
               .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-              .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+              .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+              .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+              .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
               .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
               .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
       return Serializer.of(mapper::writeValueAsBytes, mapper::readValue);
@@ -61,8 +63,9 @@ final class Jackson {
       JsonMapper mapper =
           JsonMapper.builder()
               .findAndAddModules()
-              // An old message lacks the fields that were added later.
-              .disable(tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+              .enable(tools.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS)
+              .disable(tools.jackson.databind.DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+              .disable(tools.jackson.databind.cfg.DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
               .build();
       return Serializer.of(mapper::writeValueAsBytes, mapper::readValue);
     }

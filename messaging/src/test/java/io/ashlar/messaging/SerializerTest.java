@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Outcome;
 import java.math.BigDecimal;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SerializerTest {
-  record Order(String id, BigDecimal total, List<String> items, int addedLater) {}
+  record Order(String id, BigDecimal total, List<String> items, Integer addedLater) {}
 
-  private static final Order ORDER = new Order("a", new BigDecimal("10.10"), List.of(), 0);
+  private static final Order ORDER = new Order("a", new BigDecimal("10.10"), List.of(), null);
 
   @Test
   void bothVersionsOfJacksonReadEachOthersBytesAndThoseOfOtherReleases() {
@@ -66,5 +67,35 @@ class SerializerTest {
         .hasToString("Envelope[key=ü, {a=b}, 1 bytes]");
     assertThat(envelope.sizeBytes()).isEqualTo(5);
     assertThat(new Envelope(null, Map.of(), payload).sizeBytes()).isEqualTo(1);
+  }
+
+  record Price(long cents) {}
+
+  record Empty() {}
+
+  static final class Hidden {
+    private final int cents = 1;
+
+    int cents() {
+      return cents;
+    }
+  }
+
+  @Test
+  void inventsNoValues() {
+    for (Serializer serializer : List.of(Jackson.two(), Jackson.three())) {
+      for (String json : List.of("{\"cents\": 49.99}", "{\"amountCents\": 4999}")) {
+        assertThatThrownBy(() -> serializer.deserialize(json.getBytes(UTF_8), Price.class), json)
+            .isInstanceOf(InvalidMessageException.class);
+      }
+      assertThatThrownBy(() -> serializer.serialize(new Hidden()))
+          .isInstanceOf(InvalidMessageException.class);
+      assertThat(serializer.deserialize(serializer.serialize(new Empty()), Empty.class))
+          .isEqualTo(new Empty());
+    }
+    OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:30+02:00");
+    assertThat(
+            Serializer.json().deserialize(Serializer.json().serialize(time), OffsetDateTime.class))
+        .hasToString(time.toString());
   }
 }

@@ -3,9 +3,6 @@ package io.ashlar.messaging.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.MessagingException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -119,36 +116,5 @@ public record Database(DataSource source) {
     }
     String sql = "SELECT version FROM ashlar_schema WHERE part = ?";
     return Sql.first(connection, sql, row -> row.getInt(1), part).orElse(0);
-  }
-
-  /** Returns a view of a connection for user code, which cannot end the transaction through it. */
-  @SuppressWarnings("ReferenceEquality") // A connection equals only itself.
-  public static Connection lend(Connection connection) {
-    InvocationHandler guard =
-        (proxy, method, arguments) -> {
-          String name = method.getName();
-          if (name.equals("close")) {
-            return null;
-          }
-          if (name.equals("equals")) {
-            return proxy == arguments[0];
-          }
-          boolean endsTransaction =
-              arguments == null
-                  ? name.equals("commit") || name.equals("rollback")
-                  : name.equals("setAutoCommit") && (Boolean) arguments[0];
-          if (endsTransaction) {
-            throw new IllegalStateException(
-                "a handler must not call " + name + ": return to commit, or throw to roll back");
-          }
-          try {
-            return method.invoke(connection, arguments);
-          } catch (InvocationTargetException e) {
-            throw e.getCause();
-          }
-        };
-    return (Connection)
-        Proxy.newProxyInstance(
-            Database.class.getClassLoader(), new Class<?>[] {Connection.class}, guard);
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.messaging.engine;
 
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,6 +19,18 @@ public final class Failures {
   /** Returns an exception and its causes, outermost first. */
   public static Stream<Throwable> causes(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
+  }
+
+  /** Returns whether an exception or a cause has an SQLSTATE that begins with a prefix. */
+  public static boolean hasSqlState(Throwable failure, String prefix) {
+    return causes(failure)
+        .anyMatch(cause ->
+            cause instanceof SQLException e && String.valueOf(e.getSQLState()).startsWith(prefix));
+  }
+
+  /** Returns whether a transaction lost against another: a serialization failure or a deadlock. */
+  public static boolean isConflict(Throwable failure) {
+    return hasSqlState(failure, "40");
   }
 
   /** Returns a bounded description that PostgreSQL can store. */

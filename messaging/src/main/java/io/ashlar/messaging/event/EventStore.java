@@ -123,7 +123,7 @@ public final class EventStore<E> {
       return expectedVersion;
     }
     String[] names = events.stream().map(types::nameOf).toArray(String[]::new);
-    byte[][] payloads = events.stream().map(types.serializer()::serialize).toArray(byte[][]::new);
+    byte[][] payloads = events.stream().map(types::write).toArray(byte[][]::new);
     Stream.of(payloads).forEach(payload -> Checks.size(stream, payload.length, MAX_EVENT_BYTES));
     Instant now = clock.instant().truncatedTo(ChronoUnit.MICROS);
     boolean isAppended =

@@ -4,12 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.engine.RoundTrip;
 import java.util.Map;
 import java.util.function.Function;
 
 /** The stored names of event classes, and the conversions of old events. Immutable. */
 record EventTypes<E>(
-    Serializer serializer, Map<Class<?>, String> names, Map<String, Reader<?, E>> readers) {
+    Serializer serializer,
+    RoundTrip roundTrip,
+    Map<Class<?>, String> names,
+    Map<String, Reader<?, E>> readers) {
 
   /** Reads the events of one name. */
   record Reader<O, E>(Class<O> type, Function<? super O, ? extends E> conversion) {
@@ -19,9 +23,17 @@ record EventTypes<E>(
     }
   }
 
+  private static Class<?> typeOf(Object event) {
+    return event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
+  }
+
+  /** Rejects an event that could not be read, because it would break its stream for good. */
+  byte[] write(E event) {
+    return roundTrip.serialize(event, typeOf(event));
+  }
+
   String nameOf(E event) {
-    Class<?> type =
-        event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
+    Class<?> type = typeOf(event);
     String name = names.get(type);
     if (name == null) {
       throw new InvalidMessageException(

@@ -93,7 +93,16 @@ public final class Projection implements AutoCloseable {
 
   /** {@return some lines for an operator that say how far it is, and why; never throws} */
   public String describe() {
-    return Failures.orUnknown(toString(), () -> status().toString()) + "\n" + loop.trouble();
+    return Failures.orUnknown(toString(), this::describeStatus);
+  }
+
+  private String describeStatus() {
+    ProjectionStatus status = status();
+    return status
+        + "\n"
+        + (status.state() == ProjectionStatus.State.SUPERSEDED
+            ? "it has stopped, because a higher version has taken over. To go back, run its code under a still higher version"
+            : loop.trouble());
   }
 
   /** Stops the thread, and waits up to 30 seconds for its transaction. Idempotent. */

@@ -2,6 +2,7 @@ package io.ashlar.messaging.event;
 
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Database;
+import io.ashlar.messaging.engine.Loan;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.engine.Waits;
@@ -124,10 +125,11 @@ final class Projector<E> implements Loop.Step {
   /** Applies events for at most a second, and returns the new position. */
   private long apply(Connection connection, long from, List<RecordedEvent<E>> events)
       throws SQLException {
-    Connection lent = Database.lend(connection);
+    Loan loan = new Loan(connection);
     Deadline end = Waits.after(MAX_TRANSACTION);
     long position = from;
     for (RecordedEvent<E> event : events) {
+      Connection lent = loan.lend();
       try {
         handler.handle(lent, event);
       } catch (Throwable e) {
@@ -149,7 +151,7 @@ final class Projector<E> implements Loop.Step {
     }
     if (position > from) {
       Sql.update(
-          connection,
+          loan.reclaim(),
           "UPDATE ashlar_projection SET position = ?" + OF_VERSION,
           position,
           store.name(),

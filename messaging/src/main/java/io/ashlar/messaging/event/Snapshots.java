@@ -4,6 +4,7 @@ import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
 import java.sql.Connection;
+import java.util.Arrays;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +23,7 @@ record Snapshots<S>(EventStore<?> store, String kind, Class<S> type, int interva
 
   Optional<Versioned<S>> load(Connection connection, String stream) {
     Sql.Row<Versioned<S>> snapshot =
-        row ->
-            new Versioned<>(
-                store.serializer().deserialize(row.getBytes("state"), type),
-                row.getLong("version"));
+        row -> new Versioned<>(read(row.getBytes("state")), row.getLong("version"));
     try {
       return Database.on(
           connection,
@@ -37,15 +35,26 @@ record Snapshots<S>(EventStore<?> store, String kind, Class<S> type, int interva
     }
   }
 
+  /** Rejects the snapshot of a class that has changed since, which would get default values. */
+  private S read(byte[] bytes) {
+    S state = store.serializer().deserialize(bytes, type);
+    if (!Arrays.equals(store.serializer().serialize(state), bytes)) {
+      throw new InvalidMessageException("it does not have the fields of " + type.getName(), null);
+    }
+    return state;
+  }
+
   /** Saves a state if its version has passed a multiple of the interval. */
   void saveIfDue(Connection connection, String stream, long versionBefore, Versioned<S> after) {
     if (after.version() / interval == versionBefore / interval) {
       return;
     }
     try {
-      byte[] state = store.serializer().serialize(after.state());
+      S copy = store.serializer().deserialize(store.serializer().serialize(after.state()), type);
+      byte[] state =
+          store.serializer().serialize(copy); // with sets in the order that read will see
       // A field that the serializer drops would silently corrupt every later decision.
-      if (!store.serializer().deserialize(state, type).equals(after.state())) {
+      if (!copy.equals(after.state())) {
         throw new InvalidMessageException(
             type.getName() + " does not equal its deserialized copy", null);
       }

@@ -2,7 +2,6 @@ package io.ashlar.messaging.inbox;
 
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Serializer;
-import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.RetryPolicy;
 import java.sql.Connection;
@@ -27,6 +26,7 @@ final class Handling<T> {
   private final Serializer serializer;
   private final RetryPolicy retries;
   private final Consumer<? super DeadLetter> onDeadLetter;
+  private final boolean skipsTombstones;
   private final Class<T> type;
   private final MessageHandler<T> handler;
   private final Runnable onRetry;
@@ -52,19 +52,24 @@ final class Handling<T> {
     this.serializer = options.serializer;
     this.retries = options.retries;
     this.onDeadLetter = options.onDeadLetter;
+    this.skipsTombstones = options.skipsTombstones;
     this.type = type;
     this.handler = handler;
   }
 
-  /** Calls the handler with a {@linkplain Database#lend lent} connection. */
+  /** Calls the handler with a lent connection. */
   void call(Connection lent, Incoming incoming, int attempt) throws Exception {
     Envelope envelope = incoming.envelope;
+    byte[] payload = envelope.payload();
+    if (skipsTombstones && payload.length == 0) {
+      return;
+    }
     Message<T> message =
         new Message<>(
             incoming.id,
             group.topic(),
             envelope.key(),
-            serializer.deserialize(envelope.payload(), type),
+            serializer.deserialize(payload, type),
             envelope.headers(),
             incoming.producedAt,
             attempt,

@@ -47,6 +47,7 @@ import javax.sql.DataSource;
  */
 public final class Inbox implements AutoCloseable {
   private static final int DESCRIBED = 5;
+  private static final int RETRIERS = 3;
 
   private final CloseActions closeActions = new CloseActions();
   private final Group group;
@@ -57,6 +58,7 @@ public final class Inbox implements AutoCloseable {
   private final Gaps gaps;
   private final Repairs repairs;
   private final List<Member> members = new ArrayList<>();
+  private final List<Loop> retriers = new ArrayList<>();
   private volatile boolean isClosed;
 
   <T> Inbox(InboxBuilder options, Class<T> type, MessageHandler<T> handler) {
@@ -67,7 +69,10 @@ public final class Inbox implements AutoCloseable {
     parkedKeys = new ParkedKeys(group);
     gaps = new Gaps(group);
     Intake intake = new Intake(group, options.maxBatch, handling, () -> isClosed);
-    repairs = new Repairs(group, options, handling, intake);
+    repairs = new Repairs(group, options.retention, intake);
+    for (int i = 0; i < RETRIERS; i++) {
+      retriers.add(new Retrier(group, i, options.maxBatch, handling).loop());
+    }
     for (int i = 0; i < options.concurrency; i++) {
       members.add(new Member(group, i, bus, options.idHeader, intake));
     }
@@ -92,7 +97,10 @@ public final class Inbox implements AutoCloseable {
   }
 
   private List<Loop> loops() {
-    return Stream.concat(members.stream().map(Member::loop), Stream.of(repairs.loop())).toList();
+    return Stream.of(
+            members.stream().map(Member::loop), retriers.stream(), Stream.of(repairs.loop()))
+        .flatMap(loops -> loops)
+        .toList();
   }
 
   /**
@@ -162,6 +170,7 @@ public final class Inbox implements AutoCloseable {
 
   private void wakeRepairs() {
     repairs.loop().wake();
+    retriers.get(0).wake();
   }
 
   /**
@@ -219,7 +228,7 @@ public final class Inbox implements AutoCloseable {
     lines.add(Failures.orUnknown("unread on " + bus, () -> lag() + " messages"));
     members.forEach(member -> lines.add(member.describe()));
     handling.describeRunning().forEach(lines::add);
-    lines.add(repairs.loop().trouble().toString());
+    lines.add(retriers.get(0).trouble() + "; " + repairs.loop().trouble());
     lines.add(Failures.orUnknown("stored", this::describeStored));
     return lines.toString();
   }

@@ -26,6 +26,7 @@ public final class InboxBuilder {
   RetryPolicy retries = RetryPolicy.DEFAULT;
   Consumer<? super DeadLetter> onDeadLetter = letter -> {};
   String idHeader = Envelope.ID;
+  boolean skipsTombstones;
   int concurrency = 1;
   int maxBatch = 500;
   Duration retention = Duration.ofDays(7);
@@ -52,7 +53,7 @@ public final class InboxBuilder {
 
   /**
    * Sets the number of threads that receive, each a member of the group with its own partitions.
-   * One further thread runs retries. Each needs a connection while it works.
+   * Four further threads work on stored messages. Each needs a connection while it works.
    *
    * @param threads from 1 to 64; 1 by default
    * @return this builder
@@ -65,7 +66,8 @@ public final class InboxBuilder {
   /**
    * Sets the most messages that share a transaction. The inbox never waits to fill a batch, and
    * commits after a second at the latest. If a handler fails, those before it in the batch are
-   * rolled back and run again. Choose 1 if they have costly effects outside the database.
+   * rolled back and run again. Choose 1 if they have costly effects outside the database, or if a
+   * setting such as {@code SET LOCAL} must not reach the next message.
    *
    * @param messages from 1 to 10,000; 500 by default
    * @return this builder
@@ -129,6 +131,17 @@ public final class InboxBuilder {
    */
   public InboxBuilder idHeader(String name) {
     this.idHeader = Checks.id("idHeader", name);
+    return this;
+  }
+
+  /**
+   * Makes the inbox pass over messages with an empty payload, such as the tombstone that Debezium
+   * sends after a deletion. Otherwise they are deserialized like any other, which fails for JSON.
+   *
+   * @return this builder
+   */
+  public InboxBuilder skipTombstones() {
+    this.skipsTombstones = true;
     return this;
   }
 

@@ -1,12 +1,11 @@
 package io.ashlar.messaging.inbox;
 
 import io.ashlar.messaging.MessagingException;
-import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Loan;
 import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -73,8 +72,8 @@ final class Intake {
       try {
         group.database().transaction("record messages of " + group, transaction::run);
       } catch (Throwable e) {
-        if (transaction.called.isEmpty()) {
-          throw e;
+        if (transaction.called.isEmpty() || Failures.isConflict(e)) {
+          throw e; // No message is to blame.
         }
         if (!transaction.blame(e)) {
           singles = transaction.taken + 1;
@@ -121,17 +120,17 @@ final class Intake {
       Positions positions = Positions.lock(connection, group, batch);
       Set<UUID> known = knownIds.among(connection, batch, positions::needsId);
       Set<UUID> parked = parkedKeys.lockAmong(connection, batch);
-      Connection lent = Database.lend(connection);
+      Loan loan = new Loan(connection);
       Deadline end = Waits.after(MAX_TRANSACTION);
 
       for (Incoming message : batch) {
         Positions.Verdict verdict = positions.advance(message);
         if (verdict == Positions.Verdict.EARLY) {
-          gaps.store(connection, message);
+          gaps.store(loan.reclaim(), message);
         } else if (verdict == Positions.Verdict.DUPLICATE || !known.add(message.idHash)) {
           duplicates++;
         } else {
-          accept(connection, lent, message, parked.contains(message.keyHash));
+          accept(loan, message, parked.contains(message.keyHash));
         }
         taken++;
         if (end.hasPassed() || isClosed.getAsBoolean()) {
@@ -139,22 +138,22 @@ final class Intake {
         }
       }
 
-      positions.store(connection);
+      positions.store(loan.reclaim());
       knownIds.addForeign(connection, accepted);
       knownIds.addHandled(connection, called);
       return true;
     }
 
-    private void accept(Connection connection, Connection lent, Incoming message, boolean isParked)
-        throws Exception {
+    private void accept(Loan loan, Incoming message, boolean isParked) throws Exception {
       accepted.add(message);
       if (isParked) {
-        parkedKeys.hold(connection, message);
+        parkedKeys.hold(loan.reclaim(), message);
       } else if (message.failure != null) {
         Handling.Failure failure = handling.judge(message, 1, message.failure);
-        parkedKeys.park(connection, failure);
+        parkedKeys.park(loan.reclaim(), failure);
         failures.add(failure);
       } else {
+        Connection lent = loan.lend();
         called.add(message);
         try {
           handling.call(lent, message, 1);
@@ -167,12 +166,7 @@ final class Intake {
 
     /** Marks the message that has failed this transaction, or returns false if that is unknown. */
     boolean blame(Throwable failure) {
-      boolean isOwnFailure =
-          thrown != null
-              && Failures.causes(thrown)
-                  .noneMatch(cause ->
-                      cause instanceof SQLException e
-                          && TRANSACTION_ABORTED.equals(e.getSQLState()));
+      boolean isOwnFailure = thrown != null && !Failures.hasSqlState(thrown, TRANSACTION_ABORTED);
       if (isOwnFailure || batch.size() == 1) {
         called.get(called.size() - 1).failure = thrown != null ? thrown : failure;
         return true;

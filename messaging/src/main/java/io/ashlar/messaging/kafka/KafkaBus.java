@@ -37,8 +37,9 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
  * records and never commit offsets automatically. Clients are created at their first use, so the
  * application can start before the broker's name resolves.
  *
- * <p>Keys and header values are UTF-8. A record without a value, a tombstone, has an empty payload.
- * {@link #send} may wait {@code max.block.ms} for a topic's metadata, whatever the deadline.
+ * <p>Keys and header values are UTF-8; other bytes arrive as {@code hex:} and their digits. A
+ * record without a value, a tombstone, has an empty payload. {@link #send} may wait {@code
+ * max.block.ms} for a topic's metadata, whatever the deadline.
  */
 public final class KafkaBus implements Bus {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);

@@ -11,7 +11,9 @@ import io.ashlar.messaging.engine.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class KafkaSubscription implements Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaBus.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+  private static final char REPLACEMENT = 0xfffd;
 
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final String name;
@@ -73,14 +76,22 @@ final class KafkaSubscription implements Subscription {
   private static Delivery delivery(ConsumerRecord<byte[], byte[]> record) {
     Map<String, String> headers = new HashMap<>();
     for (Header header : record.headers()) {
-      headers.put(header.key(), new String(orEmpty(header.value()), UTF_8));
+      headers.put(header.key(), string(orEmpty(header.value())));
     }
-    String key = record.key() == null ? null : new String(record.key(), UTF_8);
+    String key = record.key() == null ? null : string(record.key());
     return new Delivery(
         record.partition(),
         record.offset(),
         Instant.ofEpochMilli(record.timestamp()),
         new Envelope(key, headers, orEmpty(record.value())));
+  }
+
+  /** Decoding replaces invalid bytes, which would make different binary ids equal. */
+  private static String string(byte[] bytes) {
+    String decoded = new String(bytes, UTF_8);
+    boolean isText =
+        decoded.indexOf(REPLACEMENT) < 0 || Arrays.equals(decoded.getBytes(UTF_8), bytes);
+    return isText ? decoded : "hex:" + HexFormat.of().formatHex(bytes);
   }
 
   private static byte[] orEmpty(byte @Nullable [] bytes) {

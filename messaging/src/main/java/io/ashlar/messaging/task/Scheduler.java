@@ -64,6 +64,10 @@ final class Scheduler {
     loop.wake();
   }
 
+  boolean remove(String name) {
+    return entries.remove(name) != null;
+  }
+
   private long run() {
     long pause = Long.MAX_VALUE;
     for (Map.Entry<String, Entry> named : entries.entrySet()) {
@@ -78,9 +82,11 @@ final class Scheduler {
 
   /** Enqueues a time if one is due, and returns when to look again. */
   private Duration advance(String name, Entry entry) {
+    // With the old watermark, a changed expression would fire for a time before the change.
+    String field = name + " " + entry.cron;
     Instant known = entry.watermark;
     QueueScript.Reply reply =
-        script.run("watermark", List.of(name, known == null ? "" : known.toEpochMilli()));
+        script.run("watermark", List.of(field, known == null ? "" : known.toEpochMilli()));
     Instant now = Instant.ofEpochMilli(reply.number());
     Instant last = Instant.ofEpochMilli(reply.number());
     entry.watermark = last;
@@ -93,7 +99,7 @@ final class Scheduler {
     }
     String id = name + "@" + due;
     List<Object> arguments =
-        new ArrayList<>(List.of(name, last.toEpochMilli(), due.toEpochMilli()));
+        new ArrayList<>(List.of(field, last.toEpochMilli(), due.toEpochMilli()));
     arguments.addAll(
         submitter.arguments(id, entry.payload, TaskOptions.ofDefaults().withId(id).withTime(due)));
     script.run("fire", arguments);

@@ -9,6 +9,8 @@ import java.util.TreeMap;
 /** When and how one task runs. Immutable. */
 public final class TaskOptions {
   private static final TaskOptions DEFAULTS = new TaskOptions(Map.of());
+  private static final long MAX_EPOCH_SECOND =
+      Instant.parse("9999-12-31T00:00:00Z").getEpochSecond();
 
   // The names are also those of the headers of a task in an outbox.
   static final String ID = "task-id";
@@ -57,7 +59,12 @@ public final class TaskOptions {
    * @return the new options
    */
   public TaskOptions withTime(Instant time) {
-    return with(AT, time.toEpochMilli());
+    return with(
+        AT,
+        1000
+                * Checks.range(
+                    "time.epochSecond", Math.max(0, time.getEpochSecond()), 0, MAX_EPOCH_SECOND)
+            + time.getNano() / 1_000_000);
   }
 
   /**

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
-import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.RoundTrip;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.Deadline;
 import io.lettuce.core.RedisClient;
@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * the task afterwards. All times are read from Redis's clock, so those of the workers may differ.
  *
  * <p>A queue has one type of payload and one handler. Use a queue for each kind of work, or a
- * sealed interface. Thread-safe. Calls that wait for Redis end at the current {@link Deadline}, or
- * after 10 seconds with a {@link MessagingException}. The queue's threads keep the JVM alive until
- * {@link #close}.
+ * sealed interface with Jackson's {@code @JsonTypeInfo}. Thread-safe. Calls that wait for Redis end
+ * at the current {@link Deadline}, or after 10 seconds with a {@link MessagingException}. The
+ * queue's threads keep the JVM alive until {@link #close}.
  *
  * @param <T> the type of the payloads
  */
@@ -49,7 +49,8 @@ public final class TaskQueue<T> implements AutoCloseable {
 
   private final CloseActions closeActions = new CloseActions();
   private final String name;
-  private final Serializer serializer;
+  private final RoundTrip roundTrip;
+  private final Class<T> type;
   private final @Nullable Outbox outbox;
   private final QueueScript script;
   private final Submitter submitter;
@@ -60,7 +61,8 @@ public final class TaskQueue<T> implements AutoCloseable {
   TaskQueue(TaskQueueBuilder<T> options, QueueScript script, @Nullable TaskHandler<T> handler) {
     this.script = script;
     name = options.name;
-    serializer = options.serializer;
+    roundTrip = new RoundTrip(options.serializer);
+    type = options.type;
     outbox = options.outbox;
     workers = new Workers<>(options, script, handler);
     submitter = new Submitter(name, script, options.retention, options.clock, workers::wake);
@@ -168,7 +170,7 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   private byte[] serialize(T payload) {
-    byte[] bytes = serializer.serialize(payload);
+    byte[] bytes = roundTrip.serialize(payload, type);
     Checks.size(name, bytes.length, submitter.maxMessageBytes(name));
     return bytes;
   }
@@ -178,7 +180,8 @@ public final class TaskQueue<T> implements AutoCloseable {
    * enqueued once. A run does not wait for the previous one. A schedule that no running instance
    * has registered does not fire.
    *
-   * @param schedule a name that is unique in this queue. A second call replaces the schedule
+   * @param schedule a name that is unique in this queue. A second call replaces the schedule. A
+   *     changed expression begins at that moment
    * @param cron the times
    * @param payload the content of each task
    */
@@ -188,6 +191,17 @@ public final class TaskQueue<T> implements AutoCloseable {
         Checks.name("schedule", schedule),
         requireNonNull(cron, "cron"),
         serialize(payload).clone());
+  }
+
+  /**
+   * Stops a schedule in this instance. Tasks that are already enqueued still run. If it is
+   * registered again, the times in between count as missed.
+   *
+   * @param schedule its name
+   * @return false if this instance has no such schedule
+   */
+  public boolean unschedule(String schedule) {
+    return scheduler.remove(schedule);
   }
 
   /**

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +72,7 @@ final class Workers<T> {
   private final Map<Long, Lease> held = new ConcurrentHashMap<>();
 
   private final Queue<Lease> waiting = new ConcurrentLinkedQueue<>();
+  private final Set<Lease> running = ConcurrentHashMap.newKeySet();
   private final Queue<Report> decided = new ConcurrentLinkedQueue<>();
   private final Queue<DeadTask> deaths = new ConcurrentLinkedQueue<>();
 
@@ -156,7 +159,9 @@ final class Workers<T> {
     if (isStopping || next.hasWaitedTooLong() || next.isDecided()) {
       decided.add(new Report(next, Action.RELEASE));
     } else {
+      running.add(next);
       run(next);
+      running.remove(next);
     }
     load.decrementAndGet();
     dispatcher.wake();
@@ -165,7 +170,7 @@ final class Workers<T> {
 
   private void run(Lease task) {
     long start = System.nanoTime();
-    Throwable failure = task.start().call(() -> handle(task));
+    Throwable failure = task.start().call(() -> handle(task)).orElse(null);
     long nanos = System.nanoTime() - start;
     handlerNanos.add(nanos);
     long mean = meanNanos;
@@ -179,14 +184,15 @@ final class Workers<T> {
     }
   }
 
-  private @Nullable Throwable handle(Lease task) {
+  /** Returns what the handler has thrown. */
+  private Optional<Throwable> handle(Lease task) {
     try {
       T payload = serializer.deserialize(task.payload, type);
       requireNonNull(handler)
           .handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
-      return null;
+      return Optional.empty();
     } catch (Throwable e) {
-      return e;
+      return Optional.of(e);
     } finally {
       MDC.clear();
     }
@@ -370,7 +376,10 @@ final class Workers<T> {
             + threads.size()
             + " workers have "
             + load.get()
-            + " tasks, among them "
-            + held.values().stream().map(task -> task.id).limit(5).toList();
+            + " tasks, and are running "
+            + running.stream()
+                .map(task -> task.id + (task.isDecided() ? " (ignores its interrupt)" : ""))
+                .limit(10)
+                .toList();
   }
 }

@@ -198,7 +198,7 @@ class EventStoreTest {
         .isEqualTo(new Versioned<>(605, 601));
     assertThat(replayed).hasValue(1);
 
-    test.run("UPDATE ashlar_event_snapshot SET state = 'corrupt'");
+    test.run("UPDATE ashlar_event_snapshot SET state = '\"7\"'"); // readable, but of another class
     assertThat(test.<Versioned<Integer>>transaction(connection -> sum.load(connection, "a")))
         .isEqualTo(new Versioned<>(605, 601));
     assertThat(replayed).hasValue(602);
@@ -284,6 +284,23 @@ class EventStoreTest {
     eventually(
         () -> assertThat(older.status().state()).isEqualTo(ProjectionStatus.State.SUPERSEDED));
     assertThat(older.awaitCaughtUp(LONG)).isTrue();
+    assertThat(older.describe()).contains("a still higher version");
     assertThat(test.effects()).isEmpty();
+  }
+
+  static final class WriteOnly {
+    WriteOnly(int unusedFirst, int unusedSecond) {}
+
+    public int getCents() {
+      return 1;
+    }
+  }
+
+  @Test
+  void eventThatCouldNotBeReadIsNotAppended() {
+    EventStore<Object> careless = builder().event("WriteOnly", WriteOnly.class).build();
+
+    assertThatThrownBy(() -> careless.append(begin(), "a", 0, List.of(new WriteOnly(1, 2))))
+        .hasMessageContaining("cannot deserialize");
   }
 }

@@ -19,6 +19,7 @@ import io.ashlar.messaging.schema.Schema;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.testkit.Tier;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -213,7 +215,12 @@ class InboxTest {
             "ok4",
             "interrupts",
             "closes",
-            "autocommit");
+            "autocommit",
+            "ok5",
+            "COMMIT",
+            "ok6",
+            "ROLLBACK",
+            "SET LOCAL search_path = tenant");
     kinds.forEach(kind -> sendForeign(kind, null, kind));
 
     Inbox inbox =
@@ -228,6 +235,8 @@ class InboxTest {
                 case "autocommit" -> connection.setAutoCommit(true);
                 case "error" -> throw new StackOverflowError();
                 case "interrupts" -> Thread.currentThread().interrupt();
+                case "ROLLBACK", "COMMIT", "SET LOCAL search_path = tenant" ->
+                    Sql.update(connection, message.payload());
                 case "closes" -> connection.close();
                 default -> assertThat(connection).isEqualTo(connection);
               }
@@ -236,8 +245,20 @@ class InboxTest {
     eventually(() ->
         assertThat(inbox.deadLetters(10))
             .extracting(DeadLetter::id)
-            .containsExactlyInAnyOrder("swallows", "deferred", "commits", "error", "autocommit"));
-    assertThat(test.effects()).containsExactly("ok1", "ok2", "ok3", "ok4", "interrupts", "closes");
+            .containsExactlyInAnyOrder(
+                "swallows", "deferred", "commits", "error", "autocommit", "ROLLBACK", "COMMIT"));
+    eventually(() ->
+        assertThat(test.effects())
+            .containsExactly(
+                "ok1",
+                "ok2",
+                "ok3",
+                "ok4",
+                "interrupts",
+                "closes",
+                "ok5",
+                "ok6",
+                "SET LOCAL search_path = tenant"));
   }
 
   @Test
@@ -350,5 +371,49 @@ class InboxTest {
         .transaction("send", connection -> strict.send(connection, "orders", "a", "a1"));
 
     eventually(() -> assertThat(inbox.stats().handled()).isEqualTo(1));
+  }
+
+  @Test
+  void lostConflictIsNoFailureOfTheMessage() {
+    AtomicInteger calls = new AtomicInteger();
+    Inbox inbox =
+        start(
+            test.inbox().maxAttempts(2).skipTombstones(),
+            (connection, message) -> {
+              int call = calls.incrementAndGet();
+              if (call < 5) {
+                throw new SQLException("conflict", call == 2 ? "23505" : "40001");
+              }
+              Fixture.record(connection, message);
+            });
+
+    sendForeign("tombstone", "a", "");
+    sendForeign("order", "a", "a1");
+
+    eventually(() -> assertThat(test.effects()).containsExactly("a1"));
+    assertThat(inbox.stats().failures()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("ci")
+  void retryThatHangsDoesNotStopTheRetriesOfOtherKeys() {
+    CompletableFuture<Void> hangs = new CompletableFuture<>();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    start(
+        test.inbox(),
+        failing(message -> {
+          if (message.payload().equals("a1") && message.attempt() == 2) {
+            hangs.complete(null);
+            release.join();
+          }
+          return message.attempt() == 1;
+        }));
+    test.own(() -> release.complete(null));
+    test.send(outbox, "a1");
+    eventually(() -> assertThat(hangs).isDone());
+
+    test.send(outbox, "b1");
+
+    eventually(() -> assertThat(test.effects()).containsExactly("b1"));
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.messaging.kafka;
 
 import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -166,14 +167,16 @@ class KafkaBusTest extends BusContract {
             new StringSerializer(),
             new StringSerializer())) {
       ProducerRecord<String, String> record = new ProducerRecord<>(topic, "key", "once");
-      record.headers().add("ce_id", new byte[] {0, 1}).add("empty", null);
-      List.of(record, record, new ProducerRecord<String, String>(topic, null))
+      record.headers().add("ce_id", new byte[] {0, -1}).add("empty", null);
+      ProducerRecord<String, String> similar = new ProducerRecord<>(topic, "key", "other");
+      similar.headers().add("ce_id", new byte[] {0, -2}).add("text", "\ufffd".getBytes(UTF_8));
+      List.of(record, record, similar, new ProducerRecord<String, String>(topic, null))
           .forEach(foreign::send);
     }
 
     test.own(inbox(bus).idHeader("ce_id").build(String.class, Fixture::record));
 
-    eventually(() -> assertThat(test.effects()).containsExactly("once", ""));
+    eventually(() -> assertThat(test.effects()).containsExactly("once", "other", ""));
   }
 
   @Test

@@ -480,4 +480,27 @@ class TaskQueueTest {
         .isInstanceOf(MessagingException.class)
         .hasMessageContaining("127.0.0.1");
   }
+
+  @Test
+  void changedScheduleDoesNotFireForATimeBeforeTheChange() {
+    TaskQueue<String> queue = test.own(builder().build(runs::add));
+    Instant lastWeek = Instant.now().minus(Duration.ofDays(7));
+    queue.schedule(
+        "digest",
+        Cron.of("0 7 * * *", ZoneOffset.UTC)
+            .withStart(lastWeek)
+            .withEnd(lastWeek.plus(Duration.ofDays(1))),
+        "old");
+    eventually(() -> assertThat(runs).hasSize(1));
+
+    queue.schedule(
+        "digest",
+        Cron.of("0 9 * * *", ZoneOffset.UTC).withEnd(lastWeek.plus(Duration.ofDays(5))),
+        "new");
+
+    eventually(() -> assertThat(commands().hlen(key("schedules"))).isEqualTo(2));
+    assertThat(queue.unschedule("digest")).isTrue();
+    assertThat(queue.unschedule("digest")).isFalse();
+    assertThat(runs).extracting(Task::payload).containsExactly("old");
+  }
 }
