@@ -6,7 +6,6 @@ import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Database;
-import io.ashlar.messaging.engine.RoundTrip;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -111,8 +110,7 @@ public final class EventStoreBuilder<E> {
     return new EventStore<>(
         database,
         name,
-        new EventTypes<>(
-            serializer, new RoundTrip(serializer), Map.copyOf(names), Map.copyOf(readers)),
+        new EventTypes<>(serializer, Map.copyOf(names), Map.copyOf(readers)),
         clock);
   }
 }

@@ -4,16 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.Serializer;
-import io.ashlar.messaging.engine.RoundTrip;
 import java.util.Map;
 import java.util.function.Function;
 
 /** The stored names of event classes, and the conversions of old events. Immutable. */
 record EventTypes<E>(
-    Serializer serializer,
-    RoundTrip roundTrip,
-    Map<Class<?>, String> names,
-    Map<String, Reader<?, E>> readers) {
+    Serializer serializer, Map<Class<?>, String> names, Map<String, Reader<?, E>> readers) {
 
   /** Reads the events of one name. */
   record Reader<O, E>(Class<O> type, Function<? super O, ? extends E> conversion) {
@@ -29,7 +25,9 @@ record EventTypes<E>(
 
   /** Rejects an event that could not be read, because it would break its stream for good. */
   byte[] write(E event) {
-    return roundTrip.serialize(event, typeOf(event));
+    byte[] bytes = serializer.serialize(event);
+    serializer.deserialize(bytes, typeOf(event));
+    return bytes;
   }
 
   String nameOf(E event) {

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.RoundTrip;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.Deadline;
 import io.lettuce.core.RedisClient;
@@ -49,7 +49,7 @@ public final class TaskQueue<T> implements AutoCloseable {
 
   private final CloseActions closeActions = new CloseActions();
   private final String name;
-  private final RoundTrip roundTrip;
+  private final Serializer serializer;
   private final Class<T> type;
   private final @Nullable Outbox outbox;
   private final QueueScript script;
@@ -61,7 +61,7 @@ public final class TaskQueue<T> implements AutoCloseable {
   TaskQueue(TaskQueueBuilder<T> options, QueueScript script, @Nullable TaskHandler<T> handler) {
     this.script = script;
     name = options.name;
-    roundTrip = new RoundTrip(options.serializer);
+    serializer = options.serializer;
     type = options.type;
     outbox = options.outbox;
     workers = new Workers<>(options, script, handler);
@@ -170,7 +170,8 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   private byte[] serialize(T payload) {
-    byte[] bytes = roundTrip.serialize(payload, type);
+    byte[] bytes = serializer.serialize(payload);
+    serializer.deserialize(bytes, type); // The caller should learn of it, not a worker.
     Checks.size(name, bytes.length, submitter.maxMessageBytes(name));
     return bytes;
   }

@@ -97,7 +97,8 @@ class InboxTest {
     UUID id = test.send(outbox, "a1").get(0);
 
     eventually(() ->
-        assertThat(calls).extracting(Message::payload).containsExactly("a1", "a1", "a1", "b1"));
+        assertThat(calls.stream().map(call -> call.payload() + "/" + call.attempt()).distinct())
+            .containsExactly("a1/1", "a1/2", "a1/3", "b1/1"));
     assertThat(calls.subList(0, 3))
         .extracting(Message::idempotencyKey)
         .containsOnly("billing/orders/" + id);

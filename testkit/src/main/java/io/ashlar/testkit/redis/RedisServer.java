@@ -51,10 +51,9 @@ public final class RedisServer implements AutoCloseable {
    * @return a sentence for a skipped test, or empty if a server can run
    */
   public static Optional<String> missing() {
-    return RedisBinary.find().isPresent()
-        ? Optional.empty()
-        : Optional.of(
-            "no redis-server runs here: install the package redis-server, version 6 or newer");
+    return Optional.of(
+            "no redis-server runs here: install the package redis-server, version 6 or newer")
+        .filter(reason -> RedisBinary.find().isEmpty());
   }
 
   /**

@@ -46,7 +46,7 @@ public final class ServerProcess implements AutoCloseable {
    * @param command the program and its arguments
    * @param folder its working directory, which is deleted in the end
    * @param ready returns whether the server accepts requests
-   * @param timeLimit the longest wait for it to become ready, or to end
+   * @param timeLimit the longest wait for it to become ready
    * @param finalSignal the name of the signal that ends it for good, such as {@code KILL}
    * @param litter further folders to delete if this JVM is killed
    */
@@ -124,6 +124,22 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
+  /** As {@link #restart}, but tries again until the time limit if the server ends immediately. */
+  public void restartRetrying() {
+    long begin = System.nanoTime();
+    while (true) {
+      try {
+        restart();
+        return;
+      } catch (ChildProcessException e) {
+        kill();
+        if (System.nanoTime() - begin > launch.timeLimit().toNanos()) {
+          throw e;
+        }
+      }
+    }
+  }
+
   /**
    * Starts a shell that kills a server and deletes its files when this JVM has ended, even if that
    * was killed. The shell waits for input from this JVM, which never comes.
@@ -156,7 +172,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   private void awaitEnd(Process ending) {
-    ending.onExit().orTimeout(launch.timeLimit().toSeconds(), TimeUnit.SECONDS).join();
+    ending.onExit().orTimeout(1, TimeUnit.MINUTES).join();
   }
 
   /**

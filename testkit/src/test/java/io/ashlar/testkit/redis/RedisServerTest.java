@@ -189,4 +189,13 @@ class RedisServerTest {
           });
     }
   }
+
+  @Test
+  void describesItself() {
+    try (RedisServer server = RedisServer.startOrSkip()) {
+      assertThat(server).hasToString("RedisServer[" + server.uri() + "]");
+      server.kill();
+      assertThat(server).hasToString("RedisServer[" + server.uri() + ", stopped]");
+    }
+  }
 }
