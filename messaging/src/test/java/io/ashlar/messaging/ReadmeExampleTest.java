@@ -92,7 +92,7 @@ class ReadmeExampleTest {
     hasBug.set(false);
 
     // snippet: dead letters
-    for (DeadLetter letter : inbox.deadLetters(100)) {
+    for (DeadLetter letter : inbox.listDeadLetters(100)) {
       System.out.println(letter.failure() + "; " + letter.waiting() + " messages wait behind it");
       inbox.retry(letter.id()); // after the fix; or inbox.discard(letter.id())
     }

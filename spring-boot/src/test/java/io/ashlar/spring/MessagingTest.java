@@ -142,7 +142,7 @@ class MessagingTest {
               .atMost(LONG)
               .untilAsserted(() -> {
                 assertThat(ids("invoices")).containsExactlyInAnyOrder("unlucky", "fine");
-                assertThat(inboxes.get("orders", "audit").deadLetters(9))
+                assertThat(inboxes.get("orders", "audit").listDeadLetters(9))
                     .singleElement()
                     .satisfies(letter ->
                         assertThat(letter.failure()).isEqualTo("java.io.IOException: unlucky"));

@@ -31,10 +31,4 @@ public final class VersionConflictException extends MessagingException {
   public boolean maybeExecuted() {
     return false;
   }
-
-  /** {@return true, for a retry around the whole command, which loads the stream again} */
-  @Override
-  public boolean isRetryable() {
-    return true;
-  }
 }

@@ -109,8 +109,8 @@ public final class Inbox implements AutoCloseable {
    * @param limit the most to return, from 1 to 10,000
    * @return the dead letters
    */
-  public List<DeadLetter> deadLetters(int limit) {
-    return parkedKeys.deadLetters(Checks.range("limit", limit, 1, 10_000));
+  public List<DeadLetter> listDeadLetters(int limit) {
+    return parkedKeys.listDeadLetters(Checks.range("limit", limit, 1, 10_000));
   }
 
   /**

@@ -4,8 +4,8 @@ package io.ashlar.messaging.inbox;
  * What a consumer group has received, but not handled.
  *
  * @param retrying keys whose first message waits for a retry
- * @param deadLetters keys whose first message waits for an operator
+ * @param dead keys whose first message waits for an operator
  * @param stored all messages of these keys, and those behind gaps
  * @param gaps buckets that are stopped because messages are missing
  */
-public record InboxBacklog(long retrying, long deadLetters, long stored, long gaps) {}
+public record InboxBacklog(long retrying, long dead, long stored, long gaps) {}

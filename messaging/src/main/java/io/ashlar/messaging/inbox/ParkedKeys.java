@@ -217,7 +217,7 @@ final class ParkedKeys {
             });
   }
 
-  List<DeadLetter> deadLetters(int limit) {
+  List<DeadLetter> listDeadLetters(int limit) {
     String sql =
         "SELECT id, envelope, attempts, failure, failed_at, (SELECT count(*) - 1 FROM"
             + " ashlar_inbox_held WHERE inbox = p.inbox AND key_hash = p.key_hash) AS waiting FROM "

@@ -83,7 +83,7 @@ public final class MessagingMetrics implements MeterBinder {
             gauge("inbox.lag", MESSAGES, () -> lag.get(Long::doubleValue)),
             gauge("inbox.age", SECONDS, () -> seconds(inbox.stats().lag())),
             gauge("inbox.retrying", "keys", () -> backlog.get(InboxBacklog::retrying)),
-            gauge("inbox.dead", MESSAGES, () -> backlog.get(InboxBacklog::deadLetters)),
+            gauge("inbox.dead", MESSAGES, () -> backlog.get(InboxBacklog::dead)),
             gauge("inbox.stored", MESSAGES, () -> backlog.get(InboxBacklog::stored)),
             gauge("inbox.gaps", null, () -> backlog.get(InboxBacklog::gaps)),
             counter("inbox.handled", MESSAGES, () -> inbox.stats().handled()),

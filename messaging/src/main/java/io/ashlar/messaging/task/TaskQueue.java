@@ -231,7 +231,7 @@ public final class TaskQueue<T> implements AutoCloseable {
    * @param limit the most to return, from 1 to 10,000
    * @return the dead tasks
    */
-  public List<DeadTask> deadLetters(int limit) {
+  public List<DeadTask> listDeadLetters(int limit) {
     QueueScript.Reply reply = run("dead", Checks.range("limit", limit, 1, 10_000));
     List<DeadTask> tasks = new ArrayList<>();
     while (reply.hasNext()) {

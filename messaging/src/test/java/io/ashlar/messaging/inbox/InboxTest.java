@@ -122,7 +122,7 @@ class InboxTest {
     eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 1, 2, 0)));
     eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("a1", "b1", "b2"));
     eventually(() -> assertThat(reported).hasSize(1));
-    DeadLetter letter = inbox.deadLetters(10).get(0);
+    DeadLetter letter = inbox.listDeadLetters(10).get(0);
     assertThat(letter.id()).isEqualTo(ids.get(2).toString());
     assertThat(letter).extracting(DeadLetter::attempts, DeadLetter::waiting).containsExactly(3, 1L);
     assertThat(inbox.describe())
@@ -149,7 +149,7 @@ class InboxTest {
             test.number(
                 "SELECT extract(epoch FROM due_at - failed_at)::int FROM ashlar_inbox_parked"))
         .isBetween(3500L, 3601L);
-    assertThat(inbox.deadLetters(1)).isEmpty();
+    assertThat(inbox.listDeadLetters(1)).isEmpty();
   }
 
   @Test
@@ -162,7 +162,7 @@ class InboxTest {
     test.send(outbox, "a1", "b1");
     sendForeign("x", null, "c1");
     eventually(() ->
-        assertThat(inbox.deadLetters(10))
+        assertThat(inbox.listDeadLetters(10))
             .extracting(DeadLetter::attempts)
             .containsExactly(1, 1, 1));
 
@@ -190,7 +190,7 @@ class InboxTest {
             outbox.send(c, "orders", "b", new Order(5))));
 
     eventually(() ->
-        assertThat(inbox.deadLetters(1))
+        assertThat(inbox.listDeadLetters(1))
             .singleElement()
             .satisfies(letter -> {
               assertThat(letter.attempts()).isEqualTo(1);
@@ -244,7 +244,7 @@ class InboxTest {
             });
 
     eventually(() ->
-        assertThat(inbox.deadLetters(10))
+        assertThat(inbox.listDeadLetters(10))
             .extracting(DeadLetter::id)
             .containsExactlyInAnyOrder(
                 "swallows", "deferred", "commits", "error", "autocommit", "ROLLBACK", "COMMIT"));

@@ -149,7 +149,7 @@ class TaskQueueTest {
 
     eventually(
         () -> assertThat(reported).extracting(DeadTask::attempts).containsExactlyInAnyOrder(3, 1));
-    assertThat(queue.deadLetters(10))
+    assertThat(queue.listDeadLetters(10))
         .extracting(DeadTask::failure)
         .contains("java.io.IOException: mail server is down");
     hasBug.set(false);
@@ -179,7 +179,7 @@ class TaskQueueTest {
     queue.submit("hangs", NOW.withTimeout(Duration.ofMillis(20)));
 
     eventually(() ->
-        assertThat(queue.deadLetters(1))
+        assertThat(queue.listDeadLetters(1))
             .singleElement()
             .satisfies(dead -> {
               assertThat(dead.attempts()).isEqualTo(2);
