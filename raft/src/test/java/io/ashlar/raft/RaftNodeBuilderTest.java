@@ -40,6 +40,23 @@ class RaftNodeBuilderTest {
   }
 
   @Test
+  void rejectsAClientAndATimeoutOutOfRange() {
+    assertThatThrownBy(() -> RaftNode.builder(Cluster.ofClient(members)).build())
+        .hasMessageContaining("must describe a member with a directory");
+    assertThatThrownBy(() -> options().timeout(Duration.ZERO))
+        .hasMessage("timeout=PT0S, must be from 1 ms to 366 days");
+    assertThatThrownBy(() -> options().timeout(Duration.ofDays(367)))
+        .hasMessageEndingWith("must be from 1 ms to 366 days");
+  }
+
+  @Test
+  void onlyACommandThatWasRejectedIsKnownToHaveNoEffect() {
+    assertThat(new ProposalResult.Committed(1, new byte[0]).maybeExecuted()).isTrue();
+    assertThat(new ProposalResult.Unknown("lost").maybeExecuted()).isTrue();
+    assertThat(new ProposalResult.Dropped("busy").maybeExecuted()).isFalse();
+  }
+
+  @Test
   void usesTheGivenThreadsAndTransportAndLeavesThemOpen()
       throws ExecutionException, InterruptedException {
     Map<String, ExecutorService> threads = new TreeMap<>();

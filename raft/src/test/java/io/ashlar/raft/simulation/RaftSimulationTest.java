@@ -7,6 +7,7 @@ import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,14 @@ class RaftSimulationTest {
 
     System.out.println(result);
     assertThat(result.elapsed()).isGreaterThan(Duration.ofMinutes(result.runs()));
+  }
+
+  @Test
+  void runsWithoutFaults() {
+    SimulationResult result =
+        Tally.simulation().withFaults(Set.of()).withTime(Duration.ofSeconds(3)).check(1);
+
+    assertThat(result.faults()).isEmpty();
   }
 
   /** A change of the algorithm changes the hash. A change of the JDK must not. */
