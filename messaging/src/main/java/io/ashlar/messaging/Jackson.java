@@ -50,6 +50,8 @@ final class Jackson {
               .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
               .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
               .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+              .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+              .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
               .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
               .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
               .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -63,6 +65,8 @@ final class Jackson {
       JsonMapper mapper =
           JsonMapper.builder()
               .findAndAddModules()
+              .enable(tools.jackson.databind.DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+              .enable(tools.jackson.databind.cfg.EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
               .enable(tools.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS)
               .disable(tools.jackson.databind.DeserializationFeature.ACCEPT_FLOAT_AS_INT)
               .disable(tools.jackson.databind.cfg.DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)

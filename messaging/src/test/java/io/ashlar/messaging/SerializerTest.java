@@ -88,6 +88,10 @@ class SerializerTest {
         assertThatThrownBy(() -> serializer.deserialize(json.getBytes(UTF_8), Price.class), json)
             .isInstanceOf(InvalidMessageException.class);
       }
+      assertThat(serializer.deserialize("9999999999999999.99".getBytes(UTF_8), Object.class))
+          .hasToString("9999999999999999.99");
+      assertThatThrownBy(() -> serializer.deserialize("1".getBytes(UTF_8), Outcome.class))
+          .isInstanceOf(InvalidMessageException.class);
       assertThatThrownBy(() -> serializer.serialize(new Hidden()))
           .isInstanceOf(InvalidMessageException.class);
       assertThat(serializer.deserialize(serializer.serialize(new Empty()), Empty.class))

@@ -26,7 +26,14 @@ record EventTypes<E>(
   /** Rejects an event that could not be read, because it would break its stream for good. */
   byte[] write(E event) {
     byte[] bytes = serializer.serialize(event);
-    serializer.deserialize(bytes, typeOf(event));
+    Object copy = serializer.deserialize(bytes, typeOf(event));
+    // Only the lengths are compared, because a set may come back in another order.
+    if (serializer.serialize(copy).length < bytes.length) {
+      throw new InvalidMessageException(
+          typeOf(event).getName()
+              + " loses data when it is read, for example the fields of a subclass",
+          null);
+    }
     return bytes;
   }
 

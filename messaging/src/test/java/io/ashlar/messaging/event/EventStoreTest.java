@@ -288,6 +288,27 @@ class EventStoreTest {
     assertThat(test.effects()).isEmpty();
   }
 
+  static class Payment {
+    public int cents;
+  }
+
+  static final class CardPayment extends Payment {
+    public String card = "1234";
+  }
+
+  record Paid(Payment payment) {}
+
+  @Test
+  void eventThatWouldLoseDataIsNotAppended() throws SQLException {
+    EventStore<Object> careless = builder().event("Paid", Paid.class).build();
+    Connection connection = begin();
+    careless.append(connection, "a", 0, List.of(new Paid(new Payment())));
+
+    assertThatThrownBy(
+            () -> careless.append(connection, "a", 1, List.of(new Paid(new CardPayment()))))
+        .hasMessageContaining("loses data");
+  }
+
   static final class WriteOnly {
     WriteOnly(int unusedFirst, int unusedSecond) {}
 
