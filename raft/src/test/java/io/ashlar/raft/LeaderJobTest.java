@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.process.ChildJvm;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +47,7 @@ class LeaderJobTest {
 
   /** Waits until a process does the job, and checks that no other one does. */
   private static String awaitWorker(Map<String, ChildJvm> processes) {
-    Awaitility.await().until(() -> !workers(processes).isEmpty());
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !workers(processes).isEmpty());
     assertThat(workers(processes)).hasSize(1);
     return workers(processes).iterator().next();
   }

@@ -2,13 +2,18 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -347,11 +352,11 @@ public class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void isFound(Mutant mutant) throws ReflectiveOperationException {
+  void isFound(Mutant mutant, @TempDir Path directory) throws ReflectiveOperationException {
     String failure =
         mutant.finder().matches("\\d+")
             ? simulate(mutant, Long.parseLong(mutant.finder()))
-            : runTest(mutant);
+            : runTest(mutant, directory);
 
     System.out.println(mutant.trap() + " | " + failure.lines().findFirst().orElse("survives"));
     assertThat(failure).isNotEmpty();
@@ -374,18 +379,19 @@ public class MutantsTest {
   }
 
   /** Runs the test that is there for this mistake. */
-  private static String runTest(Mutant mutant) throws ReflectiveOperationException {
+  private static String runTest(Mutant mutant, Path directory) throws ReflectiveOperationException {
     int dot = mutant.finder().lastIndexOf('.');
     Class<?> tests = mutant.load(mutant.finder().substring(0, dot));
     Constructor<?> constructor = tests.getDeclaredConstructor();
     constructor.setAccessible(true);
     Object instance = constructor.newInstance();
-    for (Method method : tests.getDeclaredMethods()) {
-      if (method.isAnnotationPresent(BeforeEach.class)) {
-        method.setAccessible(true);
-        method.invoke(instance);
+    for (Field field : tests.getDeclaredFields()) {
+      if (field.isAnnotationPresent(TempDir.class)) {
+        field.setAccessible(true);
+        field.set(instance, directory);
       }
     }
+    invokeAll(instance, BeforeEach.class);
     Method test = tests.getDeclaredMethod(mutant.finder().substring(dot + 1));
     test.setAccessible(true);
     try {
@@ -393,6 +399,18 @@ public class MutantsTest {
       return "";
     } catch (InvocationTargetException e) {
       return mutant.finder() + " | " + e.getCause();
+    } finally {
+      invokeAll(instance, AfterEach.class);
+    }
+  }
+
+  private static void invokeAll(Object instance, Class<? extends Annotation> annotation)
+      throws ReflectiveOperationException {
+    for (Method method : instance.getClass().getDeclaredMethods()) {
+      if (method.isAnnotationPresent(annotation)) {
+        method.setAccessible(true);
+        method.invoke(instance);
+      }
     }
   }
 
