@@ -77,8 +77,8 @@ public interface EndpointSource {
    * is empty or fails, the latest list stays and a warning is logged. The JDK caches answers for 30
    * seconds unless the security property {@code networkaddress.cache.ttl} is set.
    *
-   * @param host resolved immediately by {@link #subscribe}, which throws a {@link
-   *     LoadBalancerException} if this fails
+   * @param host first resolved by {@link #subscribe}. If it has no address yet, the list is empty
+   *     until it has one, so a client may start before its servers
    * @param port the port of all endpoints
    * @param interval above 0
    * @param scheduler resolves the name and waits for the answer; is not shut down
@@ -87,9 +87,10 @@ public interface EndpointSource {
   static EndpointSource dns(
       String host, int port, Duration interval, ScheduledExecutorService scheduler) {
     return new PolledSource(
-        "the DNS for " + host,
-        new HostLookup(host, port, InetAddress::getAllByName),
-        interval,
-        scheduler);
+            "the DNS for " + host,
+            new HostLookup(host, port, InetAddress::getAllByName),
+            interval,
+            scheduler)
+        .mayStartEmpty();
   }
 }

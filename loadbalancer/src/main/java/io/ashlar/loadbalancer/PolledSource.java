@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An empty answer is nearly always a fault, for example a name server that has lost a zone or a
  * file that is being written. Accepting it would turn that fault into an outage. So the last good
- * list stays, also if reading fails. Only the first answer must be good.
+ * list stays, also if reading fails. Only the first answer must be good, unless the source {@link
+ * #mayStartEmpty}.
  */
 final class PolledSource implements EndpointSource {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointSource.class);
@@ -41,7 +42,25 @@ final class PolledSource implements EndpointSource {
 
   @Override
   public Subscription subscribe(Consumer<? super List<Endpoint>> listener) {
-    Polling polling = new Polling(listener, first());
+    return poll(new Polling(listener, first()));
+  }
+
+  /** Returns a source that begins without endpoints if the first answer is bad. */
+  EndpointSource mayStartEmpty() {
+    return listener -> {
+      List<Endpoint> endpoints = List.of();
+      try {
+        endpoints = first();
+      } catch (LoadBalancerException e) {
+        BestEffort.run(() ->
+            LOG.warn(
+                "starts without endpoints: {}: {}", e.getMessage(), String.valueOf(e.getCause())));
+      }
+      return poll(new Polling(listener, endpoints));
+    };
+  }
+
+  private Subscription poll(Polling polling) {
     ScheduledFuture<?> future =
         scheduler.scheduleWithFixedDelay(
             polling, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);

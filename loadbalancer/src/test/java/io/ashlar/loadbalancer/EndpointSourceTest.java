@@ -211,4 +211,13 @@ class EndpointSourceTest {
 
     assertThat(told).hasSize(2);
   }
+
+  @Test
+  void nameThatDoesNotResolveYetGivesAnEmptyList() {
+    List<List<Endpoint>> lists = new ArrayList<>();
+
+    new PolledSource("the DNS", List::of, MINUTE, scheduler).mayStartEmpty().subscribe(lists::add);
+
+    assertThat(lists).containsExactly(List.of());
+  }
 }

@@ -221,6 +221,10 @@ public final class TcpTransport implements Transport {
 
   private void accept(SocketChannel channel, HandlerFactory handlers) {
     if (tls != null) {
+      HandlerFactory.HttpResponder probes = handlers.plainHttp();
+      if (probes != null) {
+        channel.pipeline().addLast(new PlainHttp(probes));
+      }
       channel.pipeline().addLast(tls.forServer());
     }
     TcpConnection connection =

@@ -1,7 +1,7 @@
 package io.ashlar.rpc;
 
 /**
- * A step before each call of a client: the place for credentials and logging.
+ * A step before each attempt of a client: the place for credentials and logging.
  *
  * <pre>{@code
  * ClientInterceptor token = call -> call.setMetadata(call.metadata().with("token", tokens.get()));
@@ -10,8 +10,11 @@ package io.ashlar.rpc;
 @FunctionalInterface
 public interface ClientInterceptor {
   /**
-   * Called once for each call, in the thread of the caller. An exception reaches the caller, and
-   * the call is not made.
+   * Called once for each attempt. An exception reaches the caller, and the attempt is not made.
+   *
+   * <p>The first attempt runs in the thread of the caller. Later ones begin with the metadata of
+   * the one before, and run with the caller's MDC and propagated context in a thread of the
+   * transport, where this method must not block.
    *
    * @param call the call
    */

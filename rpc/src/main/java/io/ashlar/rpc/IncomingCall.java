@@ -1,6 +1,7 @@
 package io.ashlar.rpc;
 
 import io.ashlar.rpc.call.CallScope;
+import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.security.Principal;
 import org.jspecify.annotations.Nullable;
@@ -51,4 +52,23 @@ public interface IncomingCall {
    * @return true once the call was cancelled, its deadline passed or the connection was lost
    */
   boolean isCancelled();
+
+  /** {@return the method of the service's interface, for example to read its annotations} */
+  Method javaMethod();
+
+  /**
+   * Sets what is sent with the response or the failure.
+   *
+   * @param metadata replaces an earlier value
+   */
+  void setResponseMetadata(Metadata metadata);
+
+  /**
+   * Adds an action that runs once if the caller gives up, immediately if it has already. The server
+   * never cancels the future of a handler, because other calls may share it. A handler that owns
+   * its future can do that here.
+   *
+   * @param action runs in a thread of the transport and must not block
+   */
+  void onCancel(Runnable action);
 }

@@ -1,7 +1,9 @@
 package io.ashlar.rpc;
 
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.resilience.Call;
 import io.ashlar.resilience.shedding.Criticality;
+import io.ashlar.rpc.call.MetadataScope;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -19,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Reuse an object for many calls: a connection encodes it once. Immutable and thread-safe.
  */
 public final class Metadata {
-  /** The maximum size of the encoded metadata of a call. */
-  public static final int MAX_BYTES = 1 << 13;
+  /**
+   * The maximum size of the encoded metadata. A server accepts less by default, see {@link
+   * RpcServerBuilder#maxMetadataBytes}.
+   */
+  public static final int MAX_BYTES = 30 << 10;
 
   private static final String CRITICALITY = "criticality";
   private static final Criticality[] CLASSES = Criticality.values();
@@ -139,6 +144,23 @@ public final class Metadata {
    */
   public Map<String, String> asMap() {
     return entries;
+  }
+
+  /**
+   * Sends this metadata with the remote calls that some code starts in the current thread.
+   *
+   * <pre>{@code
+   * Item item = Metadata.empty().with("tenant", "acme").call(() -> stock.take("nut", 2));
+   * }</pre>
+   *
+   * @param call the code
+   * @param <T> the type of its result
+   * @param <X> the type of its checked exceptions
+   * @return its result
+   * @throws X if it throws one
+   */
+  public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
+    return MetadataScope.call(this, call);
   }
 
   @Override

@@ -1,9 +1,12 @@
 package io.ashlar.rpc;
 
+import java.lang.reflect.Method;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A call as its client sees it before it is sent. Confined to the calling thread. */
+/**
+ * One attempt of a call, as its client sees it before it is sent. Confined to the calling thread.
+ */
 public interface OutgoingCall {
   /**
    * Returns the method.
@@ -27,10 +30,19 @@ public interface OutgoingCall {
   void setMetadata(Metadata metadata);
 
   /**
-   * Adds a listener for the end of the call, after the last attempt.
+   * Adds a listener for the end of this attempt.
    *
    * @param listener gets null after a success, otherwise the failure; runs in the thread that takes
    *     the result and must not block
    */
   void onEnd(Consumer<? super @Nullable Throwable> listener);
+
+  /** {@return the method of the service's interface, for example to read its annotations} */
+  Method javaMethod();
+
+  /** {@return the number of this attempt, from 1} */
+  int attempt();
+
+  /** {@return what the server has sent with its response} It is empty before {@link #onEnd}. */
+  Metadata responseMetadata();
 }

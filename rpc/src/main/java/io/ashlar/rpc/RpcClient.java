@@ -51,8 +51,7 @@ public final class RpcClient implements AutoCloseable {
    * Returns an implementation of a service interface whose methods are remote calls.
    *
    * <p>A method that returns a {@code CompletionStage} or a {@code CompletableFuture} starts the
-   * call, any other method waits for its end, and a {@code void} method with {@link OneWay} does
-   * neither. Default methods run locally.
+   * call, and any other method waits for its end. Default methods run locally.
    *
    * <p>A caller that cancels the future of a call, or completes it in another way, also cancels the
    * call at the server. So {@code orTimeout} leaves no work behind.
@@ -89,9 +88,9 @@ public final class RpcClient implements AutoCloseable {
   }
 
   /**
-   * Ends all calls with {@link StatusCode#CANCELLED} and closes the connections. One-way calls that
-   * were sent are still executed, the others are dropped. A transport or an executor that was given
-   * to the builder stays open.
+   * Ends all calls with {@link StatusCode#CANCELLED} and closes the connections. Wait for the
+   * futures of calls that must not be lost first. A transport or an executor that was given to the
+   * builder stays open.
    */
   @Override
   public void close() {

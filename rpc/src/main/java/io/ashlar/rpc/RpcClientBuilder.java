@@ -5,6 +5,7 @@ import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
@@ -12,12 +13,14 @@ import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.hedge.HedgeBuilder;
 import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.rpc.client.ClientSettings;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -35,6 +38,9 @@ public final class RpcClientBuilder {
   private Duration keepAlive = Duration.ofSeconds(15);
   private Duration maxAge = Duration.ofMinutes(30);
   private int maxMessageBytes = 4 << 20;
+  private @Nullable Tls tls;
+  private boolean failFast;
+  private Function<? super Method, @Nullable Duration> timeouts = method -> null;
   private boolean checksums;
   private final List<ClientInterceptor> interceptors = new ArrayList<>();
   private @Nullable Executor executor;
@@ -151,6 +157,41 @@ public final class RpcClientBuilder {
    */
   public RpcClientBuilder timeout(Duration timeout) {
     this.timeout = checked("timeout", timeout);
+    return this;
+  }
+
+  /**
+   * Sets the time-outs of single methods, which may be longer than {@link #timeout}.
+   *
+   * @param timeouts returns the time-out of a method, or null for the general one. It is called
+   *     once for each method, by {@link RpcClient#service}
+   * @return this builder
+   */
+  public RpcClientBuilder timeoutOf(Function<? super Method, @Nullable Duration> timeouts) {
+    this.timeouts = Objects.requireNonNull(timeouts, "timeouts");
+    return this;
+  }
+
+  /**
+   * Lets a call fail with {@link StatusCode#UNAVAILABLE} as soon as the attempts to connect to all
+   * servers have failed. Default: it waits for a connection until its deadline.
+   *
+   * @return this builder
+   */
+  public RpcClientBuilder failFast() {
+    this.failFast = true;
+    return this;
+  }
+
+  /**
+   * Encrypts the connections of the client's own transport. Default: none. A {@link #transport} has
+   * its own settings instead.
+   *
+   * @param tls whom the client trusts, and its own identity if it needs one
+   * @return this builder
+   */
+  public RpcClientBuilder tls(Tls tls) {
+    this.tls = Objects.requireNonNull(tls, "tls");
     return this;
   }
 
@@ -278,13 +319,23 @@ public final class RpcClientBuilder {
     if (source == null) {
       throw new IllegalStateException("a client needs an address or a source of endpoints");
     }
+    if (tls != null && transport != null) {
+      throw new IllegalStateException(
+          "tls and transport are both set; give the Tls to the transport");
+    }
+    Duration general = timeout;
+    Function<? super Method, @Nullable Duration> special = timeouts;
     return new RpcClient(
         new ClientSettings(
             name,
             source,
             transport,
             codec,
-            timeout.toNanos(),
+            method ->
+                checked("timeout", Objects.requireNonNullElse(special.apply(method), general))
+                    .toNanos(),
+            failFast,
+            tls,
             keepAlive.toNanos(),
             maxAge.toNanos(),
             maxMessageBytes,

@@ -147,7 +147,8 @@ public final class RpcException extends ResilienceException {
     byte[] detail = received.detail();
     return detail == null || !type.getSimpleName().equals(received.detailType())
         ? Optional.empty()
-        : Optional.ofNullable(CompactCodec.ofDefaults().format(type).decode(detail));
+        : Optional.ofNullable(
+            Failure.readDescribed(CompactCodec.ofDefaults().format(type), detail));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ashlar.rpc;
 
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
@@ -40,6 +41,9 @@ public final class RpcServerBuilder {
   private BooleanSupplier health = () -> true;
   private LongSupplier ticker = System::nanoTime;
   private int maxMessageBytes = 4 << 20;
+  private @Nullable Tls tls;
+  private int maxMetadataBytes = 8 << 10;
+  private long maxRequestBytes = Runtime.getRuntime().maxMemory() / 8;
   private int maxCalls = 1_000;
   private Duration drainTime = Duration.ofSeconds(10);
 
@@ -126,11 +130,8 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets where handlers run. Default: threads of the server's own, up to 64 that work at a time. A
-   * handler that waits for a call of this library or for a {@code CompletableFuture} does not
-   * count. One that waits for anything else does: if 64 handlers wait for a lock or for another
-   * HTTP client, further calls wait for them. On JDK 21 and later, an executor of virtual threads
-   * has no such limit.
+   * Sets where handlers run. Default: a virtual thread for each call on JDK 21 and later, and
+   * otherwise a pool that grows while its threads block.
    *
    * @param executor is never shut down here; a call that it rejects fails with {@link
    *     StatusCode#RESOURCE_EXHAUSTED}
@@ -193,8 +194,8 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets how many calls of one connection may run at a time, and beside them as many {@linkplain
-   * OneWay one-way} calls. Default: 1,000. Clients keep further ones back.
+   * Sets how many calls of one connection may run at a time. Default: 1,000. Clients keep further
+   * ones back.
    *
    * @param calls at least 1
    * @return this builder
@@ -208,8 +209,52 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets how long {@link RpcServer#close} waits for running calls, one-way calls included. Default:
-   * 10 seconds.
+   * Encrypts the connections of the server's own transport. Default: none. A {@link #transport} has
+   * its own settings instead.
+   *
+   * @param tls the identity of the server, and whom it admits
+   * @return this builder
+   */
+  public RpcServerBuilder tls(Tls tls) {
+    this.tls = Objects.requireNonNull(tls, "tls");
+    return this;
+  }
+
+  /**
+   * Sets the size of the metadata that a call may have. Default: 8 KiB.
+   *
+   * @param bytes from 1 to {@link Metadata#MAX_BYTES}
+   * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
+   */
+  public RpcServerBuilder maxMetadataBytes(int bytes) {
+    if (bytes < 1 || bytes > Metadata.MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "maxMetadataBytes=" + bytes + ", must be from 1 to " + Metadata.MAX_BYTES);
+    }
+    this.maxMetadataBytes = bytes;
+    return this;
+  }
+
+  /**
+   * Sets the total size of the requests whose calls wait or run, over all connections. Further
+   * calls are rejected with {@link StatusCode#RESOURCE_EXHAUSTED}, and their clients retry them.
+   * Default: an eighth of the maximum heap.
+   *
+   * @param bytes at least 1; a single request is always accepted
+   * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
+   */
+  public RpcServerBuilder maxRequestBytes(long bytes) {
+    if (bytes < 1) {
+      throw new IllegalArgumentException("maxRequestBytes=" + bytes + ", must be >= 1");
+    }
+    this.maxRequestBytes = bytes;
+    return this;
+  }
+
+  /**
+   * Sets how long {@link RpcServer#close} waits for running calls. Default: 10 seconds.
    *
    * @param time from 0 to an hour
    * @return this builder
@@ -257,6 +302,10 @@ public final class RpcServerBuilder {
     if (services.isEmpty()) {
       throw new IllegalStateException("a server needs a service");
     }
+    if (tls != null && transport != null) {
+      throw new IllegalStateException(
+          "tls and transport are both set; give the Tls to the transport");
+    }
     return new RpcServer(
         new ServerSettings(
             name,
@@ -271,6 +320,9 @@ public final class RpcServerBuilder {
             ticker,
             maxMessageBytes,
             maxCalls,
+            maxMetadataBytes,
+            maxRequestBytes,
+            tls,
             drainTime));
   }
 }

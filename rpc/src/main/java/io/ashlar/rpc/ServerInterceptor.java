@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ServerInterceptor {
   /**
-   * Called in the thread of the handler.
+   * Called in the thread of the handler, before the arguments are decoded.
    *
    * @param call the call
    * @param next executes the call; returns the handler's result, which is a stage if the method

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
@@ -53,7 +51,6 @@ class BrokenCodeTest {
 
     CompletableFuture<Robust> takeLater(Fragile fragile);
 
-    @OneWay
     void note(Robust text);
 
     void stop();
@@ -255,26 +252,6 @@ class BrokenCodeTest {
 
     assertThatThrownBy(() -> client.run(new Robust("works"))).hasMessage("no token");
     assertThat(end.get()).hasMessage("no token");
-  }
-
-  /** A command may send a message and exit. */
-  @Test
-  void oneWayCallIsExecutedAlthoughItsClientHasLeft() {
-    ExecutorService thread = Executors.newSingleThreadExecutor();
-    RpcServer busy =
-        resources.closing(
-            RpcServer.builder().service(Work.class, new Handler()).executor(thread).build());
-    RpcClient client = RpcClient.builder().address("localhost", busy.port()).build();
-    Work work = client.service(Work.class);
-    work.run(new Robust("connected"));
-    work.note(new Robust("wait"));
-    work.note(new Robust("last"));
-    client.close();
-    Awaitility.await().until(() -> busy.engine().connections().isEmpty());
-    release.countDown();
-
-    Awaitility.await().until(() -> notes.size() == 2);
-    thread.shutdown();
   }
 
   @Test

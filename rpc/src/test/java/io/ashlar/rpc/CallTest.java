@@ -53,10 +53,9 @@ class CallTest {
 
     CompletableFuture<Void> done();
 
-    @OneWay
     void note(String text);
 
-    String fails(String how) throws IOException;
+    String fails(String how) throws Exception;
 
     CompletionStage<String> failsLater(String how);
 
@@ -199,11 +198,6 @@ class CallTest {
     void keep(String key, Thread value);
   }
 
-  interface WrongOneWay {
-    @OneWay
-    String note();
-  }
-
   interface NoMethods {}
 
   @RpcName("a/b")
@@ -223,7 +217,6 @@ class CallTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("Unsendable/keep")
         .hasMessageContaining("java.lang.Thread");
-    assertThatThrownBy(() -> client.service(WrongOneWay.class)).hasMessageContaining("void");
     assertThatThrownBy(() -> client.service(NoMethods.class)).hasMessageContaining("no methods");
     assertThatThrownBy(() -> client.service(Slash.class)).hasMessageContaining("slash");
     assertThatThrownBy(() -> client.service(String.class)).hasMessageContaining("not an interface");
@@ -288,7 +281,7 @@ class CallTest {
         failureOf(() -> {
           try {
             return echo.fails("file");
-          } catch (IOException e) {
+          } catch (Exception e) {
             throw new AssertionError(e);
           }
         });

@@ -3,9 +3,6 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.rpc.call.CallThreads;
-import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,27 +85,6 @@ class CallThreadsTest {
           Stream.generate(remote::enter).limit(runners).toList();
 
       assertThat(calls).allSatisfy(call -> assertThat(call.join()).isEqualTo("go"));
-    }
-  }
-
-  @Test
-  void threadsHaveTheClassLoaderOfTheModule() throws Exception {
-    URL module = RpcServer.class.getProtectionDomain().getCodeSource().getLocation();
-    try (URLClassLoader application =
-        new URLClassLoader(new URL[] {module}, ClassLoader.getPlatformClassLoader())) {
-      Method create =
-          application
-              .loadClass(CallThreads.class.getName())
-              .getDeclaredMethod("create", String.class);
-      create.setAccessible(true);
-      Executor threads = (Executor) create.invoke(null, "handler");
-
-      ClassLoader seen =
-          CompletableFuture.supplyAsync(
-                  () -> Thread.currentThread().getContextClassLoader(), threads)
-              .join();
-
-      assertThat(seen).isSameAs(application);
     }
   }
 }

@@ -24,16 +24,12 @@ class ClientProtocolTest {
   private static final int DATA = 4;
   private static final int METHOD = 6;
   private static final int MORE = 1;
-  private static final int ONE_WAY = 8;
 
   @RpcName("mail")
   interface Mail {
     CompletableFuture<String> send(String text);
 
     CompletableFuture<String> sendAll(byte[] texts);
-
-    @OneWay
-    void note(String text);
   }
 
   /** A frame without its codec. */
@@ -171,19 +167,6 @@ class ClientProtocolTest {
       } while (rest.flags == MORE);
       connection.respond(beginning);
       assertThat(longCall.join().join()).isEqualTo("ok");
-    }
-  }
-
-  /** This server has sent no limit for one-way calls. */
-  @Test
-  void oneWayCallsAreMarkedForAServerThatDoesNotAnswerThem() throws IOException {
-    mail.note("a");
-    CompletableFuture<String> call = mail.send("b");
-    try (Accepted connection = new Accepted()) {
-      assertThat(connection.readRequest().flags).isEqualTo(ONE_WAY);
-      connection.respond(connection.readRequest());
-
-      assertThat(call.join()).isEqualTo("ok");
     }
   }
 

@@ -50,6 +50,7 @@ class DeadlineTest {
     public CompletableFuture<String> begin(String name) {
       leftNanos.add(Deadline.current().leftNanos());
       CompletableFuture<String> result = new CompletableFuture<>();
+      IncomingCall.current().onCancel(() -> result.cancel(true));
       results.add(result);
       calls.add(IncomingCall.current());
       return result;

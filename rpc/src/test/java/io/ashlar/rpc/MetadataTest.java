@@ -41,8 +41,8 @@ class MetadataTest {
           .isInstanceOf(IllegalArgumentException.class);
     }
     assertThatThrownBy(() -> Metadata.empty().with("a", "x\r\ny")).hasMessageContaining("control");
-    assertThatThrownBy(() -> Metadata.empty().with("a", "x".repeat(9_000)))
-        .hasMessageContaining("8192");
+    assertThatThrownBy(() -> Metadata.empty().with("a", "x".repeat(31_000)))
+        .hasMessageContaining("30720");
   }
 
   @Test

@@ -27,12 +27,6 @@ class ProtocolTest {
     String greet(String name);
   }
 
-  @RpcName("notes")
-  interface Notes {
-    @OneWay
-    void add(String text);
-  }
-
   private final AtomicBoolean healthy = new AtomicBoolean(true);
   private final RpcServer server =
       RpcServer.builder()
@@ -219,43 +213,6 @@ class ProtocolTest {
 
       assertThat(client.read(11)).matches("...... 03 10 00 00000002 08".replace(" ", ""));
       release.countDown();
-    }
-  }
-
-  /** They have a limit for themselves. Above it, a call is rejected as others are. */
-  @Test
-  void oneWayCallsAreAnsweredUnlessTheClientWantsNoResponse() throws IOException {
-    CountDownLatch release = new CountDownLatch(1);
-    Notes slow =
-        text -> {
-          try {
-            release.await();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        };
-    String notes = "00000B 06 00 00 00000000" + "01 0A 6E6F7465732F616464";
-    String add = "01 C0843D 04416461";
-    try (RpcServer busy =
-            RpcServer.builder()
-                .service(Greeter.class, name -> "Hello " + name)
-                .service(Notes.class, slow)
-                .maxCalls(1)
-                .build();
-        RawClient client = new RawClient(busy)) {
-      client.send(PREFACE, METHOD, notes, REQUEST);
-      assertThat(client.read(8 + 12)).endsWith("020101" + "030101");
-      assertThat(client.read(20)).isEqualTo(hex(hex(RESPONSE)));
-
-      client.send("000008 01 00 01 00000002", add, "000008 01 08 01 00000003", add);
-      client.send("000008 01 00 01 00000004", add);
-      int length = Integer.parseInt(client.read(3), 16);
-      assertThat(client.read(7 + length)).startsWith("03100000000004" + "08");
-      client.send("000008 01 00 01 00000005" + "00 C0843D 04416461");
-      assertThat(client.read(20)).startsWith("00000A02000100000005");
-
-      release.countDown();
-      assertThat(client.read(10)).isEqualTo("00000002000100000002");
     }
   }
 

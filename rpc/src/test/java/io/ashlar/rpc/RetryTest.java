@@ -154,6 +154,7 @@ class RetryTest {
         new Handler() {
           @Override
           public CompletableFuture<String> writeLater() {
+            IncomingCall.current().onCancel(() -> result.cancel(true));
             executions.incrementAndGet();
             return result;
           }

@@ -32,7 +32,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0xc26a2f59403266ceL);
+    assertThat(result.traceHash()).isEqualTo(0xf7181c634afdbf57L);
   }
 
   @Test

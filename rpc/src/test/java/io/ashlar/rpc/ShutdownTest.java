@@ -13,8 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A server that is closed while its handlers are running. */
 class ShutdownTest {
   interface Work {
-    @OneWay
-    void note();
+    CompletableFuture<Void> note();
 
     CompletableFuture<String> run();
   }
@@ -22,7 +21,12 @@ class ShutdownTest {
   /** Its handlers wait for the end of the test. */
   private final class Handler implements Work {
     @Override
-    public void note() {
+    public CompletableFuture<Void> note() {
+      work();
+      return CompletableFuture.completedFuture(null);
+    }
+
+    private void work() {
       begun.countDown();
       try {
         release.await();
@@ -34,7 +38,7 @@ class ShutdownTest {
 
     @Override
     public CompletableFuture<String> run() {
-      note();
+      work();
       return CompletableFuture.completedFuture("done");
     }
   }
@@ -64,7 +68,7 @@ class ShutdownTest {
     return closing;
   }
 
-  /** Makes a one-way call and leaves while it is executed. */
+  /** Makes a call and leaves while it is executed. */
   private void noteAndLeave(RpcServer server) throws InterruptedException {
     RpcClient client = client(server);
     client.service(Work.class).note();
@@ -74,7 +78,7 @@ class ShutdownTest {
   }
 
   @Test
-  void closeWaitsForOneWayCallsWhoseClientsHaveLeft() throws InterruptedException {
+  void closeWaitsForHandlersWhoseClientsHaveLeft() throws InterruptedException {
     RpcServer server = server(Duration.ofMinutes(1));
     noteAndLeave(server);
 

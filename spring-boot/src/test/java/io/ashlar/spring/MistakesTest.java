@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.spring.rpc.RpcClients;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ class MistakesTest {
         "http.services.a.policy=fastest http.services.a.addresses=[::1]:80",
         "http.services.a.guard=unknown http.services.a.addresses=host:80",
         "rpc.server.prot=1",
+        "rpc.clients.a.ssl-bundle=unknown rpc.clients.a.addresses=host:80",
         "rpc.clients.a.timeout=0 rpc.clients.a.addresses=host:80",
         "rpc.clients.a.max-attempts=0 rpc.clients.a.addresses=host:80",
         "rpc.clients.a.max-message-size=4GB rpc.clients.a.addresses=host:80",
@@ -95,6 +97,25 @@ class MistakesTest {
     }
   }
 
+  static class WrongTypeArgument {
+    @Guarded(value = "stock", fallback = "other")
+    public List<String> read() {
+      return List.of();
+    }
+
+    List<Integer> other() {
+      return List.of();
+    }
+  }
+
+  static class GuardedFallback {
+    @Guarded(value = "stock", fallback = "other")
+    public void read() {}
+
+    @Guarded("stock")
+    public void other() {}
+  }
+
   static class UnknownVariable {
     @Guarded(value = "stock", key = "#p0 + #usr")
     public void read(String user) {}
@@ -127,6 +148,8 @@ class MistakesTest {
         Arguments.of(
             UnknownGuard.class, "ashlar.guards.stokc is not configured; the guards are [stock]"),
         Arguments.of(Private.class, "Private.read: a proxy cannot intercept"),
+        Arguments.of(WrongTypeArgument.class, "the fallback other must be"),
+        Arguments.of(GuardedFallback.class, "its own @Guarded would be ignored"),
         Arguments.of(WrongFallback.class, "the fallback other must be"),
         Arguments.of(UnknownVariable.class, "the key uses #usr, but the parameters are [user]"),
         Arguments.of(KeyWithoutLimit.class, "ashlar.guards.stock.rate-limit.per-key=true"),

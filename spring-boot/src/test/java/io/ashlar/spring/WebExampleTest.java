@@ -233,7 +233,7 @@ class WebExampleTest {
     RestClient client =
         client()
             .requestInterceptor((request, body, next) -> {
-              request.getHeaders().set("Authorization", "secret");
+              request.getHeaders().add("Authorization", "secret");
               return next.execute(request, body);
             })
             .build();
@@ -261,7 +261,8 @@ class WebExampleTest {
         .isEqualTo("/a?b=c");
     assertThat(client.get().uri(direct + "/a").retrieve().body(String.class)).isEqualTo("/a");
     assertThatThrownBy(() -> client.get().uri("lb://down/").retrieve().toBodilessEntity())
-        .isInstanceOf(ResourceAccessException.class);
+        .isInstanceOf(ResourceAccessException.class)
+        .hasMessageContaining("cannot connect to 127.0.0.1:1");
     assertThatThrownBy(() -> client.get().uri("lb://other/").retrieve().toBodilessEntity())
         .hasMessageContaining("ashlar.http.services.other is not configured");
   }

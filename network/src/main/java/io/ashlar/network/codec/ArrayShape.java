@@ -3,6 +3,7 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import java.lang.reflect.Array;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An array of anything but bytes: its length plus one, then the elements. */
@@ -30,14 +31,34 @@ final class ArrayShape extends Shape {
 
   @Override
   public @Nullable Object read(ByteInput in) {
+    return read(in, component);
+  }
+
+  private @Nullable Object read(ByteInput in, Decoder<Object> decoder) {
     int length = in.readLength();
     if (length < 0) {
       return null;
     }
     Object array = Array.newInstance(componentType, length);
     for (int i = 0; i < length; i++) {
-      Array.set(array, i, component.read(in));
+      Array.set(array, i, decoder.read(in));
     }
     return array;
+  }
+
+  @Override
+  Object absent() {
+    return Array.newInstance(componentType, 0);
+  }
+
+  @Override
+  Description.Outline outline() {
+    return new Description.Outline(Description.Kind.LIST, List.of(), List.of(component));
+  }
+
+  @Override
+  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    Decoder<Object> components = resolution.of(component, writer.parts.get(0), place);
+    return in -> read(in, components);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.network.codec;
 
 import java.lang.reflect.Type;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ public interface Codec {
    * Returns the format of a type.
    *
    * @param type a class or a generic type such as {@code List<String>}
-   * @return the same format each time, or an equal one
+   * @return its format, which the caller should keep
    * @throws IllegalArgumentException if values of this type cannot be encoded; names the part that
    *     is the reason
    */
@@ -41,13 +42,24 @@ public interface Codec {
   }
 
   /**
-   * Returns the format of the parameters of a method. Parameters may be added at the end later: a
-   * receiver ignores those that it does not know, and gets null, zero or an empty collection for
-   * those that the sender does not know.
+   * Returns the format of the parameters of a method. A receiver ignores further parameters at the
+   * end.
    *
    * @param types the types of the parameters
    * @return a format of arrays with one element for each parameter
    * @throws IllegalArgumentException if a type cannot be encoded
    */
   Format<@Nullable Object[]> parameters(Type... types);
+
+  /**
+   * Returns the format of the parameters of a method, for a codec that uses their names or
+   * annotations.
+   *
+   * @param parameters the parameters
+   * @return a format of arrays with one element for each parameter
+   * @throws IllegalArgumentException if a type cannot be encoded
+   */
+  default Format<@Nullable Object[]> parameters(List<NamedType> parameters) {
+    return parameters(parameters.stream().map(NamedType::type).toArray(Type[]::new));
+  }
 }

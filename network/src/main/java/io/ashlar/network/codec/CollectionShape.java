@@ -3,23 +3,19 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A list, a set or a collection: the number of elements plus one, then the elements. */
 final class CollectionShape extends Shape {
-  private static final int MAX_PREPARED = 1_024;
-
   private final Shape element;
-  private final boolean unique;
+  private final Supplier<Collection<@Nullable Object>> factory;
 
-  CollectionShape(Shape element, boolean unique) {
+  CollectionShape(Shape element, Supplier<Collection<@Nullable Object>> factory) {
     this.element = element;
-    this.unique = unique;
+    this.factory = factory;
   }
 
   @Override
@@ -43,23 +39,38 @@ final class CollectionShape extends Shape {
 
   @Override
   public @Nullable Object read(ByteInput in) {
+    return read(in, element);
+  }
+
+  private @Nullable Object read(ByteInput in, Decoder<Object> decoder) {
     int size = in.readLength();
     if (size < 0) {
       return null;
     }
-    if (size == 0) {
-      return absent();
-    }
-    Collection<@Nullable Object> elements =
-        unique ? new LinkedHashSet<>() : new ArrayList<>(Math.min(size, MAX_PREPARED));
-    for (int i = 0; i < size; i++) {
-      elements.add(element.read(in));
+    Collection<@Nullable Object> elements = factory.get();
+    try {
+      for (int i = 0; i < size; i++) {
+        elements.add(decoder.read(in));
+      }
+    } catch (RuntimeException e) { // for example a null in a sorted set
+      throw failure("create", elements.getClass(), e);
     }
     return elements;
   }
 
   @Override
   Object absent() {
-    return unique ? Set.of() : List.of();
+    return factory.get();
+  }
+
+  @Override
+  Description.Outline outline() {
+    return new Description.Outline(Description.Kind.LIST, List.of(), List.of(element));
+  }
+
+  @Override
+  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    Decoder<Object> elements = resolution.of(element, writer.parts.get(0), place);
+    return in -> read(in, elements);
   }
 }

@@ -1,51 +1,129 @@
 package io.ashlar.network.codec;
 
-import java.lang.reflect.GenericArrayType;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
+import io.ashlar.network.codec.ConvertedShape.Converter;
 import java.lang.reflect.Type;
-import java.lang.reflect.TypeVariable;
-import java.lang.reflect.WildcardType;
+import java.net.URI;
+import java.time.Instant;
+import java.time.MonthDay;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
+import java.util.Currency;
+import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compact binary codec for records and what they usually contain.
+ * A compact binary codec for ordinary Java and Kotlin types.
  *
- * <p><b>Types.</b> Primitive types and their boxes, {@code String}, {@code byte[]} and other
- * arrays, enums, {@code UUID}, {@code BigInteger}, {@code BigDecimal}, the usual classes of {@code
- * java.time}, {@code Optional}, {@code List}, {@code Set}, {@code Collection}, {@code Map}, and
- * records of all these, also generic ones. Null is a value of every type that is not primitive.
+ * <p><b>Types.</b> Records, beans, Kotlin data classes, enums and sealed types, also generic ones;
+ * primitive types and their boxes, {@code String}, arrays, {@code UUID}, {@code BigInteger}, {@code
+ * BigDecimal}, the classes of {@code java.time}, {@code Date}, {@code URI}, {@code Locale}, {@code
+ * Currency}, {@code Optional}, and the JDK's usual collections and maps; any other class
+ * {@linkplain #withConverter with a converter}. Null is a value of every type that is not
+ * primitive. Collections arrive mutable, and sorted ones in their natural order.
  *
- * <p><b>Schema.</b> The Java types are the schema. No names are sent, neither of classes nor of
- * components. Therefore the order of the components of a record, and of the constants of an enum,
- * must not change, and new ones are added at the end. Old and new versions then understand each
- * other. The page {@code docs/formats/rpc.md} specifies every byte.
+ * <p><b>Versions.</b> Values carry no names. Instead, the writer passes on the {@linkplain
+ * Format#description description} of its type once, and the reader {@linkplain Format#decoderOf
+ * resolves it} against its own:
  *
- * <p>Thread-safe.
+ * <ul>
+ *   <li>Fields, enum constants and variants match by name, in any order. Unknown fields are
+ *       skipped.
+ *   <li>A missing field takes its {@link Default}, or is empty or null if it is an {@code Optional}
+ *       or {@code @Nullable}. Otherwise decoding fails and names it.
+ *   <li>An unknown constant becomes the one with {@link Default}, or else decoding fails.
+ *   <li>Integers convert into each other while the value fits, and {@code float} into {@code
+ *       double}. Arrays, lists and sets convert into each other, and so do records and classes.
+ * </ul>
+ *
+ * <p>The page {@code docs/formats/rpc.md} specifies every byte. Immutable and thread-safe.
  */
 public final class CompactCodec implements Codec {
-  private static final CompactCodec INSTANCE = new CompactCodec();
   private static final int ID = 1;
 
-  private final Map<Type, Shape> shapes = new ConcurrentHashMap<>();
+  @SuppressWarnings("JavaUtilDate") // only if the application declares it
+  private static final CompactCodec DEFAULTS =
+      new CompactCodec(
+          Stream.of(
+              Converter.of(
+                  Date.class,
+                  Instant.class,
+                  date -> Instant.ofEpochMilli(date.getTime()),
+                  Date::from),
+              Converter.of(
+                  Locale.class, String.class, Locale::toLanguageTag, Locale::forLanguageTag),
+              Converter.ofText(Currency.class, Currency::getInstance),
+              Converter.ofText(MonthDay.class, MonthDay::parse),
+              Converter.ofText(OffsetTime.class, OffsetTime::parse),
+              Converter.ofText(Period.class, Period::parse),
+              Converter.ofText(URI.class, URI::create),
+              Converter.of(Year.class, Integer.class, Year::getValue, Year::of),
+              Converter.ofText(YearMonth.class, YearMonth::parse),
+              Converter.ofText(ZoneId.class, ZoneId::of),
+              Converter.ofText(ZoneOffset.class, ZoneOffset::of)));
 
-  private CompactCodec() {}
+  private final Map<Class<?>, Converter> converters;
+
+  /** Kept with the classes themselves, so that the codec keeps no class loader alive. */
+  private final ClassValue<Shape> shapes =
+      new ClassValue<>() {
+        @Override
+        protected Shape computeValue(Class<?> type) {
+          return new Compilation(converters).shape(type);
+        }
+      };
+
+  private CompactCodec(Stream<Converter> converters) {
+    this.converters =
+        converters.collect(
+            Collectors.toUnmodifiableMap(Converter::type, each -> each, (old, later) -> later));
+  }
+
+  /** {@return the codec without further converters} */
+  public static CompactCodec ofDefaults() {
+    return DEFAULTS;
+  }
 
   /**
-   * Returns the codec, which has no options.
+   * Returns a codec that also sends a class as another one. Both sides need the converter.
    *
-   * @return the same codec each time
+   * <pre>{@code
+   * CompactCodec.ofDefaults().withConverter(Money.class, String.class, Money::toString, Money::parse)
+   * }</pre>
+   *
+   * @param type the class, as fields and methods declare it
+   * @param substitute a class that can be encoded, for example {@code byte[]} or a record
+   * @param to converts a value that is not null
+   * @param from converts it back; if it throws, the message counts as malformed
+   * @param <T> the class
+   * @param <S> its substitute
+   * @return a new codec
+   * @throws IllegalArgumentException if either class is primitive
    */
-  public static CompactCodec ofDefaults() {
-    return INSTANCE;
+  public <T, S> CompactCodec withConverter(
+      Class<T> type,
+      Class<S> substitute,
+      Function<? super T, ? extends S> to,
+      Function<? super S, ? extends T> from) {
+    if (type.isPrimitive() || substitute.isPrimitive()) {
+      throw new IllegalArgumentException(
+          "type=" + type + ", substitute=" + substitute + ", must not be primitive");
+    }
+    Converter added =
+        Converter.<T, S>of(
+            type, substitute, Objects.requireNonNull(to), Objects.requireNonNull(from));
+    return new CompactCodec(Stream.concat(converters.values().stream(), Stream.of(added)));
   }
 
   @Override
@@ -55,125 +133,34 @@ public final class CompactCodec implements Codec {
 
   @Override
   public Format<Object> format(Type type) {
-    return shape(type);
+    return type instanceof Class<?> own && !Compilation.isOfTheJdk(own)
+        ? shapes.get(own)
+        : new Compilation(converters).shape(type);
   }
 
   @Override
   public Format<@Nullable Object[]> parameters(Type... types) {
-    Shape[] each = new Shape[types.length];
-    for (int i = 0; i < types.length; i++) {
-      each[i] = shape(types[i]);
-    }
-    return new ParametersShape(each);
+    return parameters(Stream.of(types).map(type -> new NamedType(null, type, null)).toList());
   }
 
-  private Shape shape(Type type) {
-    Shape known = shapes.get(type);
-    if (known != null) {
-      return known;
+  @Override
+  @SuppressWarnings("unchecked") // the values of this shape are arrays
+  public Format<@Nullable Object[]> parameters(List<NamedType> parameters) {
+    Compilation compilation = new Compilation(converters);
+    List<Part> parts = new ArrayList<>();
+    for (NamedType parameter : parameters) {
+      String name = Objects.requireNonNullElse(parameter.name(), "");
+      parts.add(
+          Part.of(
+              name,
+              compilation.shape(parameter.type()),
+              Stream.ofNullable(parameter.declaration()).toList()));
     }
-    Compilation compilation = new Compilation();
-    Shape shape = compilation.shape(type, Map.of());
-    shapes.putAll(compilation.found); // complete from here on
-    shapes.put(type, shape);
-    return shape;
+    return (Format<@Nullable Object[]>) (Format<?>) new ParametersShape(parts);
   }
 
   @Override
   public String toString() {
     return "CompactCodec";
-  }
-
-  /** A generic class with its arguments, all type variables replaced. */
-  private record Generic(Class<?> type, List<Type> arguments) implements Type {}
-
-  /** The shapes of one type and of all types in it. */
-  private final class Compilation {
-    final Map<Type, Shape> found = new HashMap<>();
-
-    Shape shape(Type declared, Map<TypeVariable<?>, Type> bindings) {
-      Type type = resolve(declared, bindings);
-      Shape known = shapes.getOrDefault(type, found.get(type));
-      if (known != null) {
-        return known;
-      }
-      Class<?> raw = type instanceof Generic generic ? generic.type() : (Class<?>) type;
-      List<Type> arguments = type instanceof Generic generic ? generic.arguments() : List.of();
-      if (raw.isRecord()) {
-        return recordShape(type, raw, arguments);
-      }
-      Shape shape = ScalarShape.of(raw);
-      if (shape != null) {
-        return shape;
-      } else if (raw.isEnum()) {
-        shape = new EnumShape(raw);
-      } else if (raw.isArray()) {
-        shape = new ArrayShape(raw.getComponentType(), shape(raw.getComponentType(), bindings));
-      } else {
-        shape = container(raw, arguments);
-      }
-      found.put(type, shape);
-      return shape;
-    }
-
-    private Shape recordShape(Type type, Class<?> raw, List<Type> arguments) {
-      RecordShape shape = new RecordShape(raw);
-      found.put(type, shape); // before its components, which may have the same type
-      TypeVariable<?>[] variables = raw.getTypeParameters();
-      Map<TypeVariable<?>, Type> inner = new HashMap<>();
-      for (int i = 0; i < arguments.size(); i++) {
-        inner.put(variables[i], arguments.get(i));
-      }
-      List<Shape> components = new ArrayList<>();
-      for (RecordComponent component : raw.getRecordComponents()) {
-        try {
-          components.add(shape(component.getGenericType(), inner));
-        } catch (IllegalArgumentException e) {
-          String place = raw.getSimpleName() + "." + component.getName();
-          throw new IllegalArgumentException(place + ": " + e.getMessage(), e);
-        }
-      }
-      shape.link(components.toArray(Shape[]::new));
-      return shape;
-    }
-
-    private Shape container(Class<?> raw, List<Type> arguments) {
-      if (raw == Map.class && arguments.size() == 2) {
-        return new MapShape(shape(arguments.get(0), Map.of()), shape(arguments.get(1), Map.of()));
-      }
-      if (arguments.size() == 1) {
-        if (raw == Optional.class) {
-          return new OptionalShape(shape(arguments.get(0), Map.of()));
-        }
-        if (raw == List.class || raw == Collection.class || raw == Set.class) {
-          return new CollectionShape(shape(arguments.get(0), Map.of()), raw == Set.class);
-        }
-      }
-      throw new IllegalArgumentException(
-          raw.getName()
-              + " cannot be encoded; use a record, an enum, a List<...>, Set<...> or Map<..., ...>,"
-              + " or a type that CompactCodec lists");
-    }
-
-    private Type resolve(Type type, Map<TypeVariable<?>, Type> bindings) {
-      if (type instanceof ParameterizedType parameterized) {
-        List<Type> arguments = new ArrayList<>();
-        for (Type argument : parameterized.getActualTypeArguments()) {
-          arguments.add(resolve(argument, bindings));
-        }
-        return new Generic((Class<?>) parameterized.getRawType(), arguments);
-      }
-      if (type instanceof TypeVariable<?> variable) {
-        Type bound = bindings.get(variable);
-        return bound != null ? bound : resolve(variable.getBounds()[0], bindings);
-      }
-      if (type instanceof WildcardType wildcard) {
-        return resolve(wildcard.getUpperBounds()[0], bindings);
-      }
-      if (type instanceof GenericArrayType array) {
-        throw new IllegalArgumentException(array + " cannot be encoded; use a List<...>");
-      }
-      return type;
-    }
   }
 }

@@ -3,16 +3,22 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An enum: the constant's place in the declaration plus one, or zero for null. */
 final class EnumShape extends Shape {
   private final Class<?> type;
   private final Object[] constants;
+  private final List<String> names;
 
   EnumShape(Class<?> type) {
     this.type = type;
     this.constants = type.getEnumConstants();
+    this.names = Stream.of(constants).map(constant -> ((Enum<?>) constant).name()).toList();
   }
 
   @Override
@@ -23,11 +29,44 @@ final class EnumShape extends Shape {
 
   @Override
   public @Nullable Object read(ByteInput in) {
-    long place = in.readVarint() - 1;
-    if (place < -1 || place >= constants.length) {
-      throw new CodecException(
-          "constant " + place + " of " + type.getSimpleName() + ", which has " + constants.length);
+    int tag = readTag(in, constants.length, type);
+    return tag < 0 ? null : constants[tag];
+  }
+
+  @Override
+  Object parse(String text) {
+    if (!names.contains(text)) {
+      throw new IllegalArgumentException("the constants are " + names);
     }
-    return place < 0 ? null : constants[(int) place];
+    return constants[names.indexOf(text)];
+  }
+
+  @Override
+  Description.Outline outline() {
+    return new Description.Outline(Description.Kind.ENUM, names, List.of());
+  }
+
+  @Override
+  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    Map<String, Object> byName = new HashMap<>();
+    names.forEach(name -> byName.put(name, parse(name)));
+    Object fallback =
+        Stream.of(type.getDeclaredFields())
+            .filter(field -> field.isEnumConstant() && field.isAnnotationPresent(Default.class))
+            .map(field -> parse(field.getName()))
+            .findFirst()
+            .orElse(null);
+    return in -> {
+      int tag = writer.readTag(in);
+      Object constant = tag < 0 ? null : byName.getOrDefault(writer.names.get(tag), fallback);
+      if (constant == null && tag >= 0) {
+        throw new CodecException(
+            type.getSimpleName()
+                + " has no constant "
+                + writer.names.get(tag)
+                + " in the receiver's version; a constant with @Default would stand in for it");
+      }
+      return constant;
+    };
   }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.network.codec;
 
-import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type
  */
-public interface Format<T> {
+public interface Format<T> extends Decoder<T> {
   /**
    * Appends a value.
    *
@@ -20,15 +19,6 @@ public interface Format<T> {
    * @throws CodecException if the value cannot be encoded
    */
   void write(@Nullable T value, ByteOutput out);
-
-  /**
-   * Reads a value.
-   *
-   * @param in positioned at the value, whose end is the limit
-   * @return the value
-   * @throws CodecException if the bytes are not a value of this type
-   */
-  @Nullable T read(ByteInput in);
 
   /**
    * Encodes a value.
@@ -44,13 +34,25 @@ public interface Format<T> {
   }
 
   /**
-   * Decodes a value.
+   * Describes the type for a reader that may have another version of it. Send or store the
+   * description once, beside the values.
    *
-   * @param bytes the bytes of the value
-   * @return the value
-   * @throws CodecException if the bytes are not a value of this type
+   * @return up to 60,000 bytes; none if the values describe themselves
+   * @throws IllegalArgumentException if the type is too large for that
    */
-  default @Nullable T decode(byte[] bytes) {
-    return read(new ByteInput(bytes, 0, bytes.length));
+  default byte[] description() {
+    return new byte[0];
+  }
+
+  /**
+   * Returns a decoder of values that were written for another version of the type. It throws a
+   * {@link CodecException} that names the difference if a value cannot be converted.
+   *
+   * @param description the writer's {@link #description}; empty if it has the same type
+   * @return this format if the types are the same
+   * @throws CodecException if the description is malformed
+   */
+  default Decoder<T> decoderOf(byte[] description) {
+    return this;
   }
 }

@@ -3,16 +3,19 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A map: the number of entries plus one, then each key before its value. */
 final class MapShape extends Shape {
   private final Shape key;
   private final Shape value;
+  private final Supplier<Map<@Nullable Object, @Nullable Object>> factory;
 
-  MapShape(Shape key, Shape value) {
+  MapShape(Shape key, Shape value, Supplier<Map<@Nullable Object, @Nullable Object>> factory) {
+    this.factory = factory;
     this.key = key;
     this.value = value;
   }
@@ -39,20 +42,39 @@ final class MapShape extends Shape {
 
   @Override
   public @Nullable Object read(ByteInput in) {
+    return read(in, key, value);
+  }
+
+  private @Nullable Object read(ByteInput in, Decoder<Object> keys, Decoder<Object> values) {
     int size = in.readLength();
-    if (size <= 0) {
-      return size < 0 ? null : Map.of();
+    if (size < 0) {
+      return null;
     }
-    Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
-    for (int i = 0; i < size; i++) {
-      Object next = key.read(in);
-      entries.put(next, value.read(in));
+    Map<@Nullable Object, @Nullable Object> entries = factory.get();
+    try {
+      for (int i = 0; i < size; i++) {
+        entries.put(keys.read(in), values.read(in));
+      }
+    } catch (RuntimeException e) { // for example a null key in a sorted map
+      throw failure("create", entries.getClass(), e);
     }
     return entries;
   }
 
   @Override
   Object absent() {
-    return Map.of();
+    return factory.get();
+  }
+
+  @Override
+  Description.Outline outline() {
+    return new Description.Outline(Description.Kind.MAP, List.of(), List.of(key, value));
+  }
+
+  @Override
+  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    Decoder<Object> keys = resolution.of(key, writer.parts.get(0), place);
+    Decoder<Object> values = resolution.of(value, writer.parts.get(1), place);
+    return in -> read(in, keys, values);
   }
 }

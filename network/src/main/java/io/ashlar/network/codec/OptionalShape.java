@@ -27,4 +27,25 @@ final class OptionalShape extends Shape {
   Object absent() {
     return Optional.empty();
   }
+
+  @Override
+  Object parse(String text) {
+    return Optional.of(value.parse(text));
+  }
+
+  @Override
+  Shape onTheWire() {
+    return value.onTheWire();
+  }
+
+  @Override
+  Description.Outline outline() {
+    return value.outline();
+  }
+
+  @Override
+  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    Decoder<Object> values = resolution.of(value, writer, place);
+    return in -> Optional.ofNullable(values.read(in));
+  }
 }

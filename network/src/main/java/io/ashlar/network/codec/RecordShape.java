@@ -2,29 +2,23 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.network.bytes.CodecException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record: the length of its components plus one, then the components in the order of their
- * declaration.
- *
- * <p>Because the length is known, components can be added at the end. An older receiver skips them.
- * A newer receiver finds the end of an older sender's record and uses defaults for the rest.
+ * A record.
  *
  * <p><b>Speed.</b> Accessors and readers are combined into method handles whose types are the exact
  * types of the components, so that numbers are not boxed on their way: one handle writes a
  * component, and one reads all components and calls the constructor.
  */
-final class RecordShape extends Shape {
+final class RecordShape extends StructShape {
   private static final MethodType WRITER =
       MethodType.methodType(void.class, Object.class, ByteOutput.class);
   private static final MethodType READER = MethodType.methodType(Object.class, ByteInput.class);
@@ -58,14 +52,15 @@ final class RecordShape extends Shape {
     }
   }
 
-  private final Class<?> type;
   private final MethodHandle[] writers;
 
   /** Set by {@link #link}, because a record can contain records of its own type. */
   private @Nullable MethodHandle reader;
 
+  private @Nullable Constructor<?> constructor;
+
   RecordShape(Class<?> type) {
-    this.type = type;
+    super(type);
     this.writers = new MethodHandle[type.getRecordComponents().length];
   }
 
@@ -97,30 +92,22 @@ final class RecordShape extends Shape {
     return in.remaining() > 0 ? in.readSigned() : 0;
   }
 
-  /** Prepares the shape, once those of its components are known. */
-  void link(Shape[] components) {
-    try {
-      RecordComponent[] declared = type.getRecordComponents();
-      MethodHandle[] readers = new MethodHandle[declared.length];
-      Class<?>[] types = new Class<?>[declared.length];
-      MethodHandles.Lookup lookup = MethodHandles.lookup();
-      for (int i = 0; i < declared.length; i++) {
-        types[i] = declared[i].getType();
-        Method accessor = declared[i].getAccessor();
-        accessor.setAccessible(true);
-        writers[i] = writer(lookup.unreflect(accessor), types[i], components[i]);
-        readers[i] = reader(types[i], components[i]);
-      }
-      Constructor<?> constructor = type.getDeclaredConstructor(types);
-      constructor.setAccessible(true);
-      reader = combine(lookup.unreflectConstructor(constructor), readers);
-    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
-      String hint =
-          type.getModule().isNamed()
-              ? "; its module must open " + type.getPackageName() + " to io.ashlar.rpc"
-              : "";
-      throw new IllegalArgumentException(type.getName() + " cannot be accessed" + hint, e);
+  @Override
+  void prepare() throws ReflectiveOperationException {
+    RecordComponent[] declared = type.getRecordComponents();
+    MethodHandle[] readers = new MethodHandle[declared.length];
+    Class<?>[] types = new Class<?>[declared.length];
+    MethodHandles.Lookup lookup = MethodHandles.lookup();
+    for (int i = 0; i < declared.length; i++) {
+      types[i] = declared[i].getType();
+      Method accessor = declared[i].getAccessor();
+      accessor.setAccessible(true);
+      writers[i] = writer(lookup.unreflect(accessor), types[i], fields.get(i).shape());
+      readers[i] = reader(types[i], fields.get(i).shape());
     }
+    constructor = type.getDeclaredConstructor(types);
+    constructor.setAccessible(true);
+    reader = combine(lookup.unreflectConstructor(constructor), readers);
   }
 
   private static MethodHandle writer(MethodHandle accessor, Class<?> type, Shape shape) {
@@ -150,56 +137,19 @@ final class RecordShape extends Shape {
   }
 
   @Override
-  public void write(@Nullable Object value, ByteOutput out) {
-    if (value == null) {
-      out.writeByte(0);
-      return;
-    }
-    int start = out.beginBlock();
+  void writeFields(Object value, ByteOutput out) throws Throwable {
     for (MethodHandle writer : writers) {
-      try {
-        writer.invokeExact(value, out);
-      } catch (Throwable failure) {
-        throw asCodecException("encode", failure);
-      }
+      writer.invokeExact(value, out);
     }
-    out.endBlock(start);
   }
 
   @Override
-  public @Nullable Object read(ByteInput in) {
-    MethodHandle present = reader;
-    if (present == null) {
-      throw new IllegalStateException(type.getName() + " is not linked");
-    }
-    int outer = in.beginBlock();
-    if (outer < 0) {
-      return null;
-    }
-    Object value;
-    try {
-      value = present.invokeExact(in);
-    } catch (Throwable failure) {
-      throw asCodecException("create", failure);
-    }
-    in.endBlock(outer);
-    return value;
-  }
-
-  /** A constructor may reject the values: to the receiver, such a message is malformed. */
-  private CodecException asCodecException(String action, Throwable failure) {
-    if (failure instanceof CodecException exception) {
-      return exception;
-    }
-    if (failure instanceof Error error) {
-      throw error;
-    }
-    return new CodecException(
-        "cannot " + action + " a " + type.getSimpleName() + ": " + failure.getMessage(), failure);
+  Object readFields(ByteInput in) throws Throwable {
+    return Objects.requireNonNull(reader).invokeExact(in);
   }
 
   @Override
-  public String toString() {
-    return type.getSimpleName() + Arrays.toString(type.getRecordComponents());
+  Object create(@Nullable Object[] values) throws ReflectiveOperationException {
+    return Objects.requireNonNull(constructor).newInstance(values);
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.lang.invoke.MethodType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -16,10 +17,13 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * except for text and byte arrays, which begin with their length plus one.
  */
 final class ScalarShape extends Shape {
-  private static final Map<Class<?>, Shape> SHAPES = new HashMap<>();
+  private static final Map<Class<?>, ScalarShape> SHAPES = new HashMap<>();
 
   private static final int FLAGGED = 1;
   private static final int PLAIN = 0;
@@ -90,6 +94,37 @@ final class ScalarShape extends Shape {
     flagged(ZonedDateTime.class, ScalarShape::writeZonedDateTime, ScalarShape::readZonedDateTime);
   }
 
+  /** By the name in descriptions, which is the simple name of the type. */
+  private static final Map<String, ScalarShape> BY_NAME =
+      SHAPES.values().stream()
+          .collect(Collectors.toUnmodifiableMap(ScalarShape::name, shape -> shape));
+
+  private static final Set<Class<?>> INTEGERS =
+      Set.of(Byte.class, Short.class, Integer.class, Long.class);
+
+  private static final Map<Class<?>, Function<String, Object>> PARSERS =
+      Map.ofEntries(
+          Map.entry(
+              Boolean.class,
+              text -> List.of(false, true).get(List.of("false", "true").indexOf(text))),
+          Map.entry(Byte.class, Byte::valueOf),
+          Map.entry(Short.class, Short::valueOf),
+          Map.entry(Integer.class, Integer::valueOf),
+          Map.entry(Long.class, Long::valueOf),
+          Map.entry(Float.class, Float::valueOf),
+          Map.entry(Double.class, Double::valueOf),
+          Map.entry(String.class, text -> text),
+          Map.entry(UUID.class, UUID::fromString),
+          Map.entry(BigInteger.class, BigInteger::new),
+          Map.entry(BigDecimal.class, BigDecimal::new),
+          Map.entry(Instant.class, Instant::parse),
+          Map.entry(Duration.class, Duration::parse),
+          Map.entry(LocalDate.class, LocalDate::parse),
+          Map.entry(LocalTime.class, LocalTime::parse),
+          Map.entry(LocalDateTime.class, LocalDateTime::parse),
+          Map.entry(OffsetDateTime.class, OffsetDateTime::parse),
+          Map.entry(ZonedDateTime.class, ZonedDateTime::parse));
+
   private final Class<?> type;
   private final int kind;
   private final BiConsumer<Object, ByteOutput> writer;
@@ -114,6 +149,19 @@ final class ScalarShape extends Shape {
     return SHAPES.get(type);
   }
 
+  static ScalarShape named(String name) {
+    ScalarShape shape = BY_NAME.get(name);
+    if (shape == null) {
+      throw new CodecException("the sender has a type that this release does not know: " + name);
+    }
+    return shape;
+  }
+
+  private String name() {
+    return (absent == null ? type : MethodType.methodType(type).unwrap().returnType())
+        .getSimpleName();
+  }
+
   private static <T> void primitive(
       Class<?> type,
       Class<T> box,
@@ -124,7 +172,7 @@ final class ScalarShape extends Shape {
     flagged(box, writer, reader);
   }
 
-  private static <T> Shape plain(
+  private static <T> ScalarShape plain(
       Class<T> type,
       BiConsumer<@Nullable T, ByteOutput> writer,
       Function<ByteInput, @Nullable T> reader) {
@@ -165,6 +213,48 @@ final class ScalarShape extends Shape {
   @Override
   @Nullable Object absent() {
     return absent;
+  }
+
+  @Override
+  Object parse(String text) {
+    return PARSERS.getOrDefault(type, super::parse).apply(text);
+  }
+
+  @Override
+  Description.Outline outline() {
+    return new Description.Outline(Description.Kind.SCALAR, List.of(name()), List.of());
+  }
+
+  @Override
+  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    ScalarShape other = BY_NAME.get(writer.names.get(0));
+    if (other == null || !accepts(other.type)) {
+      return Resolution.mismatch(place, writer);
+    }
+    return in -> {
+      Object value = other.read(in);
+      if (value == null && absent != null) {
+        throw new CodecException(
+            place + " is null, but a " + name() + " in the receiver's version");
+      }
+      return value == null || other.type == type ? value : convert((Number) value, place);
+    };
+  }
+
+  private boolean accepts(Class<?> other) {
+    return other == type
+        || (INTEGERS.contains(other) && INTEGERS.contains(type))
+        || (other == Float.class && type == Double.class);
+  }
+
+  private Object convert(Number value, String place) {
+    try {
+      return type == Double.class ? (Object) value.doubleValue() : parse(value.toString());
+    } catch (NumberFormatException e) {
+      throw new CodecException(
+          place + " is " + value + ", too large for the " + name() + " of the receiver's version",
+          e);
+    }
   }
 
   private static void writeBoolean(boolean value, ByteOutput out) {

@@ -1,11 +1,15 @@
 package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.CodecException;
+import java.lang.reflect.InvocationTargetException;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The compact format of one type. Every value has at least one byte, also null. */
 abstract class Shape implements Format<Object> {
-  /** The value of a record's component that the sender does not know. */
+  /** Returns null, zero or an empty collection, as the type suggests. */
   @Nullable Object absent() {
     return null;
   }
@@ -13,5 +17,62 @@ abstract class Shape implements Format<Object> {
   /** Reads a component, or returns its default if the record ends before it. */
   final @Nullable Object readOrAbsent(ByteInput in) {
     return in.remaining() > 0 ? read(in) : absent();
+  }
+
+  /** Returns the value of a {@link Default}. */
+  Object parse(String text) {
+    throw new IllegalArgumentException("this type has no text form; use @Default without a value");
+  }
+
+  /** Returns the shape whose bytes this one writes: itself, unless it only converts values. */
+  Shape onTheWire() {
+    return this;
+  }
+
+  abstract Description.Outline outline();
+
+  /** Returns whether the type can contain itself. */
+  boolean isRecursive() {
+    return false;
+  }
+
+  /** Returns the decoder for a writer of the same {@link Description.Kind}. */
+  abstract Decoder<Object> resolve(Description writer, Resolution resolution, String place);
+
+  @Override
+  public final byte[] description() {
+    return Description.encode(this);
+  }
+
+  @Override
+  public final Decoder<Object> decoderOf(byte[] description) {
+    return description.length == 0 || Arrays.equals(description, description())
+        ? this
+        : new Resolution().of(this, Description.decode(description), "the value");
+  }
+
+  /** Reads the number of a constant or a variant. Returns -1 for null. */
+  static int readTag(ByteInput in, int count, Object type) {
+    long tag = in.readVarint() - 1;
+    if (tag < -1 || tag >= count) {
+      throw new CodecException("constant " + tag + " of " + type + ", which has " + count);
+    }
+    return (int) tag;
+  }
+
+  /** Code of the application may reject values: to the receiver, such a message is malformed. */
+  static CodecException failure(String action, Class<?> type, Throwable thrown) {
+    Throwable failure =
+        thrown instanceof InvocationTargetException
+            ? Objects.requireNonNull(thrown.getCause())
+            : thrown;
+    if (failure instanceof CodecException exception) {
+      return exception;
+    }
+    if (failure instanceof Error error) {
+      throw error;
+    }
+    return new CodecException(
+        "cannot " + action + " a " + type.getSimpleName() + ": " + failure.getMessage(), failure);
   }
 }

@@ -4,6 +4,7 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -14,6 +15,7 @@ import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.wire.StatusCodes;
 import java.lang.reflect.Type;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param message explains it
  * @param maybeExecuted whether the handler may have run
  * @param detailType the simple name of the detail's class, or null
- * @param detail the detail in the compact format, or null
+ * @param detail the description of the detail and its value, or null
  * @param cause what this side has seen, or null; never sent
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -40,6 +42,9 @@ public record Failure(
   private static final int MAX_CAUSES = 16;
   private static final int MAX_MESSAGE = 4_096;
 
+  /** With its message and metadata, a failure fits into one frame. */
+  private static final int MAX_DETAIL = 20_000;
+
   /** The deadline has passed after the request was sent, or perhaps sent. */
   public static final Failure NO_RESPONSE =
       new Failure(StatusCode.DEADLINE_EXCEEDED, "no response in time", true, null, null, null);
@@ -50,6 +55,12 @@ public record Failure(
           StatusCode.DEADLINE_EXCEEDED,
           "never sent, because the connection had no room for the call in time");
 
+  /** The deadline has passed while a connection that had been silent was checked. */
+  public static final Failure UNCHECKED =
+      rejected(
+          StatusCode.DEADLINE_EXCEEDED,
+          "never sent, because the server has not responded to a ping after a quiet time");
+
   /** The client was closed after the request was sent. */
   public static final Failure CLOSED =
       new Failure(StatusCode.CANCELLED, "the client was closed", true, null, null, null);
@@ -57,6 +68,10 @@ public record Failure(
   /** The caller has cancelled the future of the call, or completed it in another way. */
   public static final Failure ABANDONED =
       new Failure(StatusCode.CANCELLED, "cancelled by the caller", true, null, null, null);
+
+  /** The thread of a blocking call was interrupted. */
+  public static final Failure INTERRUPTED =
+      new Failure(StatusCode.CANCELLED, "interrupted", true, null, null, null);
 
   /** The handler has not run. */
   public static Failure rejected(StatusCode code, String message) {
@@ -119,11 +134,28 @@ public record Failure(
   /** The caller needs the code and the reason more than a detail that cannot be sent. */
   private static byte @Nullable [] encoded(Object detail) {
     try {
-      return CompactCodec.ofDefaults().format((Type) detail.getClass()).encode(detail);
+      return describedValue(CompactCodec.ofDefaults().format((Type) detail.getClass()), detail);
     } catch (RuntimeException e) {
       LOG.error("the detail of an RpcException cannot be sent: {}", detail.getClass(), e);
       return null;
     }
+  }
+
+  /** Details are rare, so each has its description with it. */
+  static <T> byte[] describedValue(Format<T> format, T value) {
+    ByteOutput out = new ByteOutput(128);
+    out.writeArray(format.description());
+    format.write(value, out);
+    if (out.size() > MAX_DETAIL) {
+      throw new CodecException(
+          "the detail has " + out.size() + " bytes, the maximum is " + MAX_DETAIL);
+    }
+    return out.toByteArray();
+  }
+
+  public static <T> @Nullable T readDescribed(Format<T> format, byte[] bytes) {
+    ByteInput in = new ByteInput(bytes, 0, bytes.length);
+    return format.decoderOf(Objects.requireNonNullElse(in.readArray(), new byte[0])).read(in);
   }
 
   /**
@@ -148,6 +180,11 @@ public record Failure(
 
   public boolean isUnexpected() {
     return cause != null && (code == StatusCode.UNKNOWN || code == StatusCode.INTERNAL);
+  }
+
+  /** Returns whether the caller gets only a code, so that the server's log must have the rest. */
+  public boolean hidesItsCause() {
+    return cause != null && !(cause instanceof RpcException own && own.attempts() == 0);
   }
 
   public void write(ByteOutput out) {

@@ -1,19 +1,37 @@
 package io.ashlar.rpc.call;
 
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
-import java.lang.reflect.Type;
+import io.ashlar.rpc.RpcException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * The formats of a method in one codec.
- *
- * @param codec the number of the codec
- * @param parameters the format of the arguments
- * @param result the format of the result, or null if there is none
- */
-public record MethodFormats(
-    int codec, Format<@Nullable Object[]> parameters, @Nullable Format<Object> result) {
+/** The formats of a method in one codec. Thread-safe. */
+public final class MethodFormats {
+  private static final Logger LOG = LoggerFactory.getLogger(MethodFormats.class);
+
+  private final int codec;
+  private final Format<@Nullable Object[]> parameters;
+  private final @Nullable Format<Object> result;
+  private final byte[] parametersDescription;
+  private final byte @Nullable [] resultDescription;
+  private final List<DeclaredException> exceptions;
+
+  private MethodFormats(MethodSignature signature, Codec codec) {
+    this.codec = codec.id();
+    parameters = codec.parameters(signature.parameters());
+    result = signature.hasResult() ? codec.format(signature.result()) : null;
+    parametersDescription = parameters.description();
+    resultDescription = result == null ? null : result.description();
+    exceptions = DeclaredException.of(signature.method(), codec);
+  }
+
   /**
    * Returns the formats of a method.
    *
@@ -21,13 +39,94 @@ public record MethodFormats(
    */
   public static MethodFormats of(MethodSignature signature, Codec codec) {
     try {
-      return new MethodFormats(
-          codec.id(),
-          codec.parameters(signature.parameters().toArray(Type[]::new)),
-          signature.hasResult() ? codec.format(signature.result()) : null);
+      return new MethodFormats(signature, codec);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           signature.name() + " cannot be remote: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the number of the codec. */
+  public int codec() {
+    return codec;
+  }
+
+  public Format<@Nullable Object[]> parameters() {
+    return parameters;
+  }
+
+  /** Returns the format of the result, or null if there is none. */
+  public @Nullable Format<Object> result() {
+    return result;
+  }
+
+  public byte[] parametersDescription() {
+    return parametersDescription;
+  }
+
+  /** Returns the description of the result, or null if there is none. */
+  public byte @Nullable [] resultDescription() {
+    return resultDescription;
+  }
+
+  /** Returns the decoder of the arguments of a client with the given description. */
+  public Decoder<@Nullable Object[]> parametersOf(byte[] description) {
+    return Arrays.equals(description, parametersDescription)
+        ? parameters
+        : parameters.decoderOf(description);
+  }
+
+  /** Returns the decoder of the results of a server with the given description. */
+  public Decoder<Object> resultOf(byte @Nullable [] description) {
+    if (result == null) {
+      return in -> null;
+    }
+    if (description == null) {
+      return in -> {
+        throw new CodecException("the method has no result in the server's version");
+      };
+    }
+    return Arrays.equals(description, resultDescription) ? result : result.decoderOf(description);
+  }
+
+  /** Returns what the caller learns about an exception of the handler. */
+  public Failure failureOf(Throwable thrown, String method) {
+    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    for (DeclaredException declared : exceptions) {
+      if (cause != null && declared.type.isInstance(cause)) {
+        try {
+          return declared.toFailure(cause);
+        } catch (IllegalAccessException | RuntimeException e) {
+          LOG.error("{} cannot send its {}", method, declared.type.getName(), e);
+        }
+      }
+    }
+    return Failure.of(thrown, method);
+  }
+
+  /**
+   * Returns the declared exception that a failure stands for, or else the given exception. That one
+   * becomes the cause, so that guards know that the service works.
+   */
+  public Throwable exceptionOf(Failure failure, RpcException general) {
+    byte[] detail = failure.detail();
+    for (DeclaredException declared : exceptions) {
+      if (detail != null && declared.detailType().equals(failure.detailType())) {
+        try {
+          return withCause(declared.create(detail), general);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+          LOG.warn("cannot create the {} of the server", declared.type.getName(), e);
+        }
+      }
+    }
+    return general;
+  }
+
+  private static Throwable withCause(Throwable thrown, Throwable cause) {
+    try {
+      return thrown.initCause(cause);
+    } catch (IllegalStateException constructorHasSetOne) {
+      return thrown;
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.rpc.call;
 
+import io.ashlar.network.codec.NamedType;
 import io.ashlar.rpc.Idempotent;
-import io.ashlar.rpc.OneWay;
 import io.ashlar.rpc.RpcName;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the names of the service and the method with a slash between them
  * @param method the Java method
- * @param style how the caller gets the result
- * @param parameters the types of the parameters
+ * @param isAsync whether the caller gets a stage instead of waiting
+ * @param parameters the parameters
  * @param result the type of the result, without the stage around it
  */
 public record MethodSignature(
-    String name, Method method, CallStyle style, List<Type> parameters, Type result) {
+    String name, Method method, boolean isAsync, List<NamedType> parameters, Type result) {
   /**
    * Returns the remote methods of an interface. Default and static methods are not among them: they
    * run where they are called.
@@ -83,24 +83,24 @@ public record MethodSignature(
 
   private static MethodSignature of(String service, Method method, TypeArguments types) {
     String name = service + "/" + nameOf(method.getAnnotation(RpcName.class), method.getName());
-    List<Type> parameters =
-        Arrays.stream(method.getGenericParameterTypes()).map(types::resolve).toList();
+    List<NamedType> parameters =
+        Arrays.stream(method.getParameters())
+            .map(each ->
+                new NamedType(
+                    each.isNamePresent() ? each.getName() : null,
+                    types.resolve(each.getParameterizedType()),
+                    each))
+            .toList();
     Class<?> returned = method.getReturnType();
     Type result = types.resolve(method.getGenericReturnType());
-    if (method.isAnnotationPresent(OneWay.class)) {
-      if (returned != void.class) {
-        throw new IllegalArgumentException(name + " is @OneWay and must return void");
-      }
-      return new MethodSignature(name, method, CallStyle.ONE_WAY, parameters, result);
-    }
     if (returned == CompletionStage.class || returned == CompletableFuture.class) {
       Type value =
           result instanceof ParameterizedType stage
               ? stage.getActualTypeArguments()[0]
               : void.class;
-      return new MethodSignature(name, method, CallStyle.ASYNC, parameters, value);
+      return new MethodSignature(name, method, true, parameters, value);
     }
-    return new MethodSignature(name, method, CallStyle.BLOCKING, parameters, result);
+    return new MethodSignature(name, method, false, parameters, result);
   }
 
   public boolean isIdempotent() {

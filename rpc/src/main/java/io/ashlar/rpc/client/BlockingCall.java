@@ -4,11 +4,10 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.call.CallThreads;
 import io.ashlar.rpc.call.Failure;
 import java.util.Arrays;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +31,6 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
       long startNanos,
       long deadlineNanos) {
     super(router, method, message, metadata, startNanos, deadlineNanos);
-  }
-
-  BlockingCall(ClientCall first, TriedEndpoints tried, long startNanos) {
-    super(first, tried, startNanos);
   }
 
   @Override
@@ -62,27 +57,40 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
    * Waits for the end of the call. The caller's own clock decides when its deadline passes,
    * whatever the connection does.
    *
-   * @return the bytes of the result
-   * @throws RpcException if the call fails
+   * @return the result
+   * @throws Throwable an {@link RpcException}, or an exception that the method declares
    */
-  byte[] await() {
+  @Nullable Object await() throws Throwable {
     while (!done) {
       try {
-        CallThreads.await(this);
+        awaitInAnyPool();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        abandon(new Failure(StatusCode.CANCELLED, "interrupted", true, null, null, null));
+        abandon(Failure.INTERRUPTED);
       }
     }
     byte[] bytes = result;
     Failure reason = failure;
     if (bytes != null) {
-      return bytes;
+      return readResult(new ByteInput(bytes, 0, bytes.length));
     }
     if (reason == null) {
       throw new IllegalStateException("the call has ended without a result and without a failure");
     }
-    throw exception(reason, true);
+    throw thrown(reason, true);
+  }
+
+  /**
+   * Lets a {@link ForkJoinPool} of the application replace the thread, unless it is at its limit.
+   */
+  private void awaitInAnyPool() throws InterruptedException {
+    try {
+      ForkJoinPool.managedBlock(this);
+    } catch (RejectedExecutionException e) {
+      while (!done) {
+        boolean unused = block();
+      }
+    }
   }
 
   @Override

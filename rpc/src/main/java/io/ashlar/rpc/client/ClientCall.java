@@ -4,18 +4,20 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.Lease;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.Decoder;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.OutgoingCall;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.CallScope;
-import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.wire.StatusCodes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +95,12 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** The number on the connection, once the call is sent. */
   int stream;
 
+  /** Reads the results of the server that has responded. Set before {@link #succeed}. */
+  private @Nullable Decoder<Object> decoder;
+
+  /** Set by the connection's thread before the call ends with a response. */
+  Metadata responseMetadata = Metadata.empty();
+
   ClientCall(
       Router router,
       RemoteMethod method,
@@ -113,15 +121,15 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   }
 
   /** Creates another attempt of a call, with the same deadline. */
-  ClientCall(ClientCall first, TriedEndpoints tried, long startNanos) {
+  ClientCall(ClientCall first, OutgoingCall intercepted, TriedEndpoints tried, long startNanos) {
     this.router = first.router;
     this.method = first.method;
     this.message = first.message;
     this.length = first.length;
-    this.metadata = first.metadata;
+    this.metadata = intercepted.metadata();
     this.startNanos = startNanos;
     this.deadlineNanos = first.deadlineNanos;
-    this.attempt = tried.nextAttempt();
+    this.attempt = intercepted.attempt();
     this.tried = tried;
     this.parent = first.parent;
   }
@@ -134,11 +142,6 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   final RemoteMethod method() {
     return method;
-  }
-
-  /** Returns whether the caller does not wait for the end. */
-  final boolean isOneWay() {
-    return method.style() == CallStyle.ONE_WAY;
   }
 
   final byte[] message() {
@@ -184,10 +187,15 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     return new RpcException(failure, last, stackTrace);
   }
 
+  /** Returns what the caller gets: an exception that the method declares, or the general one. */
+  final Throwable thrown(Failure failure, boolean stackTrace) {
+    return method.formats().exceptionOf(failure, exception(failure, stackTrace));
+  }
+
   /** Decodes the result, or throws an {@link RpcException} if it is malformed. */
   final @Nullable Object readResult(ByteInput bytes) {
     try {
-      return method.readResult(bytes);
+      return Objects.requireNonNull(decoder).read(bytes);
     } catch (Throwable e) { // also an error thrown by the code of a type
       String reason = "the result cannot be decoded: " + e.getMessage();
       throw exception(new Failure(StatusCode.INTERNAL, reason, true, null, null, e), false);
@@ -253,8 +261,9 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     }
   }
 
-  final void onResult(ByteInput result, long now) {
+  final void onResult(Decoder<Object> results, ByteInput result, long now) {
     if (tryEnd()) {
+      decoder = results;
       closeLease(Outcome.SUCCESS);
       method.stats().add(null, now - startNanos);
       succeed(result);
@@ -263,7 +272,11 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   final void onFailure(Failure failure, long now) {
     if (tryEnd()) {
-      closeLease(StatusCodes.outcomeOf(failure.code()));
+      // A request that makes each handler throw must not get all servers ejected.
+      closeLease(
+          failure.code() == StatusCode.UNKNOWN
+              ? Outcome.NONE
+              : StatusCodes.outcomeOf(failure.code()));
       method.stats().add(failure.code(), now - startNanos);
       fail(failure);
     }

@@ -3,6 +3,7 @@ package io.ashlar.rpc.client;
 import io.ashlar.network.Connection;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.Decoder;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
@@ -15,7 +16,9 @@ import io.ashlar.rpc.wire.StatusCodes;
 import io.ashlar.rpc.wire.StreamTable;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.BitSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +33,9 @@ import org.slf4j.LoggerFactory;
  * the server's GOAWAY names. All others may have been executed, and their callers are told so.
  *
  * <p><b>A connection after a quiet night.</b> Firewalls and suspended machines forget connections
- * silently. A connection from which nothing has come for a while is not trusted with a call: it
- * gets a ping first, and the call waits for the response. Without a response within a second, the
- * connection is given up and the call goes elsewhere.
- *
- * <p><b>One-way calls</b> are answered, too, so that this side knows how many the server executes,
- * and keeps the others back. They have a limit and a line of their own. In a common line, a call
- * would wait for one-way calls, whose handlers may wait for just this call. A one-way call waits as
- * long as the connection lives: no caller misses its response.
+ * silently. So idle connections are pinged. One from which nothing has come for a while all the
+ * same is not trusted with a call: it gets a ping first, and the call waits for the response.
+ * Without a response within a second, the connection is given up and the call goes elsewhere.
  *
  * <p>All fields are confined to the connection's thread.
  */
@@ -56,6 +54,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   private final EndpointLink link;
   private final Dispatcher dispatcher;
   private final MetadataFormat metadataFormat = new MetadataFormat();
+  private final MetadataFormat responseMetadataFormat = new MetadataFormat();
   private final ClientSettings settings;
   private final StreamTable<ClientCall> streams = new StreamTable<>();
 
@@ -64,13 +63,15 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private final DeadlineWheel wheel;
   private final ArrayDeque<ClientCall> waiting = new ArrayDeque<>();
-  private final ArrayDeque<ClientCall> waitingOneWay = new ArrayDeque<>();
-  private final BitSet announced = new BitSet();
+
+  /** The methods that were announced on this connection, by their number. */
+  private final List<@Nullable Announced> announced = new ArrayList<>();
+
+  /** A method, and how to read the results of this connection's server. */
+  private record Announced(RemoteMethod method, Decoder<Object> results) {}
+
   private final long bornNanos;
   private int lastStream;
-
-  /** The number of one-way calls among the streams and the postponed calls. */
-  private int oneWays;
 
   /** The last stream that the server has executed, as far as it has said so. */
   private int lastExecuted = Integer.MAX_VALUE;
@@ -172,7 +173,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       reset("no response to a ping");
       return;
     }
-    if (busy && pingNanos == 0 && now - lastReadNanos >= settings.keepAliveNanos()) {
+    // Beats are half a keep-alive apart, so an idle connection gets a ping at each of them.
+    if (pingNanos == 0 && now - lastReadNanos >= settings.keepAliveNanos() / (busy ? 1 : 4)) {
       ping();
       connection.flush();
     }
@@ -198,30 +200,21 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   @Override
   protected void transmitQueued() {
-    transmitWaiting(waiting);
-    transmitWaiting(waitingOneWay);
+    while (!waiting.isEmpty() && (draining || canTransmit())) {
+      dispatch(waiting.remove());
+    }
     for (ClientCall call = poll(); call != null; call = poll()) {
       if (call.hasEnded()) {
         call.closeLease(Outcome.NONE);
         continue;
       }
-      ArrayDeque<ClientCall> line = waitingOneWay;
-      if (!call.isOneWay()) {
-        line = waiting;
-        wheel.add(call, call.deadlineNanos());
-      }
-      if (draining || (line.isEmpty() && canTransmit(call))) {
+      wheel.add(call, call.deadlineNanos());
+      if (draining || (waiting.isEmpty() && canTransmit())) {
         dispatch(call);
       } else {
         call.hold();
-        line.add(call);
+        waiting.add(call);
       }
-    }
-  }
-
-  private void transmitWaiting(ArrayDeque<ClientCall> line) {
-    while (!line.isEmpty() && (draining || canTransmit(line.element()))) {
-      dispatch(line.remove());
     }
   }
 
@@ -239,9 +232,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   }
 
   /** Returns whether a call can be written now. May begin to check the connection instead. */
-  private boolean canTransmit(ClientCall call) {
+  private boolean canTransmit() {
     Preface server = peer;
-    if (checking || server == null || isFull(call, server)) {
+    if (checking || server == null || streams.size() + countPostponed() >= server.maxCalls()) {
       return false;
     }
     if (streams.size() == 0 && now - lastReadNanos >= settings.keepAliveNanos()) {
@@ -255,13 +248,6 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       return false;
     }
     return connection.isWritable();
-  }
-
-  /** Returns whether the server accepts no further call of this kind until others have ended. */
-  private boolean isFull(ClientCall call, Preface server) {
-    return (call.isOneWay() && server.maxOneWay() > 0)
-        ? oneWays >= server.maxOneWay()
-        : streams.size() + countPostponed() - oneWays >= server.maxCalls();
   }
 
   private void endCheck(long sent) {
@@ -283,9 +269,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   @Override
   protected void transmit(ClientCall call) {
     call.release();
-    boolean oneWay = call.isOneWay();
-    // The time of a one-way call begins with its handler.
-    long left = call.deadlineNanos() - (oneWay ? call.startNanos() : now);
+    long left = call.deadlineNanos() - now;
     if (call.hasEnded() || left <= 0) {
       wheel.remove(call);
       call.closeLease(Outcome.NONE);
@@ -305,7 +289,6 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
     if (isPostponed(call, call.length())) {
       call.hold();
-      oneWays += oneWay ? 1 : 0;
       return;
     }
     RemoteMethod method = call.method();
@@ -319,14 +302,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       flags = FrameLayout.METADATA;
       metadataFormat.write(call.metadata(), out);
     }
-    if (oneWay && (server == null || server.maxOneWay() == 0)) {
-      flags |= FrameLayout.ONE_WAY;
-      call.onResult(new ByteInput(call.message(), 0, 0), now); // there will be no response
-    } else {
-      call.stream = stream;
-      streams.put(stream, call);
-      oneWays += oneWay ? 1 : 0;
-    }
+    call.stream = stream;
+    streams.put(stream, call);
     endFrame(FrameLayout.REQUEST, flags, method.codecId(), stream, call.message(), call.length());
     if (stream == Integer.MAX_VALUE) {
       draining = true; // the numbers are used up
@@ -334,21 +311,32 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
   }
 
-  @Override
-  protected void transmitPostponed(ClientCall call) {
-    oneWays -= call.isOneWay() ? 1 : 0; // counted again when it is sent
-    transmit(call);
-  }
-
   private void announce(RemoteMethod method) {
     int number = method.number();
-    if (!announced.get(number)) {
-      announced.set(number);
+    while (announced.size() <= number) {
+      announced.add(null);
+    }
+    if (announced.get(number) == null) {
+      // A server that describes nothing claims the same types.
+      announced.set(number, new Announced(method, method.formats().resultOf(new byte[0])));
       ByteOutput out = beginFrame();
       out.writeVarint(number);
       out.writeText(method.name());
-      endFrame(FrameLayout.METHOD, 0, 0);
+      out.writeArray(method.formats().parametersDescription());
+      endFrame(FrameLayout.METHOD, 0, method.codecId(), 0);
     }
+  }
+
+  private void onResultType(ByteInput body) throws ProtocolException {
+    long number = body.readVarint();
+    Announced known = number >= 0 && number < announced.size() ? announced.get((int) number) : null;
+    if (known == null) {
+      throw new ProtocolException(
+          "a description of method " + number + ", which was not announced");
+    }
+    announced.set(
+        (int) number,
+        new Announced(known.method, known.method.formats().resultOf(body.readArray())));
   }
 
   @Override
@@ -357,6 +345,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     lastReadNanos = now;
     if (type == FrameLayout.RESPONSE || type == FrameLayout.FAILURE || type == FrameLayout.DATA) {
       onResult(type, flags, stream, body);
+    } else if (type == FrameLayout.RESULT_TYPE) {
+      onResultType(body);
     } else if (type == FrameLayout.PONG) {
       onPong();
     } else if (type == FrameLayout.GOAWAY) {
@@ -375,6 +365,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       return; // the caller has given up meanwhile
     }
     useful = true;
+    if ((flags & FrameLayout.METADATA) != 0) {
+      call.responseMetadata = responseMetadataFormat.read(body);
+    }
     if ((flags & FrameLayout.MORE) != 0 || type == FrameLayout.DATA) {
       ByteOutput partial = partials.get(stream);
       if (partial == null) {
@@ -392,13 +385,13 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       body.reset(partial.array(), 0, partial.size());
     }
     streams.remove(stream);
-    oneWays -= call.isOneWay() ? 1 : 0;
     wheel.remove(call);
     if (type == FrameLayout.FAILURE) {
       boolean maybeExecuted = (flags & FrameLayout.NOT_EXECUTED) == 0;
       call.onFailure(Failure.read(body, maybeExecuted), now);
     } else {
-      call.onResult(body, now);
+      call.onResult(
+          Objects.requireNonNull(announced.get(call.method().number())).results, body, now);
     }
   }
 
@@ -432,7 +425,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     if (!sent) {
       boolean unused = waiting.remove(call);
     }
-    call.onFailure(sent ? Failure.NO_RESPONSE : Failure.NEVER_SENT, now);
+    call.onFailure(
+        sent ? Failure.NO_RESPONSE : checking ? Failure.UNCHECKED : Failure.NEVER_SENT, now);
     connection.flush();
   }
 
@@ -493,8 +487,6 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
         call.onFailure(lost, now);
       }
     }
-    waiting.addAll(waitingOneWay);
-    waitingOneWay.clear();
     for (ClientCall call = waiting.poll(); call != null; call = waiting.poll()) {
       move(call);
     }

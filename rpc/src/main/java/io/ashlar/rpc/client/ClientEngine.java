@@ -2,8 +2,8 @@ package io.ashlar.rpc.client;
 
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.TcpTransportBuilder;
 import io.ashlar.network.Transport;
-import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.hedge.Hedge;
@@ -11,13 +11,12 @@ import io.ashlar.resilience.hedge.HedgeBuilder;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBuilder;
-import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
-import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.CallThreads;
+import io.ashlar.rpc.call.MetadataScope;
 import io.ashlar.rpc.call.MethodSignature;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -26,10 +25,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +37,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClientEngine {
   private final ClientSettings settings;
   private final Transport transport;
-  private final ClientInterceptor[] interceptors;
 
   /** Completes futures; null if the connection's thread does. */
   private final @Nullable Executor callbacks;
 
   private final Dispatcher dispatcher;
   private final FurtherAttempts attempts;
-  private final OneWayRoom oneWayRoom;
   private final Map<Class<?>, Object> proxies = new ConcurrentHashMap<>();
 
   /** Guarded by itself. The index of a method is its number on every connection. */
@@ -58,17 +55,22 @@ public final class ClientEngine {
   public ClientEngine(ClientSettings settings) {
     this.settings = settings;
     String name = "rpc-" + settings.name();
-    this.transport =
-        Objects.requireNonNullElseGet(
-            settings.transport(), () -> TcpTransport.builder().name(name).build());
-    this.interceptors = settings.interceptors().toArray(ClientInterceptor[]::new);
+    TcpTransportBuilder own = TcpTransport.builder().name(name);
+    Optional.ofNullable(settings.tls()).ifPresent(own::tls);
+    this.transport = Objects.requireNonNullElseGet(settings.transport(), own::build);
     this.callbacks =
         settings.nonBlocking()
             ? null
             : Objects.requireNonNullElseGet(settings.executor(), () -> CallThreads.create(name));
-    this.oneWayRoom = new OneWayRoom(transport);
-    this.dispatcher = new Dispatcher(transport, settings);
-    this.attempts = new FurtherAttempts(dispatcher, newRetry(name), newHedge(name));
+    try {
+      Retry retry = newRetry(name);
+      Hedge hedge = newHedge(name);
+      this.dispatcher = new Dispatcher(transport, settings);
+      this.attempts = new FurtherAttempts(dispatcher, retry, hedge, settings.interceptors());
+    } catch (Throwable e) {
+      closeOwned();
+      throw e;
+    }
   }
 
   private Retry newRetry(String name) {
@@ -79,11 +81,7 @@ public final class ClientEngine {
             .ticker(settings.ticker())
             .random(settings.random())
             .scheduler(transport.executor());
-    return settings
-        .retrying()
-        .apply(defaults)
-        .retryIf(failure -> failure instanceof RpcException e && e.isRepeatable())
-        .build();
+    return settings.retrying().apply(defaults).retryIf(FurtherAttempts::isRepeatable).build();
   }
 
   private @Nullable Hedge newHedge(String name) {
@@ -105,8 +103,7 @@ public final class ClientEngine {
     Map<String, RemoteMethod> remote = new HashMap<>();
     synchronized (methods) {
       for (MethodSignature signature : MethodSignature.of(service)) {
-        RemoteMethod method =
-            new RemoteMethod(signature, methods.size(), settings.codec(), callbacks);
+        RemoteMethod method = new RemoteMethod(signature, methods.size(), settings, callbacks);
         methods.add(method);
         listeners.forEach(listener -> listener.accept(method.name(), method.stats()));
         remote.put(signature.name(), method);
@@ -128,94 +125,61 @@ public final class ClientEngine {
 
   /** Makes a call. If it is asynchronous, every failure is one of its future. */
   @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the caller
-  @Nullable Object invoke(RemoteMethod method, @Nullable Object @Nullable [] arguments) {
-    if (method.style() != CallStyle.ASYNC) {
-      return intercept(method, arguments);
+  @Nullable Object invoke(RemoteMethod method, @Nullable Object @Nullable [] arguments)
+      throws Throwable {
+    if (!method.isAsync()) {
+      return call(method, arguments);
     }
     try {
-      return intercept(method, arguments);
+      return call(method, arguments);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private @Nullable Object intercept(RemoteMethod method, @Nullable Object @Nullable [] arguments) {
-    if (interceptors.length == 0) {
-      return call(method, arguments, Metadata.empty());
-    }
-    InterceptedCall intercepted = new InterceptedCall(method.name());
-    try {
-      for (ClientInterceptor interceptor : interceptors) {
-        interceptor.beforeCall(intercepted);
-      }
-      Object result = call(method, arguments, intercepted.metadata());
-      if (result instanceof CompletableFuture<?> future) {
-        intercepted.observe(future);
-      } else {
-        intercepted.end(null);
-      }
-      return result;
-    } catch (Throwable e) {
-      intercepted.end(e);
-      throw e;
-    }
-  }
-
   @SuppressWarnings("FutureReturnValueIgnored") // as above
-  private @Nullable Object call(
-      RemoteMethod method, @Nullable Object @Nullable [] arguments, Metadata own) {
+  private @Nullable Object call(RemoteMethod method, @Nullable Object @Nullable [] arguments)
+      throws Throwable {
     CallScope parent = CallScope.current();
-    Metadata metadata = parent == null ? own : parent.inherit(own);
+    Metadata metadata =
+        parent == null ? MetadataScope.current() : parent.inherit(MetadataScope.current());
     ByteOutput message = method.encode(arguments);
     long start = dispatcher.now();
-    long deadline = start + timeLeftNanos();
-    if (method.style() == CallStyle.ASYNC) {
-      return start(
-          new FutureCall(dispatcher, attempts, method, message, metadata, start, deadline));
-    }
-    if (method.style() == CallStyle.BLOCKING) {
-      return await(new BlockingCall(dispatcher, method, message, metadata, start, deadline));
-    }
-    OneWayCall call =
-        new OneWayCall(dispatcher, oneWayRoom, method, message, metadata, start, deadline);
-    oneWayRoom.enter(call);
-    dispatcher.dispatch(call);
-    return null;
-  }
-
-  /** Returns how long a call that begins now may take. */
-  private long timeLeftNanos() {
     Deadline outer = Deadline.current();
-    return outer == null
-        ? settings.timeoutNanos()
-        : Math.min(settings.timeoutNanos(), outer.leftNanos());
+    long deadline =
+        start + Math.min(method.timeoutNanos(), outer == null ? Long.MAX_VALUE : outer.leftNanos());
+    return method.isAsync()
+        ? start(new FutureCall(dispatcher, attempts, method, message, metadata, start, deadline))
+        : await(new BlockingCall(dispatcher, method, message, metadata, start, deadline));
   }
 
   /** Makes a call and waits for its result. */
-  private @Nullable Object await(BlockingCall call) {
+  private @Nullable Object await(BlockingCall call) throws Throwable {
     if (transport.isTransportThread()) {
       throw new IllegalStateException(
           call.method().name()
               + " would block a transport's thread; use a method that returns a CompletionStage");
     }
-    if (attempts.areHedged(call.method())) {
-      return attempts.awaitHedged(call);
+    if (attempts.makesFirstAttempt(call.method())) {
+      return attempts.await(call, null);
     }
     dispatcher.begin(call);
-    byte[] result;
     try {
-      result = call.await();
+      Object result = call.await();
       attempts.onSuccess();
+      return result;
     } catch (RpcException e) {
-      result = attempts.repeat(call, e);
+      if (!e.isRepeatable()) {
+        throw e;
+      }
+      return attempts.await(call, e);
     }
-    return call.readResult(new ByteInput(result, 0, result.length));
   }
 
   /** Starts an asynchronous call. */
   private CompletableFuture<@Nullable Object> start(FutureCall call) {
-    if (attempts.areHedged(call.method())) {
-      return attempts.hedge(call);
+    if (attempts.makesFirstAttempt(call.method())) {
+      return attempts.run(call, null);
     }
     dispatcher.begin(call);
     return call.future();
@@ -238,11 +202,15 @@ public final class ClientEngine {
     }
     dispatcher.close();
     attempts.close();
+    closeOwned();
+  }
+
+  private void closeOwned() {
     if (settings.transport() == null) {
       transport.close();
     }
-    if (settings.executor() == null && callbacks instanceof ExecutorService service) {
-      service.shutdown();
+    if (settings.executor() == null && callbacks instanceof CallThreads threads) {
+      threads.close();
     }
   }
 

@@ -2,14 +2,17 @@ package io.ashlar.rpc.client;
 
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
+import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.resilience.hedge.HedgeBuilder;
 import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.rpc.ClientInterceptor;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,9 @@ public record ClientSettings(
     EndpointSource source,
     @Nullable Transport transport,
     Codec codec,
-    long timeoutNanos,
+    ToLongFunction<Method> timeoutNanos,
+    boolean failFast,
+    @Nullable Tls tls,
     long keepAliveNanos,
     long maxAgeNanos,
     int maxMessageBytes,

@@ -165,6 +165,9 @@ final class Dispatcher implements ClientCall.Router {
             connection.enqueue(call);
           } else if (closed) {
             dispatch(call);
+          } else if (settings.failFast()
+              && links.values().stream().allMatch(EndpointLink::isDown)) {
+            call.onFailure(notConnected(), now());
           } else if (!call.hasEnded()) {
             waiting.add(call);
             wheel.add(call, call.deadlineNanos());

@@ -77,6 +77,11 @@ final class EndpointLink {
     return ready.get();
   }
 
+  /** Returns whether the last attempt to connect has failed. Called by the control thread. */
+  boolean isDown() {
+    return failures > 0 && ready.get() == null;
+  }
+
   /** Returns the age at which a connection is replaced: 10 % more or less, so that not all are. */
   long maxAgeNanos() {
     return settings.maxAgeNanos() / 1_000 * (1_000 + ageShare);
@@ -195,6 +200,9 @@ final class EndpointLink {
     }
     lastDelay = BACKOFF.nanos(failures, lastDelay, random);
     resting = true;
+    if (settings.failFast()) {
+      dispatcher.admitWaiting();
+    }
     try {
       ScheduledFuture<?> unused =
           control.schedule(

@@ -1,42 +1,57 @@
 package io.ashlar.rpc.client;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.retry.Retry;
+import io.ashlar.rpc.ClientInterceptor;
+import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.Unfinished;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts after the first one.
+ * The one way of a call through its {@link Retry} and its {@link Hedge}.
  *
- * <p>Calls nearly always succeed immediately. So the first attempt is made without the {@link
- * Retry}, which sees a call only when it has failed, and a success costs no more than its payment
- * into the budget. Only hedged calls need their guard from the beginning.
+ * <p>Calls nearly always succeed immediately. So the first attempt is made without the guards,
+ * which see a call only when it has failed, and a success costs no more than its payment into the
+ * budget. Only calls with a hedge or with interceptors begin here, because the guards must then
+ * capture the caller's context.
  */
 final class FurtherAttempts {
+  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private final Dispatcher dispatcher;
   private final Retry retry;
   private final @Nullable Hedge hedge;
+  private final List<ClientInterceptor> interceptors;
+  private final Unfinished<Guarded> guarded = new Unfinished<>(call -> call.response.isDone());
 
-  /** Asynchronous calls with several attempts. */
-  private final Unfinished<Repeated> repeated = new Unfinished<>(call -> call.response.isDone());
+  private record Guarded(ClientCall template, CompletableFuture<@Nullable Object> response) {}
 
-  private record Repeated(ClientCall template, CompletableFuture<@Nullable Object> response) {}
-
-  FurtherAttempts(Dispatcher dispatcher, Retry retry, @Nullable Hedge hedge) {
+  FurtherAttempts(
+      Dispatcher dispatcher,
+      Retry retry,
+      @Nullable Hedge hedge,
+      List<ClientInterceptor> interceptors) {
     this.dispatcher = dispatcher;
     this.retry = retry;
     this.hedge = hedge;
+    this.interceptors = interceptors;
   }
 
   /** Pays into the retry budget. */
@@ -44,70 +59,46 @@ final class FurtherAttempts {
     boolean unused = retry.isFinal(null, null);
   }
 
-  boolean areHedged(RemoteMethod method) {
+  /** Returns whether even the first attempt of a method is made here. */
+  boolean makesFirstAttempt(RemoteMethod method) {
+    return !interceptors.isEmpty() || isHedged(method);
+  }
+
+  private boolean isHedged(RemoteMethod method) {
     return hedge != null && method.isIdempotent();
   }
 
-  /** Repeats a blocking call that has failed, or throws its failure. */
-  byte[] repeat(BlockingCall first, RpcException failure) {
-    if (!failure.isRepeatable() || retry.isFinal(null, failure)) {
-      throw failure;
-    }
-    TriedEndpoints tried = TriedEndpoints.after(first);
-    return deadlineOf(first)
-        .call(() ->
-            retry.<byte[], RuntimeException>retryAfterFirstAttempt(
-                () -> {
-                  BlockingCall next = new BlockingCall(first, tried, dispatcher.now());
-                  dispatcher.begin(next);
-                  return next.await();
-                },
-                retry.startNanos(),
-                null,
-                failure));
-  }
-
-  /** Repeats an asynchronous call that has failed, or fails its future. */
-  void repeat(FutureCall first, RpcException failure, CompletableFuture<@Nullable Object> future) {
-    if (!failure.isRepeatable()) {
-      future.completeExceptionally(failure);
-      return;
-    }
-    settle(
-        future,
-        withRetries(
-            first, TriedEndpoints.after(first), () -> CompletableFuture.failedFuture(failure)));
-  }
-
-  /** Makes a call, and makes it again elsewhere if the response takes long or all attempts fail. */
-  CompletableFuture<@Nullable Object> hedge(ClientCall template) {
-    Hedge present = hedge;
-    if (present == null) {
-      throw new IllegalStateException("the client has no hedge");
-    }
-    TriedEndpoints tried = TriedEndpoints.ofHedge(template);
-    Call<CompletableFuture<@Nullable Object>, RuntimeException> attempt =
-        () -> start(new FutureCall(this, template, tried, dispatcher.now()));
-    return withRetries(template, tried, () -> present.callAsync(Call.cancellable(attempt)));
-  }
-
-  private CompletableFuture<@Nullable Object> withRetries(
-      ClientCall template,
-      TriedEndpoints tried,
-      Call<CompletableFuture<@Nullable Object>, RuntimeException> first) {
+  /**
+   * Makes the attempts of a call. If its future is completed from outside, they end.
+   *
+   * @param failure that of the first attempt, or null if it is still to be made
+   */
+  CompletableFuture<@Nullable Object> run(ClientCall template, @Nullable Throwable failure) {
+    Hedge racing = isHedged(template.method()) ? hedge : null;
+    TriedEndpoints tried =
+        failure == null
+            ? TriedEndpoints.before(template, racing != null)
+            : TriedEndpoints.after(template);
+    AtomicReference<Metadata> metadata = new AtomicReference<>(template.metadata());
     AtomicBoolean isFirst = new AtomicBoolean(true);
-    Call<CompletableFuture<@Nullable Object>, RuntimeException> attempt =
+    Call<CompletionStage<@Nullable Object>, RuntimeException> single =
+        Call.cancellable(() -> start(template, tried, metadata));
+    Call<CompletionStage<@Nullable Object>, RuntimeException> attempt =
         () -> {
-          if (isFirst.getAndSet(false)) {
-            return first.call();
+          if (!isFirst.getAndSet(false)) {
+            tried.endRace();
+          } else if (failure != null) {
+            return failedFuture(failure);
+          } else if (racing != null) {
+            return racing.callAsync(single);
           }
-          tried.endRace();
-          return start(new FutureCall(this, template, tried, dispatcher.now()));
+          return single.call();
         };
     CompletableFuture<@Nullable Object> response =
-        deadlineOf(template).callAsync(() -> retry.callAsync(Call.cancellable(attempt)));
+        Deadline.at(template.deadlineNanos(), dispatcher::now)
+            .callAsync(() -> retry.callAsync(attempt));
     if (!response.isDone()) {
-      repeated.add(new Repeated(template, response));
+      guarded.add(new Guarded(template, response));
       if (dispatcher.isClosed()) {
         close();
       }
@@ -116,60 +107,76 @@ final class FurtherAttempts {
   }
 
   /**
-   * Ends the calls that wait for their next attempt. The timers of a closed transport never fire.
+   * Each attempt begins with the metadata of the one before, which has run in the caller's thread.
    */
-  void close() {
-    Failure closed = Failure.rejected(StatusCode.CANCELLED, "the client is closed");
-    repeated.endAll(
-        call -> call.response.completeExceptionally(call.template.exception(closed, false)));
-  }
-
-  /** Makes a hedged call and waits, by the caller's own clock. */
-  @Nullable Object awaitHedged(BlockingCall template) {
-    CompletableFuture<@Nullable Object> response = hedge(template);
-    Failure failure;
+  private CompletableFuture<@Nullable Object> start(
+      ClientCall template, TriedEndpoints tried, AtomicReference<Metadata> metadata) {
+    InterceptedCall intercepted =
+        new InterceptedCall(
+            template.method(), tried.nextAttempt(), Objects.requireNonNull(metadata.get()));
     try {
-      return response.get(template.deadlineNanos() - dispatcher.now(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RpcException received) {
-        throw received;
-      }
-      failure =
-          new Failure(StatusCode.INTERNAL, "the hedge failed", true, null, null, e.getCause());
-    } catch (TimeoutException e) {
-      failure = Failure.NO_RESPONSE;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      failure = new Failure(StatusCode.CANCELLED, "interrupted", true, null, null, null);
+      interceptors.forEach(interceptor -> interceptor.beforeCall(intercepted));
+    } catch (Throwable e) {
+      intercepted.end(e, Metadata.empty());
+      throw e;
     }
-    response.cancel(true);
-    throw template.exception(failure, true);
-  }
-
-  private CompletableFuture<@Nullable Object> start(FutureCall call) {
+    metadata.set(intercepted.metadata());
+    FutureCall call = new FutureCall(this, template, intercepted, tried, dispatcher.now());
     dispatcher.begin(call);
     return call.future();
   }
 
-  private Deadline deadlineOf(ClientCall call) {
-    return Deadline.at(call.deadlineNanos(), dispatcher::now);
+  /**
+   * Ends the calls that wait for their next attempt. The timers of a closed transport never fire.
+   */
+  void close() {
+    guarded.endAll(call ->
+        call.response.completeExceptionally(call.template.exception(Failure.CLOSED, false)));
   }
 
-  /**
-   * Completes the caller's future with the last outcome. If the caller completes it before, the
-   * attempts end.
-   */
-  private static void settle(
-      CompletableFuture<@Nullable Object> future, CompletableFuture<@Nullable Object> attempts) {
+  /** Makes the attempts of a blocking call and waits, by the caller's own clock. */
+  @Nullable Object await(ClientCall template, @Nullable Throwable failure) throws Throwable {
+    CompletableFuture<@Nullable Object> response = run(template, failure);
+    Failure reason;
+    try {
+      // The last attempt ends at the deadline, and knows best why.
+      Object result = response.get(template.nanosLeft() + GRACE_NANOS, TimeUnit.NANOSECONDS);
+      return ((Supplier<?>) Objects.requireNonNull(result)).get();
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      throw cause instanceof RpcException ? cause.fillInStackTrace() : cause;
+    } catch (TimeoutException e) {
+      reason = Failure.NO_RESPONSE;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      reason = Failure.INTERRUPTED;
+    }
+    response.cancel(true);
+    throw template.exception(reason, true);
+  }
+
+  /** Retries an asynchronous call that has failed, or fails its future. */
+  void retry(FutureCall first, Throwable failure, CompletableFuture<@Nullable Object> future) {
+    if (!isRepeatable(failure)) {
+      future.completeExceptionally(failure);
+      return;
+    }
+    CompletableFuture<@Nullable Object> attempts = run(first, failure);
     CompletableFuture<?> unused =
-        attempts.whenComplete((result, thrown) -> {
-          if (thrown == null) {
-            future.complete(result);
-          } else {
-            boolean wrapped = thrown instanceof CompletionException && thrown.getCause() != null;
-            future.completeExceptionally(wrapped ? thrown.getCause() : thrown);
-          }
-        });
-    CompletableFuture<?> unusedToo = future.whenComplete((result, thrown) -> attempts.cancel(true));
+        attempts.handle((result, thrown) ->
+            thrown == null
+                ? future.complete(result)
+                : future.completeExceptionally(unwrapped(thrown)));
+    CompletableFuture<?> unusedToo = future.handle((result, thrown) -> attempts.cancel(true));
+  }
+
+  private static Throwable unwrapped(Throwable thrown) {
+    return thrown instanceof CompletionException
+        ? Objects.requireNonNullElse(thrown.getCause(), thrown)
+        : thrown;
+  }
+
+  static boolean isRepeatable(Throwable failure) {
+    return failure instanceof RpcException exception && exception.isRepeatable();
   }
 }

@@ -10,15 +10,23 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A call whose caller gets a future. The future is completed by the client's executor, because code
  * that depends on it may block.
+ *
+ * <p>For a blocking method, the future's value is a {@link Supplier}, so that the waiting thread
+ * decodes the result.
  */
 final class FutureCall extends ClientCall implements Runnable {
   private final FurtherAttempts attempts;
   private final Future future = new Future(this);
+
+  /** Null for a first attempt that is made without the guards. */
+  private final @Nullable InterceptedCall intercepted;
+
   private byte @Nullable [] result;
   private @Nullable Failure failure;
 
@@ -32,10 +40,17 @@ final class FutureCall extends ClientCall implements Runnable {
       long deadlineNanos) {
     super(router, method, message, metadata, startNanos, deadlineNanos);
     this.attempts = attempts;
+    this.intercepted = null;
   }
 
-  FutureCall(FurtherAttempts attempts, ClientCall first, TriedEndpoints tried, long startNanos) {
-    super(first, tried, startNanos);
+  FutureCall(
+      FurtherAttempts attempts,
+      ClientCall first,
+      InterceptedCall intercepted,
+      TriedEndpoints tried,
+      long startNanos) {
+    super(first, intercepted, tried, startNanos);
+    this.intercepted = intercepted;
     this.attempts = attempts;
   }
 
@@ -94,29 +109,38 @@ final class FutureCall extends ClientCall implements Runnable {
     if (bytes != null) {
       complete(new ByteInput(bytes, 0, bytes.length));
     } else if (reason != null) {
-      failOrRetry(exception(reason, false));
+      failOrRetry(thrown(reason, !method().isAsync()));
     }
   }
 
   private void complete(ByteInput bytes) {
     @Nullable Object value;
     try {
-      value = readResult(bytes);
+      value = method().isAsync() ? readResult(bytes) : readLater(bytes);
     } catch (RpcException e) {
       failOrRetry(e);
       return;
     }
-    if (tried() == null) {
+    if (intercepted == null) {
       attempts.onSuccess();
+    } else {
+      intercepted.end(null, responseMetadata);
     }
     future.complete(value);
   }
 
+  private Supplier<@Nullable Object> readLater(ByteInput bytes) {
+    int start = bytes.position();
+    byte[] copy = Arrays.copyOfRange(bytes.array(), start, start + bytes.remaining());
+    return () -> readResult(new ByteInput(copy, 0, copy.length));
+  }
+
   /** Retries a first attempt. Later ones report to the retry that has made them. */
-  private void failOrRetry(RpcException exception) {
-    if (tried() == null) {
-      attempts.repeat(this, exception, future);
+  private void failOrRetry(Throwable exception) {
+    if (intercepted == null) {
+      attempts.retry(this, exception, future);
     } else {
+      intercepted.end(exception, responseMetadata);
       future.completeExceptionally(exception);
     }
   }

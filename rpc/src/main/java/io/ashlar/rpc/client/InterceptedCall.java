@@ -2,31 +2,44 @@ package io.ashlar.rpc.client;
 
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.OutgoingCall;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A call on its way through the interceptors of a client. */
+/** An attempt on its way through the interceptors of a client. */
 final class InterceptedCall implements OutgoingCall {
   private static final Logger LOG = LoggerFactory.getLogger(InterceptedCall.class);
 
-  private final String method;
-  private Metadata metadata = Metadata.empty();
-  private List<Consumer<? super @Nullable Throwable>> listeners = List.of();
+  private final RemoteMethod method;
+  private final int attempt;
+  private final List<Consumer<? super @Nullable Throwable>> listeners = new ArrayList<>(0);
+  private Metadata metadata;
+  private volatile Metadata responseMetadata = Metadata.empty();
 
-  InterceptedCall(String method) {
+  InterceptedCall(RemoteMethod method, int attempt, Metadata metadata) {
     this.method = method;
+    this.attempt = attempt;
+    this.metadata = metadata;
   }
 
   @Override
   public String method() {
-    return method;
+    return method.name();
+  }
+
+  @Override
+  public Method javaMethod() {
+    return method.javaMethod();
+  }
+
+  @Override
+  public int attempt() {
+    return attempt;
   }
 
   @Override
@@ -40,32 +53,23 @@ final class InterceptedCall implements OutgoingCall {
   }
 
   @Override
+  public Metadata responseMetadata() {
+    return responseMetadata;
+  }
+
+  @Override
   public void onEnd(Consumer<? super @Nullable Throwable> listener) {
-    if (listeners.isEmpty()) {
-      listeners = new ArrayList<>();
-    }
-    listeners.add(listener);
+    listeners.add(Objects.requireNonNull(listener, "listener"));
   }
 
-  void observe(CompletableFuture<?> future) {
-    if (!listeners.isEmpty()) {
-      CompletableFuture<?> unused = future.whenComplete((result, failure) -> end(failure));
-    }
-  }
-
-  /** Notifies the listeners, once. Their own failures must not become that of the call. */
-  void end(@Nullable Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    List<Consumer<? super @Nullable Throwable>> ending = listeners;
-    listeners = List.of();
-    for (Consumer<? super @Nullable Throwable> listener : ending) {
+  /** Notifies the listeners. Their own failures must not become that of the call. */
+  void end(@Nullable Throwable failure, Metadata received) {
+    responseMetadata = received;
+    for (Consumer<? super @Nullable Throwable> listener : listeners) {
       try {
-        listener.accept(cause);
+        listener.accept(failure);
       } catch (Throwable e) {
-        LOG.error("an interceptor's listener failed at the end of {}", method, e);
+        LOG.error("an interceptor's listener failed at the end of {}", method(), e);
       }
     }
   }

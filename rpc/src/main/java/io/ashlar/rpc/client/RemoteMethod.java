@@ -1,13 +1,10 @@
 package io.ashlar.rpc.client;
 
-import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.network.codec.Codec;
-import io.ashlar.network.codec.Format;
 import io.ashlar.rpc.call.CallStats;
-import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
+import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -19,26 +16,44 @@ final class RemoteMethod {
   private final MethodSignature signature;
   private final boolean idempotent;
   private final int number;
+  private final long timeoutNanos;
   private final MethodFormats formats;
   private final CallStats stats = new CallStats();
 
   /** The size of a recent request. Most requests of a method have similar sizes. */
   private int expectedSize = 32;
 
-  RemoteMethod(MethodSignature signature, int number, Codec codec, @Nullable Executor callbacks) {
-    this.callbacks = callbacks;
+  RemoteMethod(
+      MethodSignature signature,
+      int number,
+      ClientSettings settings,
+      @Nullable Executor callbacks) {
+    this.timeoutNanos = settings.timeoutNanos().applyAsLong(signature.method());
+    this.callbacks = signature.isAsync() ? callbacks : null;
     this.signature = signature;
     this.idempotent = signature.isIdempotent();
     this.number = number;
-    this.formats = MethodFormats.of(signature, codec);
+    this.formats = MethodFormats.of(signature, settings.codec());
   }
 
   String name() {
     return signature.name();
   }
 
-  CallStyle style() {
-    return signature.style();
+  Method javaMethod() {
+    return signature.method();
+  }
+
+  boolean isAsync() {
+    return signature.isAsync();
+  }
+
+  long timeoutNanos() {
+    return timeoutNanos;
+  }
+
+  MethodFormats formats() {
+    return formats;
   }
 
   boolean isIdempotent() {
@@ -68,10 +83,5 @@ final class RemoteMethod {
     formats.parameters().write(arguments == null ? NO_ARGUMENTS : arguments, message);
     expectedSize = message.size();
     return message;
-  }
-
-  @Nullable Object readResult(ByteInput bytes) {
-    Format<Object> result = formats.result();
-    return result == null ? null : result.read(bytes);
   }
 }

@@ -27,9 +27,13 @@ final class TriedEndpoints {
     return tried;
   }
 
-  /** Returns an empty set for attempts that overlap: a slow server must not get the second one. */
-  static TriedEndpoints ofHedge(ClientCall template) {
-    return new TriedEndpoints(template.startNanos(), 0, true);
+  /**
+   * Returns an empty set.
+   *
+   * @param racing whether attempts overlap, so that a slow server must not get the second one
+   */
+  static TriedEndpoints before(ClientCall template, boolean racing) {
+    return new TriedEndpoints(template.startNanos(), 0, racing);
   }
 
   /** Returns when the first attempt began. */

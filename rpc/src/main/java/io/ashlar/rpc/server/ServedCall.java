@@ -3,6 +3,7 @@ package io.ashlar.rpc.server;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
@@ -12,13 +13,14 @@ import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.ServerInterceptor;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.CallScope;
-import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.Unfinished;
 import io.ashlar.rpc.wire.FrameLayout;
+import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.security.Principal;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class ServedCall extends CallScope
     implements Runnable, Call<@Nullable Object, Exception> {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
+  private static final int ALWAYS_LOGGED = 16;
   private static final Response NOTHING = new Response(FrameLayout.RESPONSE, 0, new byte[0], 0);
 
   /** The bytes for the caller. */
@@ -54,11 +57,8 @@ public final class ServedCall extends CallScope
   private final Metadata metadata;
   private final long startNanos;
 
-  /** Whether the client wants no response. */
-  private final boolean silent;
-
-  /** Set again when a one-way call begins. */
-  private long deadlineNanos;
+  private final long deadlineNanos;
+  private final Decoder<@Nullable Object[]> parameters;
 
   /** The call's number on the connection. */
   public final int stream;
@@ -67,7 +67,15 @@ public final class ServedCall extends CallScope
   private int loadBefore = -1;
 
   /** The arguments as they have come, unless they are decoded already. */
-  private byte @Nullable [] request;
+  private @Nullable ByteInput request;
+
+  /** What the request adds to the server's count of bytes. */
+  private int heldBytes;
+
+  /** Why the arguments could not be decoded, or null. */
+  private volatile @Nullable CodecException malformed;
+
+  private volatile Metadata responseMetadata = Metadata.empty();
 
   private @Nullable Object @Nullable [] arguments;
 
@@ -79,8 +87,8 @@ public final class ServedCall extends CallScope
   /** Whether the connection's thread has written the response while the handler returned. */
   private boolean answered;
 
-  /** The handler's future, if it has returned one that is not done. */
-  private volatile @Nullable CompletionStage<?> pending;
+  /** Follows the handler's stage, if that is not done. Cancelling it ends only this call. */
+  private volatile @Nullable CompletableFuture<@Nullable Object> pending;
 
   /** Guarded by this object. */
   private @Nullable Unfinished<Child> children;
@@ -95,11 +103,11 @@ public final class ServedCall extends CallScope
       ServerConnection connection,
       ServedMethod method,
       MethodFormats formats,
+      Decoder<@Nullable Object[]> parameters,
       int stream,
       Metadata metadata,
       long startNanos,
-      long deadlineNanos,
-      boolean silent) {
+      long deadlineNanos) {
     this.connection = connection;
     this.server = connection.server();
     this.ticker = server.ticker();
@@ -109,49 +117,39 @@ public final class ServedCall extends CallScope
     this.metadata = metadata;
     this.startNanos = startNanos;
     this.deadlineNanos = deadlineNanos;
-    this.silent = silent;
-  }
-
-  boolean isOneWay() {
-    return method.style() == CallStyle.ONE_WAY;
+    this.parameters = parameters;
   }
 
   /** The request is complete: from now on, the call is a part of the server's load. */
   public void begin() {
     loadBefore = server.begin();
-    if (isOneWay()) {
-      server.beginOneWay();
-    }
   }
 
   /**
-   * Decodes the arguments in place. Returns false if they are malformed; the call has ended then.
+   * Counts the request's bytes. Returns false if the server has too many; the call has ended then.
    */
-  boolean decode(ByteInput in) {
-    try {
-      arguments = formats.parameters().read(in);
-      return true;
-    } catch (CodecException e) {
-      reject(
-          Failure.rejected(
-              StatusCode.INVALID_ARGUMENT, "the arguments are malformed: " + e.getMessage()));
-    } catch (Throwable failure) { // thrown by the code of a type
-      fail(failure);
+  boolean tryHold(int bytes) {
+    if (!server.tryHold(bytes)) {
+      rejectOverload("the running calls have reached maxRequestBytes of the server");
+      return false;
     }
-    return false;
+    heldBytes = bytes;
+    return true;
   }
 
-  /** Keeps the arguments, which the handler's thread will decode. */
-  void setRequest(byte[] bytes) {
+  /** Keeps the arguments, which are decoded after the interceptors have admitted the call. */
+  void setRequest(ByteInput bytes) {
     request = bytes;
   }
 
   /** Executes the call in another thread. */
   void runIn(Executor executor) {
+    server.beginHandler();
     try {
       executor.execute(this);
     } catch (RejectedExecutionException e) {
       rejectOverload("the server has no thread for the call");
+      server.endHandler();
     }
   }
 
@@ -184,31 +182,23 @@ public final class ServedCall extends CallScope
 
   @Override
   public void run() {
-    run(ticker.getAsLong());
+    try {
+      run(ticker.getAsLong());
+    } finally {
+      server.endHandler();
+    }
   }
 
-  /**
-   * Executes the call in the calling thread, which knows the time. A one-way call is never late,
-   * because no caller waits: its handler has the whole time from now on.
-   */
+  /** Executes the call in the calling thread, which knows the time. */
   void run(long now) {
-    if (isOneWay()) {
-      deadlineNanos += now - startNanos;
-    } else if (cancelled || deadlineNanos - now <= 0) {
+    if (cancelled || deadlineNanos - now <= 0) {
       reject(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, "the deadline passed before the call"));
       return;
-    }
-    byte[] bytes = request;
-    if (bytes != null) {
-      request = null;
-      if (!decode(new ByteInput(bytes, 0, bytes.length))) {
-        return;
-      }
     }
     CallScope outer = enter();
     try {
       Object result = Deadline.at(deadlineNanos, ticker).call(this);
-      if (method.style() == CallStyle.ASYNC) {
+      if (method.isAsync()) {
         await(result);
       } else {
         succeed(result);
@@ -236,11 +226,17 @@ public final class ServedCall extends CallScope
   }
 
   private @Nullable Object execute() throws Exception {
-    @Nullable Object[] values = arguments;
-    if (values == null) {
-      throw new IllegalStateException("the arguments are not decoded");
+    ByteInput bytes = request;
+    if (bytes != null) {
+      request = null;
+      try {
+        arguments = parameters.read(bytes);
+      } catch (CodecException e) {
+        malformed = e;
+        throw e;
+      }
     }
-    return method.invoke(values);
+    return method.invoke(Objects.requireNonNull(arguments, "the arguments are malformed"));
   }
 
   private void await(@Nullable Object result) {
@@ -249,9 +245,13 @@ public final class ServedCall extends CallScope
         && !future.isCompletedExceptionally()) {
       succeed(future.join());
     } else if (result instanceof CompletionStage<?> stage) {
-      pending = stage;
+      CompletableFuture<@Nullable Object> own = new CompletableFuture<>();
+      pending = own;
+      CompletionStage<?> unusedToo =
+          stage.handle((value, failure) ->
+              failure == null ? own.complete(value) : own.completeExceptionally(failure));
       CompletionStage<?> unused =
-          stage.whenComplete((value, failure) -> {
+          own.whenComplete((value, failure) -> {
             if (failure == null) {
               succeed(value);
             } else {
@@ -268,9 +268,11 @@ public final class ServedCall extends CallScope
 
   private void succeed(@Nullable Object value) {
     Format<Object> format = formats.result();
-    if (format != null && !isOneWay()) {
+    if (format != null) {
       try {
-        if (!cancelled && connection.respondNow(this, formats.codec(), format, value)) {
+        if (!cancelled
+            && responseMetadata.asMap().isEmpty()
+            && connection.respondNow(this, formats.codec(), format, value)) {
           answered = true;
           record(null);
           return;
@@ -292,9 +294,23 @@ public final class ServedCall extends CallScope
   }
 
   private void fail(Throwable thrown) {
-    Failure failure = Failure.of(thrown, method.name());
+    CodecException problem = malformed;
+    if (problem != null) {
+      reject(
+          Failure.rejected(
+              StatusCode.INVALID_ARGUMENT, "the arguments are malformed: " + problem.getMessage()));
+      return;
+    }
+    Failure failure = formats.failureOf(thrown, method.name());
     if (failure.isUnexpected() && !cancelled) {
       LOG.error("{} failed", method.name(), thrown);
+    } else if (failure.hidesItsCause() && !isCancelled()) {
+      // Under overload, these come in large numbers.
+      long count = method.stats().count(failure.code()) + 1;
+      if (count <= ALWAYS_LOGGED || Long.bitCount(count) == 1) {
+        LOG.warn(
+            "{} failed with {}, {} times so far", method.name(), failure.code(), count, thrown);
+      }
     }
     setFailure(failure, 0);
     end(failure.code());
@@ -325,17 +341,25 @@ public final class ServedCall extends CallScope
     if (end != null) {
       end.complete(null);
     }
-    if (isOneWay()) {
-      server.endOneWay();
+    request = null;
+    arguments = null;
+    if (heldBytes > 0) {
+      server.release(heldBytes);
     }
   }
 
   /** Writes the response, unless the caller has left. Called by the connection's thread. */
   void transmit() {
-    if (!cancelled && !silent) {
+    if (!cancelled) {
       int codec = response.type == FrameLayout.RESPONSE ? formats.codec() : 0;
       connection.respond(
-          response.type, response.flags, codec, stream, response.bytes, response.length);
+          response.type,
+          response.flags,
+          codec,
+          stream,
+          responseMetadata,
+          response.bytes,
+          response.length);
     }
   }
 
@@ -349,14 +373,8 @@ public final class ServedCall extends CallScope
     return response.length;
   }
 
-  /**
-   * The caller no longer waits: neither need the calls that the handler has made. The caller of a
-   * one-way method never waits, so its call goes on.
-   */
+  /** The caller no longer waits: neither need the calls that the handler has made. */
   public void cancel() {
-    if (isOneWay()) {
-      return;
-    }
     Unfinished<Child> abandoned;
     synchronized (this) {
       cancelled = true;
@@ -370,7 +388,8 @@ public final class ServedCall extends CallScope
   }
 
   private void cancelPending() {
-    if (pending instanceof CompletableFuture<?> future) {
+    CompletableFuture<?> future = pending;
+    if (future != null) {
       future.cancel(true);
     }
   }
@@ -425,6 +444,37 @@ public final class ServedCall extends CallScope
   @Override
   public String method() {
     return method.name();
+  }
+
+  @Override
+  public Method javaMethod() {
+    return method.javaMethod();
+  }
+
+  @Override
+  public void setResponseMetadata(Metadata newMetadata) {
+    responseMetadata = Objects.requireNonNull(newMetadata, "metadata");
+  }
+
+  @Override
+  public void onCancel(Runnable action) {
+    Objects.requireNonNull(action, "action");
+    addChild(
+        new Child() {
+          @Override
+          public boolean hasEnded() {
+            return false;
+          }
+
+          @Override
+          public void abandon(Failure failure) {
+            try {
+              action.run();
+            } catch (Throwable e) {
+              LOG.error("an action of {} failed after its cancellation", method.name(), e);
+            }
+          }
+        });
   }
 
   @Override

@@ -2,24 +2,30 @@ package io.ashlar.rpc.server;
 
 import io.ashlar.network.codec.Codec;
 import io.ashlar.rpc.call.CallStats;
-import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A method of a service as its server executes it. Thread-safe. */
 public final class ServedMethod {
   private final String name;
-  private final CallStyle style;
+  private final boolean isAsync;
   private final Method method;
   private final Object handler;
 
   /** By the number of the codec. */
   private final @Nullable MethodFormats[] formats;
+
+  /** Why the method is not offered in some codecs of the server. */
+  private final Map<Integer, IllegalArgumentException> problems = new HashMap<>();
 
   private final CallStats stats = new CallStats();
 
@@ -28,13 +34,20 @@ public final class ServedMethod {
 
   public ServedMethod(MethodSignature signature, Object handler, List<Codec> codecs) {
     this.name = signature.name();
-    this.style = signature.style();
+    this.isAsync = signature.isAsync();
     this.method = signature.method();
     this.handler = handler;
     int most = codecs.stream().mapToInt(Codec::id).max().orElse(0);
     this.formats = new @Nullable MethodFormats[most + 1];
     for (Codec codec : codecs) {
-      formats[codec.id()] = MethodFormats.of(signature, codec);
+      try {
+        formats[codec.id()] = MethodFormats.of(signature, codec);
+      } catch (IllegalArgumentException e) {
+        problems.put(codec.id(), e);
+      }
+    }
+    if (Arrays.stream(formats).allMatch(Objects::isNull)) {
+      throw problems.values().iterator().next();
     }
     try {
       method.setAccessible(true);
@@ -49,8 +62,12 @@ public final class ServedMethod {
     return name;
   }
 
-  CallStyle style() {
-    return style;
+  boolean isAsync() {
+    return isAsync;
+  }
+
+  Method javaMethod() {
+    return method;
   }
 
   CallStats stats() {
@@ -76,5 +93,14 @@ public final class ServedMethod {
       }
       throw e;
     }
+  }
+
+  /** Returns why there are no formats in a codec. */
+  String problemOf(int codec) {
+    IllegalArgumentException problem = problems.get(codec);
+    return "codec="
+        + codec
+        + " is not accepted"
+        + (problem == null ? "" : ": " + problem.getMessage());
   }
 }

@@ -4,11 +4,11 @@ import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.Connection;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.wire.FrameLayout;
@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A call counts against the limit of the connection until its handler has ended, also if the
  * caller has cancelled it long before. Otherwise a client could start handlers without limit by
- * cancelling each call at once (CVE-2023-44487, "rapid reset"). One-way calls have such a limit for
- * themselves, because their handlers may wait for other calls of the same connection.
+ * cancelling each call at once (CVE-2023-44487, "rapid reset").
  *
  * <p>While the responses are not taken, no further requests are read. After a minute without any
  * progress, the connection is reset: up to a thousand long responses would otherwise wait in memory
@@ -44,6 +43,12 @@ final class ServerConnection extends FramedConnection<ServedCall> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
   private static final long HANDSHAKE_SECONDS = 5;
   private static final int MAX_METHODS = 1 << 12;
+
+  /** Bounds the memory for the decoders of other versions. */
+  private static final int MAX_FOREIGN_BYTES = 1 << 20;
+
+  /** Smaller requests are bounded by their number, and are not counted in bytes. */
+  private static final int SMALL_REQUEST = 256;
 
   /** So much of an unknown name is kept for the response to its calls. */
   private static final int MAX_NAME = 256;
@@ -58,7 +63,15 @@ final class ServerConnection extends FramedConnection<ServedCall> {
 
   private final ServerEngine server;
   private final StreamTable<ServedCall> calls = new StreamTable<>();
-  private @Nullable ServedMethod[] methods = new @Nullable ServedMethod[16];
+  private @Nullable Announced[] methods = new @Nullable Announced[16];
+
+  /**
+   * A method as the client has announced it.
+   *
+   * @param codec that of its description, or 0 if it has sent none and so claims the same types
+   */
+  private record Announced(
+      ServedMethod method, int codec, @Nullable Decoder<@Nullable Object[]> parameters) {}
 
   /** The names that were announced and that no service has. */
   private final StreamTable<String> unknown = new StreamTable<>();
@@ -69,12 +82,12 @@ final class ServerConnection extends FramedConnection<ServedCall> {
   private @Nullable ScheduledFuture<?> handshake;
   private @Nullable Principal principal;
   private final MetadataFormat metadataFormat = new MetadataFormat();
+  private final MetadataFormat responseMetadataFormat = new MetadataFormat();
   private int lastStream;
   private int running;
-  private int runningOneWay;
 
-  /** One-way calls that were rejected without a response, so the log is the only trace. */
-  private int dropped;
+  /** The size of the descriptions that differ from those of this server. */
+  private int foreignBytes;
 
   private int pings;
   private long pingsSince;
@@ -158,13 +171,13 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     switch (type) {
       case FrameLayout.REQUEST -> onRequest(flags, codec, stream, body);
       case FrameLayout.DATA -> onData(flags, stream, body);
-      case FrameLayout.METHOD -> onMethod(body);
+      case FrameLayout.METHOD -> onMethod(codec, body);
       case FrameLayout.CANCEL -> onCancel(stream);
       default -> onCommonFrame(type, flags, body);
     }
   }
 
-  private void onMethod(ByteInput body) throws ProtocolException {
+  private void onMethod(int codec, ByteInput body) throws ProtocolException {
     long number = body.readVarint();
     String name = body.readText();
     if (number < 0 || number >= MAX_METHODS || name == null) {
@@ -175,11 +188,33 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       methods = Arrays.copyOf(methods, Math.max(2 * methods.length, index + 1));
     }
     ServedMethod method = server.method(name);
-    methods[index] = method;
+    byte[] description = body.remaining() > 0 ? body.readArray() : null;
+    methods[index] = method == null ? null : announce(index, method, codec, description);
     if (method == null) {
       unknown.remove(index);
       unknown.put(index, name.length() > MAX_NAME ? name.substring(0, MAX_NAME) : name);
     }
+  }
+
+  /** Resolves the client's parameters, and describes the result in return. */
+  private Announced announce(
+      int number, ServedMethod method, int codec, byte @Nullable [] description)
+      throws ProtocolException {
+    MethodFormats formats = method.formats(codec);
+    if (description == null || formats == null) {
+      return new Announced(method, 0, null);
+    }
+    foreignBytes +=
+        Arrays.equals(description, formats.parametersDescription()) ? 0 : description.length;
+    if (foreignBytes > MAX_FOREIGN_BYTES) {
+      throw new ProtocolException("more than " + MAX_FOREIGN_BYTES + " bytes describe other types");
+    }
+    Announced announced = new Announced(method, codec, formats.parametersOf(description));
+    ByteOutput out = beginFrame();
+    out.writeVarint(number);
+    out.writeArray(formats.resultDescription());
+    endFrame(FrameLayout.RESULT_TYPE, FrameLayout.IGNORABLE, codec, 0);
+    return announced;
   }
 
   private void onRequest(int flags, int codec, int stream, ByteInput body)
@@ -193,27 +228,42 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     long left = micros <= 0 ? 0 : Math.min(micros, Long.MAX_VALUE / 4_000) * 1_000;
     Metadata metadata =
         (flags & FrameLayout.METADATA) != 0 ? metadataFormat.read(body) : Metadata.empty();
-    ServedMethod method = number >= 0 && number < methods.length ? methods[number] : null;
-    MethodFormats formats = method == null ? null : method.formats(codec);
-    if (method == null || formats == null) {
+    Announced announced = number >= 0 && number < methods.length ? methods[number] : null;
+    MethodFormats formats = announced == null ? null : announced.method.formats(codec);
+    if (announced == null || formats == null) {
       String reason =
-          method == null
+          announced == null
               ? "no service has method " + number + ", " + unknown.get(number)
-              : "codec=" + codec + " is not accepted";
-      reject(flags, stream, Failure.rejected(StatusCode.UNIMPLEMENTED, reason));
+              : announced.method.problemOf(codec);
+      reject(stream, StatusCode.UNIMPLEMENTED, reason);
       return;
     }
-    boolean oneWay = method.style() == CallStyle.ONE_WAY;
-    int present = oneWay ? runningOneWay : running;
-    if (present >= own.maxCalls()) {
-      String reason = present + " calls of this connection are running already";
-      reject(flags, stream, Failure.rejected(StatusCode.RESOURCE_EXHAUSTED, reason));
+    if ((flags & FrameLayout.METADATA) != 0
+        && metadataFormat.lastSize() > server.maxMetadataBytes()) {
+      reject(
+          stream,
+          StatusCode.OUT_OF_RANGE,
+          "the metadata have "
+              + metadataFormat.lastSize()
+              + " bytes, maxMetadataBytes of the server is "
+              + server.maxMetadataBytes());
       return;
     }
-    boolean silent = oneWay && (flags & FrameLayout.ONE_WAY) != 0;
+    if (running >= own.maxCalls()) {
+      reject(
+          stream,
+          StatusCode.RESOURCE_EXHAUSTED,
+          running + " calls of this connection are running already");
+      return;
+    }
+    Decoder<@Nullable Object[]> parameters =
+        announced.parameters != null && announced.codec == codec
+            ? announced.parameters
+            : formats.parameters();
     ServedCall call =
-        new ServedCall(this, method, formats, stream, metadata, now, now + left, silent);
-    count(call, 1);
+        new ServedCall(
+            this, announced.method, formats, parameters, stream, metadata, now, now + left);
+    running++;
     if ((flags & FrameLayout.MORE) != 0) {
       if (partials.size() >= MAX_LONG) {
         throw new ProtocolException("more than " + MAX_LONG + " long messages at a time");
@@ -224,15 +274,6 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       calls.put(stream, call);
     } else {
       execute(call, body);
-    }
-  }
-
-  /** Changes the number of running calls. */
-  private void count(ServedCall call, int change) {
-    if (call.isOneWay()) {
-      runningOneWay += change;
-    } else {
-      running += change;
     }
   }
 
@@ -257,18 +298,20 @@ final class ServerConnection extends FramedConnection<ServedCall> {
 
   private void execute(ServedCall call, ByteInput body) {
     call.begin();
+    if (body.remaining() > SMALL_REQUEST && !call.tryHold(body.remaining())) {
+      return;
+    }
     LoadShedder shedder = server.shedder();
     if (server.isNonBlocking() && shedder == null) {
-      if (call.decode(body)) {
-        call.run(now);
-      }
+      // An interceptor may keep the call beyond the life of the buffer.
+      call.setRequest(server.interceptors().length == 0 ? body : copyOf(body));
+      call.run(now);
       if (!call.isAnswered()) {
         calls.put(call.stream, call); // until then it can be cancelled
       }
       return;
     }
-    int start = body.position();
-    call.setRequest(Arrays.copyOfRange(body.array(), start, start + body.remaining()));
+    call.setRequest(copyOf(body));
     calls.put(call.stream, call);
     if (shedder == null) {
       call.runIn(server.executor());
@@ -277,21 +320,15 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     }
   }
 
-  private void reject(int flags, int stream, Failure failure) {
-    if ((flags & FrameLayout.ONE_WAY) == 0) {
-      ByteOutput out = beginFrame();
-      failure.write(out);
-      endFrame(FrameLayout.FAILURE, FrameLayout.NOT_EXECUTED, stream);
-      return;
-    }
-    dropped++;
-    if ((dropped & (dropped - 1)) == 0) {
-      LOG.warn(
-          "{} one-way calls of {} were dropped: {}",
-          dropped,
-          connection.remoteAddress(),
-          failure.message());
-    }
+  private static ByteInput copyOf(ByteInput body) {
+    int start = body.position();
+    return new ByteInput(
+        Arrays.copyOfRange(body.array(), start, start + body.remaining()), 0, body.remaining());
+  }
+
+  private void reject(int stream, StatusCode code, String reason) {
+    Failure.rejected(code, reason).write(beginFrame());
+    endFrame(FrameLayout.FAILURE, FrameLayout.NOT_EXECUTED, stream);
   }
 
   private void onCancel(int stream) {
@@ -302,7 +339,7 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       call.cancel();
       if (unfinished) {
         calls.remove(stream);
-        count(call, -1);
+        running--;
       }
     }
   }
@@ -333,7 +370,7 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       if (call == null) {
         break;
       }
-      count(call, -1);
+      running--;
       calls.remove(call.stream);
       transmit(call);
     }
@@ -412,9 +449,15 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     return true;
   }
 
-  void respond(int type, int flags, int codec, int stream, byte[] message, int length) {
-    beginFrame();
-    endFrame(type, flags, codec, stream, message, length);
+  void respond(
+      int type, int flags, int codec, int stream, Metadata metadata, byte[] message, int length) {
+    ByteOutput out = beginFrame();
+    boolean hasMetadata = !metadata.asMap().isEmpty();
+    if (hasMetadata) {
+      responseMetadataFormat.write(metadata, out);
+    }
+    endFrame(
+        type, flags | (hasMetadata ? FrameLayout.METADATA : 0), codec, stream, message, length);
   }
 
   /** Asks the client to make its further calls elsewhere. It closes the connection at the end. */
@@ -451,7 +494,7 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       call.cancel();
     }
     for (ServedCall call = poll(); call != null; call = poll()) {
-      count(call, -1);
+      running--;
     }
   }
 

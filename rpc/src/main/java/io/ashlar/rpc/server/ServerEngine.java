@@ -3,32 +3,35 @@ package io.ashlar.rpc.server;
 import io.ashlar.loadbalancer.policy.LoadMeter;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.Addresses;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.HandlerFactory;
 import io.ashlar.network.Listener;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.TcpTransportBuilder;
 import io.ashlar.network.Transport;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.ServerInterceptor;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
-import io.ashlar.rpc.call.CallStyle;
 import io.ashlar.rpc.call.CallThreads;
 import io.ashlar.rpc.wire.Preface;
 import java.net.InetSocketAddress;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -62,8 +65,14 @@ public final class ServerEngine {
   /** In the order in which they came; guarded by itself. */
   private final Set<ServerConnection> connections = new LinkedHashSet<>();
 
-  /** The one-way calls that are being executed. Their clients may have left. */
-  private final AtomicInteger oneWayCalls = new AtomicInteger();
+  /** The handlers that have a thread of the executor, or wait for one. */
+  private final AtomicInteger handlers = new AtomicInteger();
+
+  /** The size of the requests whose calls have not ended. */
+  private final AtomicLong requestBytes = new AtomicLong();
+
+  private final long maxRequestBytes;
+  private final int maxMetadataBytes;
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -76,9 +85,11 @@ public final class ServerEngine {
   public ServerEngine(ServerSettings settings) {
     this.methods = settings.methods();
     this.ownsTransport = settings.transport() == null;
-    this.transport =
-        Objects.requireNonNullElseGet(
-            settings.transport(), () -> TcpTransport.builder().name("rpc-server").build());
+    TcpTransportBuilder own = TcpTransport.builder().name("rpc-server");
+    Optional.ofNullable(settings.tls()).ifPresent(own::tls);
+    this.transport = Objects.requireNonNullElseGet(settings.transport(), own::build);
+    this.maxRequestBytes = settings.maxRequestBytes();
+    this.maxMetadataBytes = settings.maxMetadataBytes();
     this.nonBlocking = settings.nonBlocking();
     this.shedder = settings.shedder();
     this.ownsExecutor = settings.executor() == null && !nonBlocking;
@@ -91,17 +102,15 @@ public final class ServerEngine {
     this.health = settings.health();
     this.ticker = settings.ticker();
     this.meter = new LoadMeter(ticker);
-    this.preface = prefaceOf(settings, methods.values());
+    this.preface = Preface.of(settings.maxMessageBytes(), settings.maxCalls());
     this.drainNanos = settings.drainTime().toNanos();
     try {
-      this.listener =
-          transport.listen(
-              settings.listenAddress(), connection -> new ServerConnection(this, connection));
+      this.listener = transport.listen(settings.listenAddress(), new Connections());
     } catch (RuntimeException e) {
       closeOwned();
       throw e;
     }
-    if (ownsTransport) {
+    if (transport instanceof TcpTransport) {
       Thread guard =
           new Thread(this::awaitDrained, "rpc-server-" + listener.address().getPort() + "-open");
       guard.setDaemon(false);
@@ -109,12 +118,16 @@ public final class ServerEngine {
     }
   }
 
-  /** Only a server with one-way methods has a limit for them. */
-  private static Preface prefaceOf(ServerSettings settings, Collection<ServedMethod> methods) {
-    Preface limits = Preface.of(settings.maxMessageBytes(), settings.maxCalls());
-    return methods.stream().anyMatch(method -> method.style() == CallStyle.ONE_WAY)
-        ? limits.withOneWay(settings.maxCalls())
-        : limits;
+  private final class Connections implements HandlerFactory {
+    @Override
+    public ConnectionHandler create(Connection connection) {
+      return new ServerConnection(ServerEngine.this, connection);
+    }
+
+    @Override
+    public HttpResponder plainHttp() {
+      return request -> HealthPage.respond(request, isHealthy());
+    }
   }
 
   /** Runs in the only thread of a server that is no daemon, and so keeps the process alive. */
@@ -189,14 +202,32 @@ public final class ServerEngine {
     }
   }
 
-  void beginOneWay() {
-    oneWayCalls.incrementAndGet();
+  void beginHandler() {
+    handlers.incrementAndGet();
   }
 
-  void endOneWay() {
-    if (oneWayCalls.decrementAndGet() == 0) {
+  void endHandler() {
+    if (handlers.decrementAndGet() == 0) {
       endIfDrained();
     }
+  }
+
+  /** Counts the bytes of a request, unless there are too many. One request always fits. */
+  boolean tryHold(int bytes) {
+    long before = requestBytes.getAndAdd(bytes);
+    if (before > 0 && before + bytes > maxRequestBytes) {
+      release(bytes);
+      return false;
+    }
+    return true;
+  }
+
+  void release(int bytes) {
+    requestBytes.addAndGet(-bytes);
+  }
+
+  int maxMetadataBytes() {
+    return maxMetadataBytes;
   }
 
   boolean isNonBlocking() {
@@ -245,11 +276,11 @@ public final class ServerEngine {
     }
   }
 
-  /** Checks the connections first, because without them no further one-way call can begin. */
+  /** Checks the connections first, because without them no further handler can begin. */
   private void endIfDrained() {
     if (closed.get()
         && connections().isEmpty()
-        && (overdue || oneWayCalls.get() == 0)
+        && (overdue || handlers.get() == 0)
         && drained.getCount() > 0) {
       drained.countDown();
       closeOwned();
@@ -308,8 +339,8 @@ public final class ServerEngine {
     if (ownsTransport) {
       transport.close();
     }
-    if (ownsExecutor && executor instanceof ExecutorService service) {
-      service.shutdown();
+    if (ownsExecutor && executor instanceof CallThreads threads) {
+      threads.close();
     }
   }
 

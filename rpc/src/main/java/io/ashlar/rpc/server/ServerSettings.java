@@ -1,5 +1,6 @@
 package io.ashlar.rpc.server;
 
+import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.ServerInterceptor;
@@ -32,4 +33,7 @@ public record ServerSettings(
     LongSupplier ticker,
     int maxMessageBytes,
     int maxCalls,
+    int maxMetadataBytes,
+    long maxRequestBytes,
+    @Nullable Tls tls,
     Duration drainTime) {}

@@ -52,17 +52,17 @@ public final class FrameLayout {
   /** Announces the end of the connection. */
   public static final int GOAWAY = 9;
 
+  /** Describes the result of a method. */
+  public static final int RESULT_TYPE = 10;
+
   /** Further pieces of the message follow. */
   public static final int MORE = 0x01;
 
   /** The last four bytes of the body are a checksum. */
   public static final int CHECKSUM = 0x02;
 
-  /** The request has metadata. */
+  /** The request, response or failure has metadata. */
   public static final int METADATA = 0x04;
-
-  /** The request is not answered. */
-  public static final int ONE_WAY = 0x08;
 
   /** The failed call did not reach its handler. */
   public static final int NOT_EXECUTED = 0x10;
@@ -71,7 +71,7 @@ public final class FrameLayout {
   public static final int IGNORABLE = 0x80;
 
   /** All flags of this version. */
-  static final int KNOWN_FLAGS = MORE | CHECKSUM | METADATA | ONE_WAY | NOT_EXECUTED | IGNORABLE;
+  static final int KNOWN_FLAGS = MORE | CHECKSUM | METADATA | NOT_EXECUTED | IGNORABLE;
 
   private FrameLayout() {}
 

@@ -235,13 +235,8 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
 
   private void admitPostponed() {
     while (fragments.size() < MAX_LONG && !postponed.isEmpty()) {
-      transmitPostponed(postponed.remove());
+      transmit(postponed.remove());
     }
-  }
-
-  /** Writes the frames of a long message that has waited for others. */
-  protected void transmitPostponed(T message) {
-    transmit(message);
   }
 
   /** Returns whether a message has to wait for other long ones, after which it is transmitted. */

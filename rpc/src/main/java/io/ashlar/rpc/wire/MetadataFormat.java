@@ -38,6 +38,11 @@ public final class MetadataFormat {
     out.writeBytes(encoded, 0, encoded.length);
   }
 
+  /** Returns the encoded size of the metadata that was read last. */
+  public int lastSize() {
+    return encoded.length;
+  }
+
   /** Reads metadata. The length is checked before anything is copied. */
   public Metadata read(ByteInput in) {
     long length = in.readVarint();

@@ -23,10 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param oldest the oldest version
  * @param maxMessageBytes the longest message that the sender accepts, in bytes
  * @param maxCalls how many calls at a time the sender accepts
- * @param maxOneWay how many one-way calls the sender accepts beside them, and answers; 0 if it does
- *     not answer such calls
  */
-public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls, int maxOneWay) {
+public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls) {
   /** The version that this code speaks. */
   public static final int VERSION = 1;
 
@@ -37,27 +35,16 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
   private static final int MAX_SETTINGS = (1 << 14) - HEADER_SIZE;
   private static final int MAX_MESSAGE = 1;
   private static final int MAX_STREAMS = 2;
-  private static final int MAX_ONE_WAY = 3;
 
   /**
-   * Returns the preface of this version, for a sender that answers no one-way calls.
+   * Returns the preface of this version.
    *
    * @param maxMessageBytes see the record
    * @param maxCalls see the record
    * @return the preface
    */
   public static Preface of(int maxMessageBytes, int maxCalls) {
-    return new Preface(VERSION, VERSION, maxMessageBytes, maxCalls, 0);
-  }
-
-  /**
-   * Returns the preface of a sender that answers one-way calls.
-   *
-   * @param calls how many it accepts at a time
-   * @return a copy with this limit
-   */
-  public Preface withOneWay(int calls) {
-    return new Preface(newest, oldest, maxMessageBytes, maxCalls, calls);
+    return new Preface(VERSION, VERSION, maxMessageBytes, maxCalls);
   }
 
   /**
@@ -69,9 +56,6 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
     ByteOutput settings = new ByteOutput(16);
     write(settings, MAX_MESSAGE, maxMessageBytes);
     write(settings, MAX_STREAMS, maxCalls);
-    if (maxOneWay > 0) {
-      write(settings, MAX_ONE_WAY, maxOneWay);
-    }
     ByteOutput out = new ByteOutput(HEADER_SIZE + settings.size());
     out.writeInt(MAGIC);
     out.writeByte(newest);
@@ -92,7 +76,6 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
 
   /**
    * Reads a preface. Unknown settings are skipped, and missing limits are those of the receiver.
-   * Without a limit for one-way calls, the sender does not answer them.
    *
    * @param bytes is moved behind the preface, if it is complete
    * @param defaults the values of missing settings
@@ -125,7 +108,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
     try {
       return withSettings(
           new ByteInput(bytes.array(), bytes.arrayOffset() + start + HEADER_SIZE, length),
-          new Preface(newest, oldest, defaults.maxMessageBytes, defaults.maxCalls, 0));
+          new Preface(newest, oldest, defaults.maxMessageBytes, defaults.maxCalls));
     } catch (CodecException e) {
       throw new ProtocolException("the settings are malformed: " + e.getMessage());
     }
@@ -134,7 +117,6 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
   private static Preface withSettings(ByteInput in, Preface preface) throws ProtocolException {
     int maxMessageBytes = preface.maxMessageBytes;
     int maxCalls = preface.maxCalls;
-    int maxOneWay = preface.maxOneWay;
     while (in.remaining() > 0) {
       long number = in.readVarint();
       long length = in.readVarint();
@@ -146,12 +128,10 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
         maxMessageBytes = limit("maxMessageBytes", in.readVarint());
       } else if (number == MAX_STREAMS) {
         maxCalls = limit("maxCalls", in.readVarint());
-      } else if (number == MAX_ONE_WAY) {
-        maxOneWay = limit("maxOneWay", in.readVarint());
       }
       in.skip(in.remaining() - end);
     }
-    return new Preface(preface.newest, preface.oldest, maxMessageBytes, maxCalls, maxOneWay);
+    return new Preface(preface.newest, preface.oldest, maxMessageBytes, maxCalls);
   }
 
   private static int limit(String name, long value) throws ProtocolException {

@@ -116,7 +116,7 @@ class FrameReaderTest {
   @Test
   void prefaceIsReadOnceItIsComplete() throws ProtocolException {
     Preface own = Preface.of(5_000, 10);
-    Preface other = Preface.of(4 << 20, 1_000).withOneWay(500);
+    Preface other = Preface.of(4 << 20, 1_000);
     byte[] bytes = other.encode();
 
     for (int length = 0; length < bytes.length; length++) {
@@ -134,9 +134,9 @@ class FrameReaderTest {
 
     Preface read = Preface.read(bytes, Preface.of(77, 88));
 
-    assertThat(read).isEqualTo(new Preface(9, 1, 77, 5, 0));
+    assertThat(read).isEqualTo(new Preface(9, 1, 77, 5));
     assertThat(read.isCompatibleWith(Preface.of(1, 1))).isTrue();
-    assertThat(new Preface(9, 2, 1, 1, 0).isCompatibleWith(Preface.of(1, 1))).isFalse();
+    assertThat(new Preface(9, 2, 1, 1).isCompatibleWith(Preface.of(1, 1))).isFalse();
   }
 
   @Test

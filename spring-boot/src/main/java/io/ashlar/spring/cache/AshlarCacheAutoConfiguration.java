@@ -2,19 +2,24 @@ package io.ashlar.spring.cache;
 
 import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LocalCache;
+import io.ashlar.spring.config.Section;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
 /**
@@ -36,10 +41,33 @@ class AshlarCacheAutoConfiguration {
   AshlarCacheManager cacheManager(
       CacheProperties properties,
       ObjectProvider<CacheSerializer> serializer,
-      ResourceLoader resources) {
+      ResourceLoader resources,
+      Environment environment) {
+    String spec = environment.getProperty("spring.cache.caffeine.spec");
+    if (spec != null) {
+      throw new Section("spring.cache.caffeine")
+          .invalid(
+              "spec",
+              spec,
+              "would be ignored; move it to ashlar.cache.defaults, or set spring.cache.type=caffeine");
+    }
     return new AshlarCacheManager(
         properties,
         serializer.getIfAvailable(() -> new JavaSerializer(resources.getClassLoader())));
+  }
+
+  /** Only warns, because tests often disable caching and keep the properties. */
+  @Bean
+  SmartInitializingSingleton ashlarUnusedCacheProperties(
+      ObjectProvider<AshlarCacheManager> manager, Environment environment) {
+    return () -> {
+      if (manager.getIfAvailable() == null
+          && Binder.get(environment).bind("ashlar.cache", CacheProperties.class).isBound()) {
+        LoggerFactory.getLogger(AshlarCacheManager.class)
+            .warn(
+                "ashlar.cache is ignored: @EnableCaching is missing, spring.cache.type is set, or the application has its own CacheManager");
+      }
+    };
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -3,6 +3,8 @@ package io.ashlar.spring.cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.spring.cache.CacheProperties.Settings;
 import io.ashlar.spring.config.Section;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -13,9 +15,28 @@ record CacheOptions(String name, CacheProperties properties) {
   static final Section ROOT = new Section("ashlar.cache");
   private static final long DEFAULT_SIZE = 10_000;
 
+  /**
+   * Returns the cache's own settings. Boot's binding drops characters from names and lowercases
+   * those of the environment, so {@code app:users} must find the settings of {@code appusers}.
+   */
+  @Nullable Settings own() {
+    Settings exact = properties.caches().get(name);
+    return exact != null
+        ? exact
+        : properties.caches().entrySet().stream()
+            .filter(entry -> relaxed(entry.getKey()).equals(relaxed(name)))
+            .map(Map.Entry::getValue)
+            .findFirst()
+            .orElse(null);
+  }
+
+  private static String relaxed(String name) {
+    return name.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
+  }
+
   /** Passes a setting to a builder, unless it is not set. */
   <T> void apply(String property, Function<Settings, @Nullable T> setting, Consumer<T> option) {
-    Settings own = properties.caches().get(name);
+    Settings own = own();
     T value = own == null ? null : setting.apply(own);
     if (value != null) {
       section().set(property, value, option);
@@ -25,7 +46,7 @@ record CacheOptions(String name, CacheProperties properties) {
   }
 
   <T> T get(Function<Settings, @Nullable T> setting, T otherwise) {
-    T value = setting.apply(properties.caches().getOrDefault(name, properties.defaults()));
+    T value = setting.apply(Objects.requireNonNullElse(own(), properties.defaults()));
     return value != null
         ? value
         : Objects.requireNonNullElse(setting.apply(properties.defaults()), otherwise);

@@ -11,6 +11,7 @@ import io.ashlar.cache.tier.RemoteStoreException;
 import io.ashlar.cache.tier.TieredCache;
 import io.ashlar.cache.tier.TieredCacheBuilder;
 import io.ashlar.spring.cache.CacheProperties.Settings;
+import io.ashlar.spring.config.Keys;
 import io.ashlar.spring.config.Section;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.support.NullValue;
-import org.springframework.util.ClassUtils;
 
 /**
  * A cache in Redis with copies in this process. While Redis fails, reads are misses and the method
@@ -31,20 +31,12 @@ import org.springframework.util.ClassUtils;
 final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCacheAdapter.class);
 
-  private static final ClassValue<Boolean> HAS_TO_STRING =
-      new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          return ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class;
-        }
-      };
-
   private final TieredCache<String, Object> cache;
   private final AtomicLong failures = new AtomicLong();
 
   SharedCacheAdapter(CacheOptions options, CacheSerializer serializer) {
     super(options);
-    Settings own = options.properties().caches().get(options.name());
+    Settings own = options.own();
     if (own != null && own.expireAfterAccess() != null) {
       throw options
           .section()
@@ -104,18 +96,6 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
     }
   }
 
-  private String text(Object key) {
-    if (!HAS_TO_STRING.get(key.getClass())) {
-      throw new IllegalArgumentException(
-          "cache "
-              + getName()
-              + " is shared, so its key "
-              + key.getClass().getName()
-              + " needs a toString()");
-    }
-    return key.toString();
-  }
-
   @Override
   public TieredCache<String, Object> getNativeCache() {
     return cache;
@@ -124,7 +104,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   @Override
   protected @Nullable Object lookup(Object key) {
     try {
-      return cache.get(text(key));
+      return cache.get(Keys.text(key));
     } catch (RemoteStoreException e) {
       complain(e);
       return null;
@@ -133,7 +113,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   @Override
   @Nullable Object load(Object key, Callable<@Nullable Object> loader) {
-    return cache.get(text(key), any -> loader.call());
+    return cache.get(Keys.text(key), any -> loader.call());
   }
 
   @Override
@@ -154,7 +134,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   @Override
   void store(Object key, Object stored) {
     try {
-      cache.put(text(key), stored);
+      cache.put(Keys.text(key), stored);
     } catch (RemoteStoreException e) {
       complain(e);
     }
@@ -170,7 +150,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   @Override
   public void evict(Object key) {
-    cache.invalidate(text(key));
+    cache.invalidate(Keys.text(key));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ashlar.spring.guard;
 
+import io.ashlar.spring.Guarded;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -7,6 +8,8 @@ import java.util.Map;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -22,6 +25,12 @@ final class Fallbacks {
     ReflectionUtils.doWithMethods(
         owner,
         candidate -> {
+          if (AnnotatedElementUtils.hasAnnotation(candidate, Guarded.class)) {
+            throw new IllegalArgumentException(
+                "the fallback "
+                    + name
+                    + " is called without a proxy, so its own @Guarded would be ignored; let it call another bean");
+          }
           ReflectionUtils.makeAccessible(candidate);
           Class<?>[] types = candidate.getParameterTypes();
           overloads.putIfAbsent(
@@ -46,7 +55,17 @@ final class Fallbacks {
         types.length == parameters + 1 && Throwable.class.isAssignableFrom(types[parameters]);
     return (types.length == parameters || hasException)
         && Arrays.equals(Arrays.copyOf(types, parameters), guarded.getParameterTypes())
-        && ClassUtils.isAssignable(guarded.getReturnType(), candidate.getReturnType());
+        && ClassUtils.isAssignable(guarded.getReturnType(), candidate.getReturnType())
+        && hasFittingTypeArguments(candidate, guarded);
+  }
+
+  private static boolean hasFittingTypeArguments(Method candidate, Method guarded) {
+    ResolvableType wanted = ResolvableType.forMethodReturnType(guarded);
+    ResolvableType found = ResolvableType.forMethodReturnType(candidate);
+    return !wanted.hasGenerics()
+        || wanted.hasUnresolvableGenerics()
+        || found.hasUnresolvableGenerics()
+        || wanted.isAssignableFrom(found);
   }
 
   /** Returns the result of the most specific overload, or throws the exception if there is none. */

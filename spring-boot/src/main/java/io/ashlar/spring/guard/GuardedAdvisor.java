@@ -3,6 +3,7 @@ package io.ashlar.spring.guard;
 import io.ashlar.spring.Guarded;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,7 +90,12 @@ final class GuardedAdvisor extends StaticMethodMatcherPointcut
   private GuardedMethod prepare(Method method, Class<?> type) {
     Method specific = AopUtils.getMostSpecificMethod(method, type);
     Guarded annotation = Objects.requireNonNull(annotation(specific, type));
-    return new GuardedMethod(specific, type, annotation, beans.getBean(Guards.class), beans);
+    // The methods of a JDK proxy are final, and their parameters have no names.
+    Method declared =
+        Proxy.isProxyClass(type)
+            ? ClassUtils.getInterfaceMethodIfPossible(specific, type)
+            : specific;
+    return new GuardedMethod(declared, type, annotation, beans.getBean(Guards.class), beans);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.Guard;
 import io.ashlar.spring.Guarded;
+import io.ashlar.spring.config.Keys;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -129,7 +130,7 @@ final class GuardedMethod {
     CompletableFuture<Object> guarded;
     try {
       guarded = guardOf(invocation).callAsync(() -> (CompletionStage<Object>) proceed(invocation));
-    } catch (ExpressionException brokenKey) {
+    } catch (ExpressionException | IllegalArgumentException brokenKey) {
       return failedFuture(brokenKey);
     }
     if (fallbacks == null) {
@@ -158,7 +159,7 @@ final class GuardedMethod {
         new MethodBasedEvaluationContext(
             invocation.getThis(), method, invocation.getArguments(), NAMES);
     context.setBeanResolver(beans);
-    return guard.keyedLimiter.forKey(String.valueOf(key.getValue(context))).around(guard.pipeline);
+    return guard.keyedLimiter.forKey(Keys.text(key.getValue(context))).around(guard.pipeline);
   }
 
   /** An invocation passes its interceptors only once, so each attempt needs a copy. */

@@ -4,8 +4,13 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.resilience.Guard;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
@@ -13,9 +18,19 @@ import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
+import org.springframework.util.ClassUtils;
 
 /** One request with its attempts, which all run in the caller's thread. */
 final class Exchange {
+  /**
+   * Spring 7 runs the interceptors behind this one for each attempt, so each must begin with the
+   * original headers. Spring 6 runs them once, so their headers must stay.
+   */
+  private static final boolean REPEATS_INTERCEPTORS =
+      ClassUtils.isPresent(
+          "org.springframework.core.retry.RetryTemplate", Exchange.class.getClassLoader());
+
+  private final Map<String, List<String>> originalHeaders = new LinkedHashMap<>();
   private final HttpRequest request;
   private final byte[] body;
   private final ClientHttpRequestExecution execution;
@@ -30,6 +45,9 @@ final class Exchange {
       ClientHttpRequestExecution execution,
       HttpProperties.Service service) {
     this.request = request;
+    request
+        .getHeaders()
+        .forEach((name, values) -> originalHeaders.put(name, new ArrayList<>(values)));
     this.body = body;
     this.execution = execution;
     this.service = service;
@@ -48,6 +66,10 @@ final class Exchange {
 
   private ClientHttpResponse attempt(Endpoint endpoint) throws IOException {
     closeLatest();
+    if (REPEATS_INTERCEPTORS) {
+      request.getHeaders().clear();
+      originalHeaders.forEach(request.getHeaders()::addAll);
+    }
     URI target = at(endpoint.address());
     HttpRequest redirected =
         new HttpRequestWrapper(request) {
@@ -56,7 +78,12 @@ final class Exchange {
             return target;
           }
         };
-    ClientHttpResponse response = execution.execute(redirected, body);
+    ClientHttpResponse response;
+    try {
+      response = execution.execute(redirected, body);
+    } catch (ConnectException e) { // That of the JDK's client has no message.
+      throw (IOException) new ConnectException("cannot connect to " + endpoint.id()).initCause(e);
+    }
     latest = response;
     if (response.getStatusCode().is5xxServerError()) {
       throw new ServerError(

@@ -39,8 +39,9 @@ class AshlarRpcAutoConfiguration {
 
   @Bean(CLIENTS)
   @Lazy(false)
-  RpcClients ashlarRpcClients(RpcProperties properties, ObjectProvider<RpcCustomizer> customizers) {
-    return new RpcClients(properties, customizers.orderedStream().toList());
+  RpcClients ashlarRpcClients(
+      RpcProperties properties, ObjectProvider<RpcCustomizer> customizers, BeanFactory beans) {
+    return new RpcClients(properties, customizers.orderedStream().toList(), new Bundles(beans));
   }
 
   record Registrar(Environment environment, BeanFactory beans)

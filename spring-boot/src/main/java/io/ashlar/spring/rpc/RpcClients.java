@@ -16,9 +16,11 @@ import java.util.TreeMap;
 /** The clients that {@code ashlar.rpc.clients} configures. Thread-safe. */
 public final class RpcClients implements HealthCheck, AutoCloseable {
   private final Map<String, RpcClient> clients = new TreeMap<>();
+  private final Bundles bundles;
   private final Endpoints endpoints = new Endpoints();
 
-  RpcClients(RpcProperties properties, List<RpcCustomizer> customizers) {
+  RpcClients(RpcProperties properties, List<RpcCustomizer> customizers, Bundles bundles) {
+    this.bundles = bundles;
     try {
       properties
           .clients()
@@ -55,6 +57,10 @@ public final class RpcClients implements HealthCheck, AutoCloseable {
           Retry.builder().maxAttempts(attempts); // Checks the value while its name is known.
           builder.retry(retry -> retry.maxAttempts(attempts));
         });
+    section.set("ssl-bundle", client.sslBundle(), bundle -> builder.tls(bundles.tls(bundle)));
+    if (client.failFast()) {
+      builder.failFast();
+    }
     customizers.forEach(customizer -> customizer.customize(name, builder));
     return section.build(builder::build);
   }

@@ -1,5 +1,6 @@
 package io.ashlar.spring.rpc;
 
+import io.ashlar.network.Tls;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,8 @@ record RpcProperties(@DefaultValue Server server, @DefaultValue Map<String, Clie
    * @param drainTime Time that running calls get at a shutdown. Default: 10 seconds.
    * @param maxCalls Maximum number of concurrent calls on a connection. Default: 1,000.
    * @param maxMessageSize Maximum size of a request. Default: 4 MB.
+   * @param sslBundle Name of the bundle below spring.ssl.bundle with the server's certificate.
+   * @param clientAuth Whether clients need a certificate that the bundle trusts. Default: none.
    */
   record Server(
       @DefaultValue("true") boolean enabled,
@@ -33,7 +36,9 @@ record RpcProperties(@DefaultValue Server server, @DefaultValue Map<String, Clie
       @Nullable InetAddress address,
       @Nullable Duration drainTime,
       @Nullable Integer maxCalls,
-      @Nullable DataSize maxMessageSize) {}
+      @Nullable DataSize maxMessageSize,
+      @Nullable String sslBundle,
+      Tls.@Nullable ClientAuth clientAuth) {}
 
   /**
    * The properties of one client.
@@ -45,6 +50,8 @@ record RpcProperties(@DefaultValue Server server, @DefaultValue Map<String, Clie
    * @param timeout Time for a call, unless the caller's deadline is shorter. Default: 10 seconds.
    * @param maxAttempts Number of attempts at calls that are safe to retry.
    * @param maxMessageSize Maximum size of a response. Default: 4 MB.
+   * @param failFast Whether a call fails while no server is reachable, instead of waiting for one.
+   * @param sslBundle Name of the bundle below spring.ssl.bundle with the trusted certificates.
    */
   record Client(
       @DefaultValue List<Class<?>> services,
@@ -53,5 +60,7 @@ record RpcProperties(@DefaultValue Server server, @DefaultValue Map<String, Clie
       @Nullable String policy,
       @Nullable Duration timeout,
       @Nullable Integer maxAttempts,
-      @Nullable DataSize maxMessageSize) {}
+      @Nullable DataSize maxMessageSize,
+      boolean failFast,
+      @Nullable String sslBundle) {}
 }

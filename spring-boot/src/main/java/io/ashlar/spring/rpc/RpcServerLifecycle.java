@@ -1,5 +1,6 @@
 package io.ashlar.spring.rpc;
 
+import io.ashlar.network.Tls;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.RpcServerBuilder;
 import io.ashlar.spring.HealthCheck;
@@ -65,6 +66,15 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
         "port",
         properties.port(),
         port -> builder.listenAddress(new InetSocketAddress(properties.address(), port)));
+    if (properties.clientAuth() != null && properties.sslBundle() == null) {
+      throw SECTION.invalid("client-auth", properties.clientAuth(), "needs ssl-bundle");
+    }
+    Tls.ClientAuth clientAuth =
+        Objects.requireNonNullElse(properties.clientAuth(), Tls.ClientAuth.NONE);
+    SECTION.set(
+        "ssl-bundle",
+        properties.sslBundle(),
+        bundle -> builder.tls(new Bundles(context).tls(bundle).withClientAuth(clientAuth)));
     SECTION.set("drain-time", properties.drainTime(), builder::drainTime);
     SECTION.set("max-calls", properties.maxCalls(), builder::maxCalls);
     SECTION.set(

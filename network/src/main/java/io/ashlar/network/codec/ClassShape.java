@@ -1,0 +1,126 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bean, a Kotlin data class or another class of the application: its fields, except static and
+ * transient ones. Getters and setters are not called.
+ *
+ * <p>An object is created by the constructor without parameters, or else by one whose parameters
+ * have the types of the first fields. All fields are set afterwards, so their values are right even
+ * if the parameters mean something else.
+ */
+final class ClassShape extends StructShape {
+  final List<Field> declared = new ArrayList<>();
+  private final Constructor<?> constructor;
+
+  /** The only instance of a Kotlin object, or null. */
+  private @Nullable Object singleton;
+
+  ClassShape(Class<?> type) {
+    super(type);
+    for (Class<?> owner = type;
+        owner != Object.class;
+        owner = Objects.requireNonNull(owner.getSuperclass())) {
+      if (Compilation.isOfTheJdk(owner) || Modifier.isAbstract(type.getModifiers())) {
+        throw Compilation.unsupported(type);
+      }
+      declared.addAll(0, Stream.of(owner.getDeclaredFields()).filter(ClassShape::isState).toList());
+    }
+    if (declared.stream().map(Field::getName).distinct().count() < declared.size()) {
+      throw new IllegalArgumentException(type.getName() + " hides a field of its superclass");
+    }
+    constructor =
+        Stream.of(type.getDeclaredConstructors())
+            .filter(this::takesFirstFields)
+            .max(
+                Comparator.comparingInt(each ->
+                    each.getParameterCount() == 0 ? Integer.MAX_VALUE : each.getParameterCount()))
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    type.getName()
+                        + " needs a constructor without parameters, or one with its fields in their order"));
+  }
+
+  private static boolean isState(Field field) {
+    return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+        && !field.isSynthetic();
+  }
+
+  private boolean takesFirstFields(Constructor<?> candidate) {
+    return List.of(candidate.getParameterTypes())
+        .equals(
+            declared.stream().limit(candidate.getParameterCount()).map(Field::getType).toList());
+  }
+
+  /** Kotlin puts the annotations of a property on the parameter of the constructor. */
+  List<AnnotatedElement> declarationsOf(int field) {
+    List<AnnotatedElement> declarations = new ArrayList<>(List.of(declared.get(field)));
+    for (Constructor<?> each : type.getDeclaredConstructors()) {
+      if (takesFirstFields(each) && field < each.getParameterCount()) {
+        declarations.add(each.getParameters()[field]);
+      }
+    }
+    return declarations;
+  }
+
+  @Override
+  void prepare() throws ReflectiveOperationException {
+    constructor.setAccessible(true);
+    declared.forEach(field -> field.setAccessible(true));
+    for (Field field : type.getFields()) {
+      if (declared.isEmpty() && field.getName().equals("INSTANCE") && field.getType() == type) {
+        field.setAccessible(true);
+        singleton = field.get(null);
+      }
+    }
+  }
+
+  @Override
+  void writeFields(Object value, ByteOutput out) throws IllegalAccessException {
+    if (value.getClass() != type) {
+      throw new CodecException(
+          value.getClass().getName()
+              + " would arrive as a "
+              + type.getName()
+              + " and lose its own fields; declare a sealed type");
+    }
+    for (int i = 0; i < declared.size(); i++) {
+      fields.get(i).shape().write(declared.get(i).get(value), out);
+    }
+  }
+
+  @Override
+  Object readFields(ByteInput in) throws ReflectiveOperationException {
+    @Nullable Object[] values = new @Nullable Object[fields.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = fields.get(i).shape().readOrAbsent(in);
+    }
+    return create(values);
+  }
+
+  @Override
+  Object create(@Nullable Object[] values) throws ReflectiveOperationException {
+    if (singleton != null) {
+      return singleton;
+    }
+    Object value = constructor.newInstance(Arrays.copyOf(values, constructor.getParameterCount()));
+    for (int i = 0; i < values.length; i++) {
+      declared.get(i).set(value, values[i]);
+    }
+    return value;
+  }
+}

@@ -1,0 +1,218 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.ConvertedShape.Converter;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Builds the shapes of some Java types and of all types in them. Used once, by one thread. */
+final class Compilation {
+  /** A class with its arguments, all type variables replaced. */
+  private record Generic(Class<?> raw, List<Generic> arguments) {}
+
+  private final Map<Class<?>, Converter> converters;
+  private final Map<Generic, Shape> shapes = new HashMap<>();
+  private int depth;
+
+  Compilation(Map<Class<?>, Converter> converters) {
+    this.converters = converters;
+  }
+
+  static boolean isOfTheJdk(Class<?> type) {
+    return type.getClassLoader() == null
+        || ClassLoader.getPlatformClassLoader().equals(type.getClassLoader());
+  }
+
+  static IllegalArgumentException unsupported(Class<?> type) {
+    return new IllegalArgumentException(
+        type.getName()
+            + " cannot be encoded; use a record, a bean, an enum, a sealed interface, a List<...>, Set<...> or Map<..., ...>, or CompactCodec.withConverter");
+  }
+
+  Shape shape(Type type) {
+    return shape(resolve(type, Map.of()));
+  }
+
+  private Shape shape(Generic type) {
+    Shape shape = shapes.get(type);
+    if (shape == null) {
+      if (++depth > ByteOutput.MAX_DEPTH) {
+        throw new IllegalArgumentException(
+            "types are nested more than " + ByteOutput.MAX_DEPTH + " times");
+      }
+      shape = compile(type);
+      shapes.put(type, shape);
+      depth--;
+    }
+    return shape;
+  }
+
+  private Shape compile(Generic type) {
+    Class<?> raw = type.raw;
+    Converter converter = converters.get(raw);
+    if (converter != null) {
+      return new ConvertedShape(converter, shape(converter.substitute()));
+    }
+    Shape scalar = ScalarShape.of(raw);
+    if (scalar != null) {
+      return scalar;
+    }
+    if (raw.isEnum()) {
+      return new EnumShape(raw);
+    }
+    if (raw.isArray()) {
+      return new ArrayShape(raw.getComponentType(), shape(raw.getComponentType()));
+    }
+    if (isOfTheJdk(raw)) {
+      return container(raw, type.arguments);
+    }
+    if (raw.isSealed() && Modifier.isAbstract(raw.getModifiers())) {
+      UnionShape union = new UnionShape(raw);
+      shapes.put(type, union); // before its variants, which may contain it
+      addVariants(union, type);
+      return union;
+    }
+    return raw.isRecord() ? record(type) : plainClass(type);
+  }
+
+  private Shape container(Class<?> raw, List<Generic> arguments) {
+    if (arguments.size() == 2 && Map.class.isAssignableFrom(raw)) {
+      return new MapShape(
+          shape(arguments.get(0)),
+          shape(arguments.get(1)),
+          Containers.map(raw, arguments.get(0).raw));
+    }
+    if (arguments.size() != 1) {
+      throw unsupported(raw);
+    }
+    Shape element = shape(arguments.get(0));
+    return raw == Optional.class
+        ? new OptionalShape(element)
+        : new CollectionShape(element, Containers.collection(raw, arguments.get(0).raw));
+  }
+
+  private Shape record(Generic type) {
+    RecordShape shape = new RecordShape(type.raw);
+    shapes.put(type, shape); // before its components, which may have the same type
+    List<Part> parts = new ArrayList<>();
+    for (RecordComponent component : type.raw.getRecordComponents()) {
+      Field field =
+          Stream.of(type.raw.getDeclaredFields())
+              .filter(each -> each.getName().equals(component.getName()))
+              .findFirst()
+              .orElseThrow();
+      parts.add(part(type, field, List.of(field)));
+    }
+    shape.link(parts);
+    return shape;
+  }
+
+  private Shape plainClass(Generic type) {
+    ClassShape shape = new ClassShape(type.raw);
+    shapes.put(type, shape);
+    List<Part> parts = new ArrayList<>();
+    for (int i = 0; i < shape.declared.size(); i++) {
+      parts.add(part(type, shape.declared.get(i), shape.declarationsOf(i)));
+    }
+    shape.link(parts);
+    return shape;
+  }
+
+  private Part part(Generic owner, Field field, List<? extends AnnotatedElement> declarations) {
+    try {
+      return Part.of(
+          field.getName(), shape(resolve(field.getGenericType(), bindings(owner))), declarations);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          owner.raw.getSimpleName() + "." + field.getName() + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void addVariants(UnionShape union, Generic sealed) {
+    for (Class<?> permitted : sealed.raw.getPermittedSubclasses()) {
+      Generic variant = asSubtype(permitted, sealed);
+      if (permitted.isSealed()
+          && Modifier.isAbstract(permitted.getModifiers())
+          && !permitted.isEnum()) {
+        addVariants(union, variant);
+      } else {
+        union.add(permitted, shape(variant));
+      }
+    }
+  }
+
+  /**
+   * Infers that {@code Ok<T> implements Result<T>} is an {@code Ok<Item>} in a {@code
+   * Result<Item>}.
+   */
+  private static Generic asSubtype(Class<?> subtype, Generic parent) {
+    Map<Type, Generic> bindings = new HashMap<>();
+    List<Type> parents = new ArrayList<>(List.of(subtype.getGenericInterfaces()));
+    parents.add(subtype.getGenericSuperclass());
+    for (Type declared : parents) {
+      if (declared instanceof ParameterizedType generic
+          && generic.getRawType().equals(parent.raw)) {
+        for (int i = 0; i < parent.arguments.size(); i++) {
+          bindings.put(generic.getActualTypeArguments()[i], parent.arguments.get(i));
+        }
+      }
+    }
+    return new Generic(
+        subtype,
+        Stream.of(subtype.getTypeParameters())
+            .map(variable -> resolve(variable, bindings))
+            .toList());
+  }
+
+  /** Returns the arguments of a class and of its superclasses. */
+  private static Map<Type, Generic> bindings(Generic type) {
+    Map<Type, Generic> bindings = new HashMap<>();
+    for (Generic each = type;
+        !isOfTheJdk(each.raw);
+        each = resolve(each.raw.getGenericSuperclass(), bindings)) {
+      for (int i = 0; i < each.arguments.size(); i++) {
+        bindings.put(each.raw.getTypeParameters()[i], each.arguments.get(i));
+      }
+    }
+    return bindings;
+  }
+
+  private static Generic resolve(Type type, Map<Type, Generic> bindings) {
+    if (type instanceof ParameterizedType generic) {
+      return new Generic(
+          (Class<?>) generic.getRawType(),
+          Stream.of(generic.getActualTypeArguments())
+              .map(argument -> resolve(argument, bindings))
+              .toList());
+    }
+    if (type instanceof TypeVariable<?> variable) {
+      // The bound may mention the variable itself, so its arguments are left out.
+      Type bound = variable.getBounds()[0];
+      Generic known = bindings.get(variable);
+      return known != null
+          ? known
+          : resolve(
+              bound instanceof ParameterizedType generic ? generic.getRawType() : bound, bindings);
+    }
+    if (type instanceof WildcardType wildcard) {
+      return resolve(wildcard.getUpperBounds()[0], bindings);
+    }
+    if (type instanceof GenericArrayType array) {
+      throw new IllegalArgumentException(array + " cannot be encoded; use a List<...>");
+    }
+    return new Generic((Class<?>) type, List.of());
+  }
+}

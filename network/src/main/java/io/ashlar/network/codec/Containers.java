@@ -1,0 +1,57 @@
+package io.ashlar.network.codec;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the class that a declared collection or map arrives as. All are mutable. */
+final class Containers {
+  /** The first class that has the declared type is chosen. */
+  @SuppressWarnings("JdkObsolete") // only if the application declares it
+  private static final List<Supplier<Collection<@Nullable Object>>> COLLECTIONS =
+      List.of(
+          ArrayList::new,
+          LinkedHashSet::new,
+          TreeSet::new,
+          LinkedList::new,
+          ArrayDeque::new,
+          CopyOnWriteArrayList::new);
+
+  private static final List<Supplier<Map<@Nullable Object, @Nullable Object>>> MAPS =
+      List.of(LinkedHashMap::new, TreeMap::new, ConcurrentHashMap::new, ConcurrentSkipListMap::new);
+
+  private Containers() {}
+
+  @SuppressWarnings({"unchecked", "rawtypes"}) // the element is an enum
+  static Supplier<Collection<@Nullable Object>> collection(Class<?> declared, Class<?> element) {
+    return declared == EnumSet.class
+        ? () -> EnumSet.noneOf((Class) element)
+        : first(COLLECTIONS, declared);
+  }
+
+  @SuppressWarnings({"unchecked", "rawtypes"}) // the key is an enum
+  static Supplier<Map<@Nullable Object, @Nullable Object>> map(Class<?> declared, Class<?> key) {
+    return declared == EnumMap.class ? () -> new EnumMap((Class) key) : first(MAPS, declared);
+  }
+
+  private static <T> Supplier<T> first(List<Supplier<T>> factories, Class<?> declared) {
+    return factories.stream()
+        .filter(factory -> declared.isInstance(factory.get()))
+        .findFirst()
+        .orElseThrow(() -> Compilation.unsupported(declared));
+  }
+}

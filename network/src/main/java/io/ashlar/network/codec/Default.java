@@ -1,0 +1,28 @@
+package io.ashlar.network.codec;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares what {@link CompactCodec} uses if the writer, another version of the application, does
+ * not have a field or parameter. On an enum constant, it marks the fallback for unknown constants.
+ *
+ * <pre>{@code
+ * record Order(String item, @Default("1") int count, @Default List<String> notes) {}
+ *
+ * enum Status { NEW, PAID, @Default UNKNOWN }
+ * }</pre>
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.FIELD, ElementType.PARAMETER})
+public @interface Default {
+  /**
+   * {@return the default as text, for a number, boolean, string, enum or time} Without it, the
+   * default is null, zero, false or empty.
+   */
+  String[] value() default {};
+}

@@ -1,0 +1,161 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * One type as its writer has described it: the names and types of its parts, but never the name of
+ * a class. The descriptions of a recursive type form a cycle. {@code docs/formats/rpc.md} has the
+ * bytes.
+ */
+final class Description {
+  /** Fits into one frame together with the name of a method. */
+  static final int MAX_BYTES = 60_000;
+
+  private static final int VERSION = 1;
+
+  /** The order is that of the format. */
+  enum Kind {
+    SCALAR,
+    LIST,
+    MAP,
+    RECORD,
+    ENUM,
+    UNION,
+    PARAMETERS
+  }
+
+  /**
+   * What a shape says about itself.
+   *
+   * @param names of the scalar, or of the fields, constants, variants or parameters
+   * @param parts the shapes of the elements, keys and values, fields, variants or parameters
+   */
+  record Outline(Kind kind, List<String> names, List<Shape> parts) {}
+
+  Kind kind = Kind.SCALAR;
+  final List<String> names = new ArrayList<>();
+  final List<Description> parts = new ArrayList<>();
+
+  private Description() {}
+
+  /** Describes a shape and all shapes in it, each of them once. */
+  @SuppressWarnings("EnumOrdinal") // the order is the format
+  static byte[] encode(Shape root) {
+    List<Shape> shapes = new ArrayList<>(List.of(root.onTheWire()));
+    ByteOutput table = new ByteOutput(64);
+    for (int i = 0; i < shapes.size(); i++) {
+      Outline outline = shapes.get(i).outline();
+      table.writeByte(outline.kind.ordinal());
+      table.writeVarint(outline.names.size());
+      outline.names.forEach(table::writeText);
+      table.writeVarint(outline.parts.size());
+      for (Shape part : outline.parts) {
+        if (!shapes.contains(part.onTheWire())) {
+          shapes.add(part.onTheWire());
+        }
+        table.writeVarint(shapes.indexOf(part.onTheWire()));
+      }
+    }
+    ByteOutput out = new ByteOutput(table.size() + 4);
+    out.writeByte(VERSION);
+    out.writeVarint(shapes.size());
+    out.writeBytes(table.array(), 0, table.size());
+    if (out.size() > MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "the description of the types has " + out.size() + " bytes, the maximum is " + MAX_BYTES);
+    }
+    return out.toByteArray();
+  }
+
+  /** Reads a description, which may be hostile. */
+  static Description decode(byte[] bytes) {
+    ByteInput in = new ByteInput(bytes, 0, bytes.length);
+    int version = in.readByte();
+    if (version != VERSION || bytes.length > MAX_BYTES) {
+      throw new CodecException(
+          "a description of version "
+              + version
+              + " with "
+              + bytes.length
+              + " bytes; this release reads version "
+              + VERSION
+              + " up to "
+              + MAX_BYTES);
+    }
+    List<Description> all =
+        Stream.generate(Description::new).limit(below(in.remaining(), in)).toList();
+    for (Description each : all) {
+      each.kind = Kind.values()[below(Kind.values().length, in)];
+      for (int names = below(in.remaining(), in); names > 0; names--) {
+        each.names.add(String.valueOf(in.readText()));
+      }
+      for (int parts = below(in.remaining(), in); parts > 0; parts--) {
+        each.parts.add(all.get(below(all.size(), in)));
+      }
+      require(each.isWellFormed());
+    }
+    require(!all.isEmpty());
+    return all.get(0);
+  }
+
+  private static int below(int limit, ByteInput in) {
+    long number = in.readVarint();
+    require(number >= 0 && number < limit);
+    return (int) number;
+  }
+
+  private static void require(boolean isValid) {
+    if (!isValid) {
+      throw new CodecException("the description of the types is malformed");
+    }
+  }
+
+  private boolean isWellFormed() {
+    return switch (kind) {
+      case SCALAR -> names.size() == 1;
+      case LIST -> parts.size() == 1;
+      case MAP -> parts.size() == 2;
+      case ENUM -> true;
+      case RECORD, UNION, PARAMETERS -> names.size() == parts.size();
+    };
+  }
+
+  /** Reads the tag of an enum or a union. Returns -1 for null. */
+  int readTag(ByteInput in) {
+    return Shape.readTag(in, names.size(), this);
+  }
+
+  /** Skips a value that the reader has no field for. */
+  void skip(ByteInput in, int depth) {
+    if (depth > ByteOutput.MAX_DEPTH) {
+      throw new CodecException("values are nested more than " + ByteOutput.MAX_DEPTH + " times");
+    }
+    switch (kind) {
+      case SCALAR -> ScalarShape.named(names.get(0)).read(in);
+      case RECORD -> in.skip(Math.max(0, in.readLength()));
+      case LIST, MAP -> {
+        for (int size = in.readLength(); size > 0; size--) {
+          parts.forEach(part -> part.skip(in, depth + 1));
+        }
+      }
+      case ENUM, UNION -> {
+        int tag = readTag(in);
+        if (tag >= 0 && kind == Kind.UNION) {
+          parts.get(tag).skip(in, depth + 1);
+        }
+      }
+      case PARAMETERS -> require(false);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return kind == Kind.SCALAR ? names.get(0) : kind.name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,14 @@
+package io.ashlar.network.codec;
+
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A parameter of a method, as a codec needs to know it.
+ *
+ * @param name its name, or null if the class was compiled without {@code -parameters}
+ * @param type its type, with the type variables of the interface replaced
+ * @param declaration the parameter or field with its annotations, or null
+ */
+public record NamedType(@Nullable String name, Type type, @Nullable AnnotatedElement declaration) {}

@@ -1,0 +1,117 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A field or a parameter.
+ *
+ * @param name empty if it is unknown
+ * @param missing supplies the value if the writer has no such part; null if it is required
+ */
+record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missing) {
+  /** Creates a part, with the default that its declarations have. */
+  static Part of(String name, Shape shape, List<? extends AnnotatedElement> declarations) {
+    for (AnnotatedElement declaration : declarations) {
+      Default declared = declaration.getAnnotation(Default.class);
+      if (declared != null && declared.value().length > 0) {
+        Object value = parse(shape, String.join(",", declared.value()));
+        return new Part(name, shape, () -> value);
+      }
+      if (declared != null) {
+        return new Part(name, shape, shape::absent);
+      }
+    }
+    if (shape instanceof OptionalShape) {
+      return new Part(name, shape, shape::absent);
+    }
+    return new Part(
+        name, shape, declarations.stream().anyMatch(Part::isNullable) ? () -> null : null);
+  }
+
+  private static Object parse(Shape shape, String text) {
+    try {
+      return shape.parse(text);
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException(
+          "@Default(\"" + text + "\") is invalid: " + e.getMessage(), e);
+    }
+  }
+
+  /** Accepts the annotation of any library. */
+  private static boolean isNullable(AnnotatedElement declaration) {
+    AnnotatedElement type =
+        declaration instanceof Field field
+            ? field.getAnnotatedType()
+            : declaration instanceof Parameter parameter
+                ? parameter.getAnnotatedType()
+                : declaration;
+    return Stream.of(declaration, type)
+        .flatMap(element -> Stream.of(element.getAnnotations()))
+        .map(Annotation::annotationType)
+        .anyMatch(annotation -> annotation.getSimpleName().equals("Nullable"));
+  }
+
+  static Description.Outline outline(Description.Kind kind, List<Part> parts) {
+    return new Description.Outline(
+        kind, parts.stream().map(Part::name).toList(), parts.stream().map(Part::shape).toList());
+  }
+
+  /**
+   * Returns a decoder of the values of some parts, in their order.
+   *
+   * @param sources for each part, its index among the writer's, or -1
+   * @param places names the part of an index in messages
+   */
+  static Function<ByteInput, @Nullable Object[]> decoder(
+      List<Part> parts,
+      int[] sources,
+      Description writer,
+      Resolution resolution,
+      java.util.function.IntFunction<String> places) {
+    int[] targets = new int[writer.parts.size()];
+    Arrays.fill(targets, -1);
+    List<Decoder<Object>> decoders = new ArrayList<>();
+    for (int i = 0; i < sources.length; i++) {
+      Part part = parts.get(i);
+      Supplier<@Nullable Object> missing = part.missing;
+      if (sources[i] >= 0) {
+        targets[sources[i]] = i;
+        decoders.add(resolution.of(part.shape, writer.parts.get(sources[i]), places.apply(i)));
+      } else if (missing != null) {
+        decoders.add(in -> missing.get());
+      } else {
+        decoders.add(
+            Resolution.failing(
+                places.apply(i)
+                    + " is missing in the sender's version; if it is new, give it a @Default"));
+      }
+    }
+    return in -> {
+      @Nullable Object[] values = new @Nullable Object[sources.length];
+      for (int i = 0; i < targets.length; i++) {
+        if (targets[i] < 0) {
+          writer.parts.get(i).skip(in, 0);
+        } else {
+          values[targets[i]] = decoders.get(targets[i]).read(in);
+        }
+      }
+      for (int i = 0; i < sources.length; i++) {
+        if (sources[i] < 0) {
+          values[i] = decoders.get(i).read(in);
+        }
+      }
+      return values;
+    };
+  }
+}

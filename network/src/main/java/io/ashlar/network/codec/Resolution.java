@@ -1,0 +1,65 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Builds the decoder that reads the types of another version into ours, as Avro's schema resolution
+ * does.
+ *
+ * <p>A difference that cannot be bridged fails only the values that have it. So an unknown variant
+ * or a changed record in an empty list does not stop a rolling upgrade.
+ */
+final class Resolution {
+  private static final int MAX_DEPTH = 4 * ByteOutput.MAX_DEPTH;
+
+  private record Pair(Shape reader, Description writer) {}
+
+  private final Map<Pair, Decoder<Object>> decoders = new HashMap<>();
+  private int depth;
+
+  /** Returns a decoder that fails. */
+  static Decoder<Object> failing(String problem) {
+    return in -> {
+      throw new CodecException(problem);
+    };
+  }
+
+  /**
+   * Returns the decoder of one part.
+   *
+   * @param place names the part in messages, for example {@code Order.price}
+   */
+  Decoder<Object> of(Shape reader, Description writer, String place) {
+    if (reader.onTheWire().outline().kind() != writer.kind) {
+      return mismatch(place, writer);
+    }
+    if (++depth > MAX_DEPTH) {
+      throw new CodecException("types are nested more than " + MAX_DEPTH + " times");
+    }
+    Decoder<Object> decoder =
+        reader.isRecursive() ? once(reader, writer, place) : reader.resolve(writer, this, place);
+    depth--;
+    return decoder;
+  }
+
+  static Decoder<Object> mismatch(String place, Description writer) {
+    return failing(place + " has another type in the sender's version: " + writer);
+  }
+
+  private Decoder<Object> once(Shape reader, Description writer, String place) {
+    Pair pair = new Pair(reader, writer);
+    Decoder<Object> known = decoders.get(pair);
+    if (known == null) {
+      AtomicReference<Decoder<Object>> later = new AtomicReference<>();
+      known = in -> Objects.requireNonNull(later.get()).read(in);
+      decoders.put(pair, known); // before its parts, which may have the same type
+      later.set(reader.resolve(writer, this, place));
+    }
+    return known;
+  }
+}

@@ -1,0 +1,104 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.lang.reflect.InaccessibleObjectException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A type with fields: the length of their values plus one, then the values in the order of their
+ * declaration. Records and classes have the same bytes, so one can replace the other.
+ */
+abstract class StructShape extends Shape {
+  final Class<?> type;
+
+  /** Set by {@link #link}, because a type can contain itself. */
+  List<Part> fields = List.of();
+
+  StructShape(Class<?> type) {
+    this.type = type;
+  }
+
+  /** Completes the shape, once those of its fields are known. */
+  final void link(List<Part> newFields) {
+    fields = List.copyOf(newFields);
+    try {
+      prepare();
+    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+      String hint =
+          type.getModule().isNamed()
+              ? "; its module must open " + type.getPackageName() + " to io.ashlar.network"
+              : "";
+      throw new IllegalArgumentException(type.getName() + " cannot be accessed" + hint, e);
+    }
+  }
+
+  abstract void prepare() throws ReflectiveOperationException;
+
+  abstract void writeFields(Object value, ByteOutput out) throws Throwable;
+
+  abstract Object readFields(ByteInput in) throws Throwable;
+
+  abstract Object create(@Nullable Object[] values) throws ReflectiveOperationException;
+
+  @Override
+  public final void write(@Nullable Object value, ByteOutput out) {
+    if (value == null) {
+      out.writeByte(0);
+      return;
+    }
+    int start = out.beginBlock();
+    try {
+      writeFields(value, out);
+    } catch (Throwable failure) {
+      throw failure("encode", type, failure);
+    }
+    out.endBlock(start);
+  }
+
+  @Override
+  public final @Nullable Object read(ByteInput in) {
+    return read(in, null);
+  }
+
+  private @Nullable Object read(
+      ByteInput in, @Nullable Function<ByteInput, @Nullable Object[]> other) {
+    int outer = in.beginBlock();
+    if (outer < 0) {
+      return null;
+    }
+    Object value;
+    try {
+      value = other == null ? readFields(in) : create(other.apply(in));
+    } catch (Throwable failure) {
+      throw failure("create", type, failure);
+    }
+    in.endBlock(outer);
+    return value;
+  }
+
+  @Override
+  final Description.Outline outline() {
+    return Part.outline(Description.Kind.RECORD, fields);
+  }
+
+  @Override
+  final boolean isRecursive() {
+    return true;
+  }
+
+  @Override
+  final Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    int[] sources = fields.stream().mapToInt(field -> writer.names.indexOf(field.name())).toArray();
+    Function<ByteInput, @Nullable Object[]> values =
+        Part.decoder(
+            fields,
+            sources,
+            writer,
+            resolution,
+            i -> type.getSimpleName() + "." + fields.get(i).name());
+    return in -> read(in, values);
+  }
+}

@@ -1,0 +1,96 @@
+package io.ashlar.network.codec;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sealed type: the number of the variant plus one, or zero for null, then its value. Only the
+ * permitted classes can be created, whatever the sender claims.
+ */
+final class UnionShape extends Shape {
+  private final Class<?> type;
+  private final List<Class<?>> classes = new ArrayList<>();
+  private final List<Part> variants = new ArrayList<>();
+
+  UnionShape(Class<?> type) {
+    this.type = type;
+  }
+
+  /** Adds a variant while the shape is compiled, unless another path has led to it. */
+  void add(Class<?> variant, Shape shape) {
+    if (classes.contains(variant)) {
+      return;
+    }
+    if (variants.stream().anyMatch(other -> other.name().equals(variant.getSimpleName()))) {
+      throw new IllegalArgumentException(
+          type.getName() + " has two variants named " + variant.getSimpleName());
+    }
+    classes.add(variant);
+    variants.add(new Part(variant.getSimpleName(), shape, null));
+  }
+
+  @Override
+  public void write(@Nullable Object value, ByteOutput out) {
+    if (value == null) {
+      out.writeByte(0);
+      return;
+    }
+    int tag =
+        classes.indexOf(
+            value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+    if (tag < 0) {
+      throw new CodecException(value.getClass().getName() + " is no variant of " + type.getName());
+    }
+    out.writeVarint(tag + 1L);
+    variants.get(tag).shape().write(value, out);
+  }
+
+  @Override
+  public @Nullable Object read(ByteInput in) {
+    int tag = readTag(in, variants.size(), type);
+    return tag < 0 ? null : variants.get(tag).shape().read(in);
+  }
+
+  @Override
+  Description.Outline outline() {
+    return Part.outline(Description.Kind.UNION, variants);
+  }
+
+  @Override
+  boolean isRecursive() {
+    return true;
+  }
+
+  @Override
+  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+    Map<String, Decoder<Object>> known = new HashMap<>();
+    for (Part variant : variants) {
+      int tag = writer.names.indexOf(variant.name());
+      if (tag >= 0) {
+        known.put(
+            variant.name(), resolution.of(variant.shape(), writer.parts.get(tag), variant.name()));
+      }
+    }
+    return in -> {
+      int tag = writer.readTag(in);
+      if (tag < 0) {
+        return null;
+      }
+      Decoder<Object> variant = known.get(writer.names.get(tag));
+      if (variant == null) {
+        throw new CodecException(
+            type.getSimpleName()
+                + " has no variant "
+                + writer.names.get(tag)
+                + " in the receiver's version");
+      }
+      return variant.read(in);
+    };
+  }
+}

@@ -1,0 +1,82 @@
+package io.ashlar.rpc.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The pool that JDK 17 uses, on any JDK. */
+@Timeout(60)
+class PlatformThreadsTest {
+  private final CallThreads pool = new CallThreads("test", null);
+
+  @AfterEach
+  void close() {
+    pool.close();
+  }
+
+  private Thread runOne() {
+    return CompletableFuture.supplyAsync(Thread::currentThread, pool).join();
+  }
+
+  @Test
+  void oneTaskAtATimeNeedsOneThread() {
+    Thread first = runOne();
+    for (int i = 0; i < 100; i++) {
+      while (first.getState() != Thread.State.TIMED_WAITING) {
+        Thread.yield();
+      }
+      assertThat(runOne()).isSameAs(first);
+    }
+  }
+
+  @Test
+  void blockedTasksDelayNoOtherTask() throws InterruptedException {
+    CountDownLatch all = new CountDownLatch(200);
+    for (int i = 0; i < 200; i++) {
+      pool.execute(
+          new FutureTask<>(() -> {
+            all.countDown();
+            all.await();
+            return true;
+          }));
+    }
+
+    all.await();
+  }
+
+  @Test
+  void taskSeesNoStateOfAnotherTask() {
+    InheritableThreadLocal<String> user = new InheritableThreadLocal<>();
+    user.set("ada");
+    ClassLoader application = Thread.currentThread().getContextClassLoader();
+    for (int i = 0; i < 20; i++) {
+      CompletableFuture.runAsync(
+              () -> {
+                assertThat(user.get()).isNull();
+                assertThat(Thread.currentThread().isInterrupted()).isFalse();
+                assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(application);
+                Thread.currentThread().setContextClassLoader(null);
+                Thread.currentThread().interrupt();
+              },
+              pool)
+          .join();
+    }
+  }
+
+  @Test
+  void closeEndsTheThreadsAndRejectsFurtherTasks() throws InterruptedException {
+    Thread thread = runOne();
+
+    pool.close();
+
+    thread.join();
+    assertThatThrownBy(this::runOne).isInstanceOf(RejectedExecutionException.class);
+  }
+}
