@@ -3,6 +3,7 @@ package io.ashlar.rpc;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.network.InProcessTransport;
@@ -277,14 +278,7 @@ class CallTest {
   void handlerTellsItsCallerCodeReasonAndDetail() {
     Echo echo = echo();
 
-    RpcException failure =
-        failureOf(() -> {
-          try {
-            return echo.fails("file");
-          } catch (Exception e) {
-            throw new AssertionError(e);
-          }
-        });
+    RpcException failure = catchThrowableOfType(RpcException.class, () -> echo.fails("file"));
 
     assertThat(failure.code()).isEqualTo(StatusCode.NOT_FOUND);
     assertThat(failure.reason()).isEqualTo("no file");
