@@ -59,6 +59,7 @@ public final class TcpTransport implements Transport {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   TcpTransport(TcpTransportBuilder options) {
+    NettyStart.ensure();
     tls = options.tls == null ? null : new TlsHandlers(options.tls);
     hosts = options.hosts;
     loops = eventLoops(options);

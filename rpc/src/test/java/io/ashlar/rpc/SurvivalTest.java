@@ -294,6 +294,24 @@ class SurvivalTest {
     assertThat(calls).hasSize(1).allSatisfy(call -> assertThat(call).isCompleted());
   }
 
+  /** So the first call after a quiet time need not spend its deadline on a check. */
+  @Test
+  void deadConnectionIsReplacedWhileNobodyCalls() {
+    startServer("a");
+    startClient(options -> options.keepAlive(Duration.ofSeconds(1)));
+    simulation.runFor(Duration.ofSeconds(1));
+    publish("a");
+    callFor(Duration.ofMillis(10), false);
+    simulation.runFor(Duration.ofSeconds(10));
+    assertThat(connects).hasSize(1);
+
+    simulation.node("a").crash(CrashKind.POWER_LOSS);
+    simulation.node("a").restart();
+    simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(connects).hasSize(2);
+  }
+
   @Test
   void oldConnectionsAreReplacedWithoutFailedCalls() {
     startThree(options -> options.maxAge(Duration.ofSeconds(10)).keepAlive(Duration.ofMillis(200)));

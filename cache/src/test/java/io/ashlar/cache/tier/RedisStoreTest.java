@@ -171,6 +171,19 @@ class RedisStoreTest {
   }
 
   @Test
+  void invalidatesAllOfItsOwnKeysOnly() {
+    others.set("other:x", "1");
+    cache.put("a", "1");
+    others.set("words:b", "2");
+
+    cache.invalidateAll();
+
+    assertThat(others.keys("words:*")).isEmpty();
+    assertThat(others.get("other:x")).isEqualTo("1");
+    assertThat(cache.localSize()).isZero();
+  }
+
+  @Test
   void dropsAllCopiesWhenItsConnectionWasCut() {
     cache.put("a", "1");
     cache.get("a");

@@ -1,6 +1,7 @@
 package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.CodecException;
 import org.jspecify.annotations.Nullable;
 
 /**

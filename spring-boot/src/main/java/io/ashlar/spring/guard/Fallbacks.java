@@ -38,7 +38,7 @@ final class Fallbacks {
         },
         candidate ->
             candidate.getName().equals(name)
-                && !candidate.equals(guarded)
+                && !(name.equals(guarded.getName()) && candidate.getParameterCount() == parameters)
                 && fits(candidate, guarded));
     if (overloads.isEmpty()) {
       throw new IllegalArgumentException(
