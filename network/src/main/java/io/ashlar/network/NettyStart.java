@@ -1,6 +1,7 @@
 package io.ashlar.network;
 
 import io.netty.buffer.ByteBufAllocator;
+import java.security.PrivilegedAction;
 import java.util.Objects;
 
 /**
@@ -19,8 +20,7 @@ final class NettyStart {
     if (done) {
       return;
     }
-    Thread thread =
-        new Thread(() -> Objects.requireNonNull(ByteBufAllocator.DEFAULT), "ashlar-netty-start");
+    Thread thread = Runtime.version().feature() < 24 ? newThreadWithoutCallers() : newThread();
     thread.setDaemon(true);
     thread.start();
     try {
@@ -29,5 +29,18 @@ final class NettyStart {
       Thread.currentThread().interrupt();
     }
     done = true;
+  }
+
+  private static Thread newThread() {
+    return new Thread(() -> Objects.requireNonNull(ByteBufAllocator.DEFAULT), "ashlar-netty-start");
+  }
+
+  /**
+   * Up to JDK 23, a thread inherits its creator's callers, which the flight recorder then keeps.
+   */
+  @SuppressWarnings("removal")
+  private static Thread newThreadWithoutCallers() {
+    return java.security.AccessController.doPrivileged(
+        (PrivilegedAction<Thread>) NettyStart::newThread);
   }
 }
