@@ -212,8 +212,7 @@ class VersionsTest {
   private <S> S connect(Class<S> client, Class<?> server, Object handler) {
     RpcServer started = resources.closing(serve(server, handler).build());
     return resources
-        .closing(
-            RpcClient.builder().address("localhost", started.port()).build())
+        .closing(RpcClient.builder().address("localhost", started.port()).build())
         .service(client);
   }
 
