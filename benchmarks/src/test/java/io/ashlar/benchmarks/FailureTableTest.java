@@ -19,6 +19,11 @@ import io.ashlar.cache.update.UnwrittenChangesException;
 import io.ashlar.capacity.InputFileException;
 import io.ashlar.capacity.expression.ExpressionException;
 import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.kv.ClockSkewException;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.UnknownWriteOutcomeException;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
@@ -29,6 +34,10 @@ import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.event.VersionConflictException;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.StaleTokenException;
+import io.ashlar.raft.map.SessionExpiredException;
+import io.ashlar.raft.map.UnknownOutcomeException;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -75,6 +84,7 @@ class FailureTableTest {
           CallAbandonedException.class,
           CallRejectedException.class,
           CircuitOpenException.class,
+          ClockSkewException.class,
           CodecException.class,
           CorruptionException.class,
           DeadlineExceededException.class,
@@ -84,19 +94,27 @@ class FailureTableTest {
           InvalidMessageException.class,
           MessagingException.class,
           VersionConflictException.class,
+          KvException.class,
           LoadBalancerException.class,
           LoadInterruptedException.class,
           LoadShedException.class,
           LoadTimeoutException.class,
           NoEndpointException.class,
+          NoLeaderException.class,
+          NotEnoughReplicasException.class,
+          OverloadedException.class,
           ProxyConfigException.class,
           RateLimitedException.class,
           RecursiveLoadException.class,
           RemoteStoreException.class,
+          SessionExpiredException.class,
           SnapshotException.class,
+          StaleTokenException.class,
           StorageException.class,
           StoreWriteException.class,
           TimeLimitExceededException.class,
+          UnknownOutcomeException.class,
+          UnknownWriteOutcomeException.class,
           UnwrittenChangesException.class,
           WriteStallException.class);
 
