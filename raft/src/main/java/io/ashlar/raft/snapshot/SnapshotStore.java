@@ -119,8 +119,32 @@ public final class SnapshotStore {
       force(path);
     }
     Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
-    forceNames();
+    try {
+      forceNames();
+    } catch (IOException e) {
+      discardNames(folder, e);
+      throw e;
+    }
     return new Snapshot(folder, manifest);
+  }
+
+  /**
+   * Deletes the names whose fsync failed, so that the next snapshot creates them again. A file
+   * system may drop such a name from its dirty state, and a second fsync would then prove nothing.
+   */
+  private void discardNames(Path folder, IOException failure) {
+    try {
+      delete(folder);
+      boolean wasFirst;
+      try (Stream<Path> all = Files.list(directory)) {
+        wasFirst = all.allMatch(other -> other.getFileName().toString().startsWith(UNFINISHED));
+      }
+      if (wasFirst) {
+        delete(directory);
+      }
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
   }
 
   private void forceNames() throws IOException {

@@ -30,6 +30,12 @@ class RaftSimulationTest {
     assertThat(result.elapsed()).isGreaterThan(Duration.ofMinutes(result.runs()));
   }
 
+  /** A member lost its snapshots at a power loss, after the fsync of their directory had failed. */
+  @Test
+  void seedWithAFailedFsyncOfTheFirstSnapshotPasses() {
+    assertThat(Tally.simulation().check(6379).faults()).isNotEmpty();
+  }
+
   @Test
   void runsWithoutFaults() {
     SimulationResult result =

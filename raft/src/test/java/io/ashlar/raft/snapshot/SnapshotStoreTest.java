@@ -8,6 +8,8 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotStoreTest {
   private final CrashFileSystem disk = CrashFileSystem.create();
@@ -55,6 +59,22 @@ class SnapshotStoreTest {
 
       assertThat(new SnapshotStore(found).open(7).state().resolve("text")).hasContent("seven");
     }
+  }
+
+  /**
+   * Found by seed 6379: the second fsync of a directory succeeded, but the first had dropped its
+   * new entry. This snapshot takes eight fsyncs.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  void snapshotAfterAFailedFsyncSurvivesAPowerLoss(int nth) throws IOException {
+    disk.injectAt(nth, FileFault.ioError(), operation -> operation.kind() == OperationKind.FORCE);
+    assertThatThrownBy(() -> write(store, 7, "seven")).isInstanceOf(IOException.class);
+
+    write(store, 7, "seven");
+
+    Path found = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(3)).getPath("/snapshots");
+    assertThat(new SnapshotStore(found).open(7).state().resolve("text")).hasContent("seven");
   }
 
   /** After a power loss in between, the log named a snapshot that was not there. */
