@@ -25,7 +25,7 @@ class CoursePageTest {
   private static final Path ROOT = MarkdownSnippets.moduleDirectory().resolve("../..").normalize();
   private static final Path PAGE = ROOT.resolve("docs/course.md");
   private static final Pattern TEST = Pattern.compile("\\b\\w+Test\\b");
-  private static final Pattern MODULE = Pattern.compile("-pl ([\\w/-]+)");
+  private static final Pattern MODULE = Pattern.compile("(?:-pl|test-module) ([\\w/-]+)");
   private static final Pattern SCRIPT = Pattern.compile("`\\./([\\w/-]+)");
 
   @ParameterizedTest
