@@ -63,6 +63,7 @@
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. -->
     <ashlar.tests>**/*Test.java</ashlar.tests>
+    <ashlar.totalsOnly>${maven.test.redirectTestOutputToFile}</ashlar.totalsOnly>
     <!-- What tests print goes to target/surefire-reports, unless -Dtest selects some. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Applications have no API to document. -->
@@ -505,7 +506,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Prints failures and one total for each module, but no line for each class. -->
             <statelessTestsetInfoReporter>
-              <disable>${maven.test.redirectTestOutputToFile}</disable>
+              <disable>${ashlar.totalsOnly}</disable>
             </statelessTestsetInfoReporter>
             <includes>
               <include>${ashlar.tests}</include>
@@ -698,6 +699,7 @@
       </activation>
       <properties>
         <ashlar.tier>ci</ashlar.tier>
+        <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <ashlar.tier.argLine/>
       </properties>
@@ -930,6 +932,7 @@
       <id>soak</id>
       <properties>
         <ashlar.tier>soak</ashlar.tier>
+        <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups/>
         <ashlar.tier.argLine/>
       </properties>

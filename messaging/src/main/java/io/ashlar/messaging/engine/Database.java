@@ -110,7 +110,9 @@ public record Database(DataSource source) {
 
   /** Returns the installed version of a part, or 0. */
   public static int version(Connection connection, String part) throws SQLException {
-    String exists = "SELECT 1 WHERE to_regclass('ashlar_schema') IS NOT NULL";
+    // Not to_regclass: it reads a cache, which can miss a table created during this transaction.
+    String exists =
+        "SELECT 1 FROM pg_class WHERE relname = 'ashlar_schema' AND pg_table_is_visible(oid)";
     if (Sql.first(connection, exists, row -> 1).isEmpty()) {
       return 0;
     }

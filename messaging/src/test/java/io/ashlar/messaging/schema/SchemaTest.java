@@ -1,9 +1,13 @@
 package io.ashlar.messaging.schema;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.messaging.Fixture;
+import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.outbox.Outbox;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -28,6 +32,20 @@ class SchemaTest {
         .forEach(CompletableFuture::join);
 
     Outbox.builder(database, test.bus()).build().close();
+  }
+
+  /** An instance that had waited for another one's installation began to install again. */
+  @Test
+  void openTransactionSeesASchemaThatAnotherInstanceInstalls() throws SQLException {
+    DataSource database = test.emptyDatabase();
+    try (Connection waiting = database.getConnection()) {
+      waiting.setAutoCommit(false);
+      assertThat(Database.version(waiting, "messaging")).isZero();
+
+      Schema.install(database);
+
+      assertThat(Database.version(waiting, "messaging")).isEqualTo(1);
+    }
   }
 
   @Test
