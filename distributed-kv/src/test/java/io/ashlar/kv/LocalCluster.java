@@ -1,10 +1,7 @@
 package io.ashlar.kv;
 
+import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +24,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   static String freeAddress() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "localhost:" + socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return "localhost:" + FreePorts.next();
   }
 
   /** Returns nodes with subdirectories of their names. */

@@ -23,7 +23,7 @@ class LeaderJobTest {
 
   @Test
   void exactlyOneOfThreeProcessesDoesTheJobAndAnotherTakesOver() {
-    String members = String.join(",", FreePorts.members(NAMES));
+    String members = String.join(",", LocalMembers.members(NAMES));
     Map<String, ChildJvm> processes = new HashMap<>();
     try {
       for (String name : NAMES) {

@@ -30,7 +30,7 @@ class LeaderKillTest {
 
   @TempDir Path directory;
 
-  private final String[] members = FreePorts.members(NAMES);
+  private final String[] members = LocalMembers.members(NAMES);
   private final Map<String, ChildJvm> processes = new TreeMap<>();
   private final List<Long> acknowledged = new ArrayList<>();
 

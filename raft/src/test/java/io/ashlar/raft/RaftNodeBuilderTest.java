@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftNodeBuilderTest {
   @TempDir Path directory;
 
-  private final String[] members = FreePorts.members("alone");
+  private final String[] members = LocalMembers.members("alone");
 
   private Cluster cluster() {
     return Cluster.of("alone", members).withDirectory(directory.resolve("alone"));

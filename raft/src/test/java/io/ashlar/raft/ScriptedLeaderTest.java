@@ -44,7 +44,7 @@ class ScriptedLeaderTest {
 
   @TempDir Path directory;
 
-  private final String[] members = FreePorts.members("alpha", "beta");
+  private final String[] members = LocalMembers.members("alpha", "beta");
   private final Map<String, ExecutorService> threads = new ConcurrentHashMap<>();
   private final MessageWriter writer = new MessageWriter();
   private RaftNode alpha;

@@ -29,7 +29,7 @@ public final class TestCluster implements AutoCloseable {
 
   TestCluster(Path directory, String... names) {
     this.directory = directory;
-    this.members = FreePorts.members(names);
+    this.members = LocalMembers.members(names);
   }
 
   /** Creates a cluster and starts all members. */

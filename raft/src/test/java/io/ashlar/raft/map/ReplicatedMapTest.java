@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.FencedResource;
-import io.ashlar.raft.FreePorts;
+import io.ashlar.raft.LocalMembers;
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
@@ -47,7 +47,7 @@ class ReplicatedMapTest {
 
   @TempDir Path directory;
 
-  private final String[] members = FreePorts.members(NAMES);
+  private final String[] members = LocalMembers.members(NAMES);
   private final Map<String, RaftNode> nodes = new TreeMap<>();
   private final Map<String, ReplicatedMap> clients = new TreeMap<>();
   private final Map<String, MapStateMachine> stores = new TreeMap<>();
