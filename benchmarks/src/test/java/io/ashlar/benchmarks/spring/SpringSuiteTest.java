@@ -1,11 +1,14 @@
 package io.ashlar.benchmarks.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.benchmarks.jmh.JmhCase;
 import io.ashlar.benchmarks.jmh.Versions;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SpringSuiteTest {
   @Test
@@ -15,5 +18,22 @@ class SpringSuiteTest {
         .hasSize(4)
         .allSatisfy(contender ->
             assertThat(SpringSubject.named(contender.adapter()).properties()).isNotEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        AshlarStarter.Caching.class,
+        AshlarStarter.Guarding.class,
+        CaffeineManager.class,
+        Resilience4jAnnotations.class
+      })
+  void allBeansDoTheSameWork(Class<?> adapter) throws ReflectiveOperationException {
+    SpringSubject.Lookup bean =
+        SpringSubject.named(adapter.getName()).bean().getDeclaredConstructor().newInstance();
+
+    assertThat(bean.find(1)).isEqualTo("found");
+    assertThatIllegalStateException().isThrownBy(() -> bean.find(-1));
+    assertThat(bean.calls()).isEqualTo(2);
   }
 }
