@@ -6,8 +6,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one database knows about a message of an outbox. The producer's database knows when it was
- * sent, and each consumer's database when it was handled.
+ * One database's record of a message of an outbox. The producer's database knows when it was sent,
+ * and each consumer's database when it was handled.
  *
  * @param id the id of the message
  * @param writtenAt when it was written, by the producer's clock; the id contains this time

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
 
-/** What the outbox costs a writer whose own work is a single insert. No relay runs. */
+/** The outbox's cost for a writer whose own work is a single insert. No relay runs. */
 public abstract class Transactions implements Workload {
   private static final int THREADS = 8;
 

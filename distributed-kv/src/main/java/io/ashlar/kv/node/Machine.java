@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node with a directory takes from its machine.
+ * The resources that a node with a directory takes from its machine.
  *
  * @param writer the thread that waits for the disk; null for one of the node's own
  * @param bootId identifies the time since the machine was started; empty if unknown

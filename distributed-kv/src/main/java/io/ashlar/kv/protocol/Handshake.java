@@ -5,7 +5,7 @@ import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 
 /**
- * What a node adds to the handshake of its channel.
+ * The payload that a node adds to the handshake of its channel.
  *
  * @param fingerprint equal on nodes that place keys alike
  * @param incarnation changes whenever the node starts, also on connections that outlive it

@@ -46,7 +46,7 @@ public final class Projection implements AutoCloseable {
    * Waits until the read model is live and contains all events that were committed before this
    * call. A request that must read its own writes calls this first.
    *
-   * @param maxWait the longest wait; a nearer {@link Deadline} shortens it
+   * @param maxWait the maximum wait; a shorter {@link Deadline} shortens it
    * @return false if that took too long
    */
   public boolean awaitCaughtUp(Duration maxWait) {

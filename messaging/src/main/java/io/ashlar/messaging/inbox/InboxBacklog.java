@@ -1,7 +1,7 @@
 package io.ashlar.messaging.inbox;
 
 /**
- * What a consumer group has received, but not handled.
+ * The messages that a consumer group has received, but not handled.
  *
  * @param retrying keys whose first message waits for a retry
  * @param dead keys whose first message waits for an operator

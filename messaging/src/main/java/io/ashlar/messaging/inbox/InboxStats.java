@@ -3,7 +3,7 @@ package io.ashlar.messaging.inbox;
 import java.time.Duration;
 
 /**
- * What the inbox of one instance has done since its start.
+ * Statistics of one instance's inbox since its start.
  *
  * @param handled messages whose handler has committed
  * @param duplicates messages that were dropped because the group already had them

@@ -27,7 +27,7 @@ final class Incoming {
   /** Null for a foreign message. */
   final @Nullable Sequence sequence;
 
-  /** What the handler threw in a transaction that was rolled back; the next one parks the key. */
+  /** The handler's failure in a rolled-back transaction; the next one parks the key. */
   @Nullable Throwable failure;
 
   private Incoming(

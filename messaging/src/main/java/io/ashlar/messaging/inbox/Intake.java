@@ -109,7 +109,7 @@ final class Intake {
     int taken;
     int duplicates;
 
-    /** What the last called handler threw. */
+    /** The failure of the last called handler. */
     @Nullable Throwable thrown;
 
     Transaction(List<Incoming> batch) {

@@ -38,7 +38,7 @@ final class Positions {
   private final Map<UUID, Position> locked = new HashMap<>();
   private final Map<UUID, Position> changed = new HashMap<>();
 
-  /** What the number of a message says about it. */
+  /** The classification of a message by its number. */
   enum Verdict {
     /** It is new, unless its id is known. */
     NEXT,

@@ -125,7 +125,7 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
    * immediately.
    *
    * @param permits at least 1
-   * @param maxWait the longest wait; a nearer {@link io.ashlar.resilience.Deadline} shortens it
+   * @param maxWait the maximum wait; a shorter {@link io.ashlar.resilience.Deadline} shortens it
    * @throws RateLimitedException if the permits are not free in time; none are taken then
    * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; no permits
    *     are taken then
