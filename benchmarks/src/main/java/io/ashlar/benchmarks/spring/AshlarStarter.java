@@ -1,7 +1,6 @@
 package io.ashlar.benchmarks.spring;
 
 import io.ashlar.spring.Guarded;
-import io.ashlar.storage.lsm.state.Lookup;
 import java.util.List;
 
 /** Ashlar's starter. */

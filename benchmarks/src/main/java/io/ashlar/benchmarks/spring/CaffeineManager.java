@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks.spring;
 
-import io.ashlar.storage.lsm.state.Lookup;
 import java.util.List;
 
 /** The cache manager that Spring Boot configures for Caffeine. Unlike ours, it counts no hits. */

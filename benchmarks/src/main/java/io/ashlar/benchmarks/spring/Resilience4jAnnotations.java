@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks.spring;
 
-import io.ashlar.storage.lsm.state.Lookup;
 import io.github.resilience4j.circuitbreaker.annotation.CircuitBreaker;
 import io.github.resilience4j.retry.annotation.Retry;
 import java.util.List;
