@@ -8,6 +8,7 @@
   <!-- Many tests start applications that must fail. -->
   <logger name="org.springframework.context.annotation" level="ERROR"/>
   <logger name="io.ashlar.messaging" level="OFF"/>
+  <logger name="org.hibernate" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

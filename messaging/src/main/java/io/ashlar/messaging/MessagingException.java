@@ -23,8 +23,8 @@ public class MessagingException extends ResilienceException {
   /**
    * {@inheritDoc}
    *
-   * @return false: a repeated send or submission could take effect twice, and a failed statement
-   *     has aborted the caller's transaction
+   * @return false: a send or submission is not idempotent, and a failed statement has aborted the
+   *     caller's transaction
    */
   @Override
   public boolean isRetryable() {

@@ -66,9 +66,9 @@ public final class Serializer {
   /**
    * Returns the default serializer: JSON by Jackson 3, or by Jackson 2 if only that is present. It
    * ignores unknown properties, so that a producer can add fields before its consumers know them.
-   * It does not invent values: a fraction for an integer, a missing primitive component of a
-   * record, and a class without visible properties are errors. So give a field that you add later a
-   * nullable type such as {@code Long}. An interface needs Jackson's {@code @JsonTypeInfo}.
+   * It neither invents nor drops values: a fraction for an integer, a missing primitive component
+   * of a record, and a private field without a getter are errors. So give a field that you add
+   * later a nullable type such as {@code Long}. An interface needs Jackson's {@code @JsonTypeInfo}.
    *
    * @return the serializer; without Jackson it handles only {@code byte[]} and {@code String}
    */

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.resilience.Outcome;
 import java.math.BigDecimal;
 import java.time.OffsetDateTime;
@@ -78,6 +81,81 @@ class SerializerTest {
 
     int cents() {
       return cents;
+    }
+  }
+
+  static class HalfVisible {
+    public String id = "a";
+    private long cents = 4_999;
+
+    long cents() {
+      return cents;
+    }
+  }
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  static final class Inherits extends HalfVisible {}
+
+  @JsonIgnoreProperties("cents")
+  static final class IgnoresByName extends HalfVisible {}
+
+  static final class IgnoresByGetter extends HalfVisible {
+    @JsonIgnore
+    public long getCents() {
+      return cents();
+    }
+  }
+
+  static final class Bean {
+    static int instances;
+    transient int hash;
+    @JsonIgnore int cached;
+
+    @JsonProperty("total")
+    private long cents;
+
+    private final String id;
+    private boolean isPaid;
+
+    Bean() {
+      this("");
+    }
+
+    Bean(String id) {
+      this.id = id;
+    }
+
+    public String getId() {
+      return id;
+    }
+
+    public boolean isPaid() {
+      return isPaid;
+    }
+
+    public void setPaid(boolean paid) {
+      isPaid = paid;
+    }
+  }
+
+  @Test
+  void fieldThatWouldBeLostIsRejectedUnlessThatIsIntended() {
+    Bean bean = new Bean("a");
+    bean.cents = 5;
+    bean.setPaid(true);
+
+    for (Serializer serializer : List.of(Jackson.two(), Jackson.three())) {
+      for (Object lossy : List.of(new HalfVisible(), new Inherits(), List.of(new HalfVisible()))) {
+        assertThatThrownBy(() -> serializer.serialize(lossy))
+            .isInstanceOf(InvalidMessageException.class)
+            .hasMessageContainingAll("the fields [cents]", "add getters");
+      }
+      for (Object intended : List.of(new IgnoresByName(), new IgnoresByGetter())) {
+        assertThat(serializer.serialize(intended)).asString(UTF_8).isEqualTo("{\"id\":\"a\"}");
+      }
+      assertThat(serializer.deserialize(serializer.serialize(bean), Bean.class))
+          .usingRecursiveComparison()
+          .isEqualTo(bean);
     }
   }
 

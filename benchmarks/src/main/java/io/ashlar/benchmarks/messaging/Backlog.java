@@ -6,14 +6,12 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.inbox.Inbox;
-import io.ashlar.messaging.kafka.KafkaBus;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,16 +20,14 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * Committed messages on their way to a handler that only counts. Both contenders use Ashlar's
  * relay, and differ in how the consumer recognizes duplicates.
  */
 public abstract class Backlog implements Workload {
-  private static final int WARM_UP = 30_000;
-  private static final int MEASURED = 50_000;
+  private static final int WARM_UP = 20_000;
+  private static final int MEASURED = 40_000;
   private static final int PER_TRANSACTION = 1_000;
 
   final String topic = "backlog-" + UUID.randomUUID();
@@ -42,9 +38,8 @@ public abstract class Backlog implements Workload {
   @Override
   public Map<String, Double> run() throws Exception {
     try (HikariDataSource pool = Tables.create("CREATE TABLE handled (id uuid PRIMARY KEY)");
-        Bus bus = KafkaBus.builder(Servers.kafka()).build()) {
+        Bus bus = KafkaClients.busWith(topic)) {
       Schema.install(pool);
-      bus.createTopic(topic, 4);
       AutoCloseable consumer = consume(pool, bus);
       try {
         drain(pool, bus, WARM_UP);
@@ -93,24 +88,12 @@ public abstract class Backlog implements Workload {
   public static final class ThroughIdTable extends Backlog {
     @Override
     AutoCloseable consume(DataSource pool, Bus bus) {
-      Map<String, Object> settings =
-          Map.of(
-              "bootstrap.servers",
-              Servers.kafka(),
-              "group.id",
-              topic,
-              "auto.offset.reset",
-              "earliest",
-              "enable.auto.commit",
-              false);
-      var consumer =
-          new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
-      consumer.subscribe(List.of(topic));
+      var consumer = KafkaClients.subscribe(topic, Map.of("enable.auto.commit", false));
       Crew member =
           new Crew(
               1,
               () -> {
-                ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
+                ConsumerRecords<String, byte[]> records = consumer.poll(Duration.ofMillis(100));
                 if (!records.isEmpty()) {
                   handle(pool, records);
                   consumer.commitAsync();
@@ -123,14 +106,14 @@ public abstract class Backlog implements Workload {
       };
     }
 
-    private void handle(DataSource pool, ConsumerRecords<String, String> records)
+    private void handle(DataSource pool, ConsumerRecords<String, byte[]> records)
         throws SQLException {
       try (Connection connection = pool.getConnection();
           PreparedStatement insert =
               connection.prepareStatement(
                   "INSERT INTO handled VALUES (?) ON CONFLICT DO NOTHING")) {
         connection.setAutoCommit(false);
-        for (ConsumerRecord<String, String> record : records) {
+        for (ConsumerRecord<String, byte[]> record : records) {
           insert.setObject(
               1,
               UUID.fromString(new String(record.headers().lastHeader(Envelope.ID).value(), UTF_8)));

@@ -2,9 +2,7 @@ package io.ashlar.benchmarks.messaging;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.Bus;
-import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.inbox.Inbox;
-import io.ashlar.messaging.kafka.KafkaBus;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
 import java.lang.reflect.InvocationHandler;
@@ -24,8 +22,8 @@ import org.HdrHistogram.Histogram;
  * transaction should begin until the handler's transaction has committed.
  */
 public final class CommitToHandled implements Workload {
-  private static final int WARM_UP = 4_000;
-  private static final int WARM_UP_RATE = 1_000;
+  private static final int WARM_UP = 1_500;
+  private static final int WARM_UP_RATE = 500;
   private static final int MEASURED = 1_000;
   private static final int RATE_PER_SECOND = 200;
   private static final String DUE = "due-nanos";
@@ -33,22 +31,22 @@ public final class CommitToHandled implements Workload {
   private final String topic = "latency-" + UUID.randomUUID();
   private final Progress handled = new Progress();
 
-  // Written by the inbox's thread, and published by the progress.
-  private final List<Long> uncommitted = new ArrayList<>();
+  private final ThreadLocal<List<Long>> uncommitted = ThreadLocal.withInitial(ArrayList::new);
+
+  /** Written by the inbox's thread, and published by the progress. */
   private final Histogram latencies = new Histogram(3);
 
   @Override
   public Map<String, Double> run() throws Exception {
     try (HikariDataSource pool = Tables.create();
-        Bus bus = KafkaBus.builder(Servers.kafka()).build()) {
+        Bus bus = KafkaClients.busWith(topic)) {
       Schema.install(pool);
-      bus.createTopic(topic, 4);
       Inbox inbox =
-          Inbox.builder(pool, observed(Bus.class, bus), topic, topic)
+          Inbox.builder(observed(DataSource.class, pool), bus, topic, topic)
               .build(
                   String.class,
                   (connection, message) ->
-                      uncommitted.add(Long.valueOf(message.headers().get(DUE))));
+                      uncommitted.get().add(Long.valueOf(message.headers().get(DUE))));
       try (Outbox outbox = Outbox.builder(pool, bus).build()) {
         write(pool, outbox, WARM_UP, WARM_UP_RATE);
         latencies.reset();
@@ -81,20 +79,19 @@ public final class CommitToHandled implements Workload {
     handled.await(total);
   }
 
-  /**
-   * Stops the clock when the inbox commits to the bus, which follows its commit to the database.
-   */
+  /** Stops the clock when the handler's transaction has committed. */
   private <T> T observed(Class<T> type, T target) {
     InvocationHandler observer =
         (proxy, method, arguments) -> {
-          if (method.getName().equals("commit")) {
-            uncommitted.forEach(due -> latencies.recordValue(System.nanoTime() - due));
-            handled.add(uncommitted.size());
-            uncommitted.clear();
-          }
           Object result = method.invoke(target, arguments);
-          return result instanceof Subscription subscription
-              ? observed(Subscription.class, subscription)
+          if (method.getName().equals("commit")) {
+            List<Long> committed = uncommitted.get();
+            committed.forEach(due -> latencies.recordValue(System.nanoTime() - due));
+            handled.add(committed.size());
+            committed.clear();
+          }
+          return result instanceof Connection connection
+              ? observed(Connection.class, connection)
               : result;
         };
     return type.cast(

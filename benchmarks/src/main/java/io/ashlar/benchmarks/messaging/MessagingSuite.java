@@ -17,6 +17,9 @@ public final class MessagingSuite {
   private static final String PACKAGE = MessagingSuite.class.getPackageName();
   private static final List<Metric> RATE = List.of(Metric.higherIsBetter(Workload.RATE, "ops/s"));
 
+  /** C2 would occupy one of two cores for longer than a fork runs, and delay every thread. */
+  private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
+
   private MessagingSuite() {}
 
   /** The suite, with the versions that are on the class paths of its forks. */
@@ -52,7 +55,8 @@ public final class MessagingSuite {
                 "latency",
                 "from the start of a transaction to its handler's commit, 200 a second, through Kafka",
                 List.of(Metric.lowerIsBetter("p50", "ms"), Metric.lowerIsBetter("p99", "ms")),
-                contender(ours, "CommitToHandled")),
+                contender(ours, "CommitToHandled"))
+.withFlags(WITHOUT_C2),
             count(
                 "bus",
                 "messages sent and received, without fsync",
@@ -79,7 +83,7 @@ public final class MessagingSuite {
     return new Contender(subject, PACKAGE + "." + workload, "ashlar");
   }
 
-  private static Case count(
+  private static WithServers count(
       String name, String title, List<Metric> metrics, Contender... contenders) {
     String runner = Workload.Runner.class.getName();
     return new WithServers(

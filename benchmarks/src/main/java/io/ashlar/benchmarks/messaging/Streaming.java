@@ -16,19 +16,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** One thread sends keyed messages to 4 partitions, and another receives and commits them. */
 public abstract class Streaming implements Workload {
   private static final int BATCH = 100;
 
-  /** Keeps the sender from running ahead, and leaves Kafka room for full batches. */
+  /** Keeps the sender from running ahead, and still lets Kafka fill its batches. */
   private static final int MAX_IN_FLIGHT = 50_000;
 
   final String topic = "stream-" + UUID.randomUUID();
@@ -39,12 +36,12 @@ public abstract class Streaming implements Workload {
       throws Exception {
     Progress sent = new Progress();
     Progress received = new Progress();
-    Semaphore room = new Semaphore(MAX_IN_FLIGHT);
+    Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
     Crew sender =
         new Crew(
             1,
             () -> {
-              room.acquire(BATCH);
+              permits.acquire(BATCH);
               sendBatch.run();
               sent.add(BATCH);
               return true;
@@ -54,7 +51,7 @@ public abstract class Streaming implements Workload {
             1,
             () -> {
               int count = receive.call();
-              room.release(count);
+              permits.release(count);
               received.add(count);
               return true;
             });
@@ -89,21 +86,11 @@ public abstract class Streaming implements Workload {
   public static final class OnKafka extends Streaming {
     @Override
     public Map<String, Double> run() throws Exception {
-      Map<String, Object> servers = Map.of("bootstrap.servers", Servers.kafka());
-      Map<String, Object> group =
-          Map.of(
-              "bootstrap.servers",
-              Servers.kafka(),
-              "group.id",
-              topic,
-              "auto.offset.reset",
-              "earliest");
+      Map<String, Object> servers = KafkaClients.settings();
       try (var producer =
               new KafkaProducer<>(servers, new StringSerializer(), new ByteArraySerializer());
-          var consumer =
-              new KafkaConsumer<>(group, new StringDeserializer(), new ByteArrayDeserializer());
+          var consumer = KafkaClients.subscribe(topic, Map.of());
           Admin admin = Admin.create(servers)) {
-        consumer.subscribe(List.of(topic));
         Map<String, Double> rate =
             measure(
                 () ->

@@ -10,6 +10,10 @@ import java.util.List;
 
 /** A case whose forks are told the addresses of the {@link Servers}. */
 record WithServers(CountCase work) implements Case {
+  WithServers withFlags(String... flags) {
+    return new WithServers(work.withFlags(flags));
+  }
+
   @Override
   public Measurement measure(Subject subject, Round round) throws InterruptedException {
     return work.withFlags(Servers.flag(round.session())).measure(subject, round);

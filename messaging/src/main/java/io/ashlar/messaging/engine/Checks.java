@@ -4,11 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
 import java.time.Duration;
-import java.util.regex.Pattern;
 
 /** Checks of arguments, with messages that name the value and its range. */
 public final class Checks {
-  private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[a-zA-Z0-9._-]{1,249}");
+  private static final int MAX_NAME_LENGTH = 249;
   private static final Duration MIN_TIME = Duration.ofMillis(1);
   private static final Duration MAX_TIME = Duration.ofDays(36_500);
 
@@ -16,11 +15,22 @@ public final class Checks {
 
   /** Checks a name by Kafka's rule for topics, which also makes it a safe file name. */
   public static String name(String what, String name) {
-    if (!NAME.matcher(requireNonNull(name, what)).matches()) {
+    if (!isName(requireNonNull(name, what))) {
       throw new IllegalArgumentException(
           what + "=\"" + name + "\", must be 1 to 249 letters, digits, '.', '_' or '-'");
     }
     return name;
+  }
+
+  /** Runs for each message, where a regular expression took a tenth of the time of a send. */
+  private static boolean isName(String name) {
+    for (int i = 0; i < name.length(); i++) {
+      char c = name.charAt(i);
+      if (c > 'z' || !(Character.isLetterOrDigit(c) || "._-".indexOf(c) >= 0)) {
+        return false;
+      }
+    }
+    return !name.isEmpty() && name.length() <= MAX_NAME_LENGTH && !name.equals(".") && !name.equals("..");
   }
 
   /** Checks an identifier that PostgreSQL can store and index. */

@@ -18,7 +18,7 @@ public final class CloseActions {
   public void run() {
     hasRun = true;
     for (Runnable action = actions.poll(); action != null; action = actions.poll()) {
-      Failures.tell(Runnable::run, action);
+      Failures.callListener(Runnable::run, action);
     }
   }
 }

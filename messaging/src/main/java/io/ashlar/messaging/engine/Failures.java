@@ -60,7 +60,7 @@ public final class Failures {
   }
 
   /** Calls a listener, and logs what it throws. */
-  public static <T> void tell(Consumer<? super T> listener, T event) {
+  public static <T> void callListener(Consumer<? super T> listener, T event) {
     try {
       listener.accept(event);
     } catch (Throwable e) {

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that repeats a step until it is stopped. A step that throws is repeated with back-off.
+ * A thread that repeats a step until it is stopped. A step that throws is retried with back-off.
  * The thread is no daemon, so a service whose {@code main} returns keeps working.
  */
 public final class Loop {

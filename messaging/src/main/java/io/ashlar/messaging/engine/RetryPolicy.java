@@ -39,14 +39,16 @@ public record RetryPolicy(int maxAttempts, Backoff backoff, Predicate<Throwable>
 
   /** Returns the wait after a failed attempt, counted from 1, or {@link #NEVER}. */
   public long delayMillis(int attempt, Throwable failure) {
-    if (attempt >= maxAttempts || failure instanceof InvalidMessageException) {
+    if (attempt >= maxAttempts
+        || failure instanceof InvalidMessageException
+        || Loan.wasEnded(failure)) {
       return NEVER;
     }
     try {
       if (!retryIf.test(failure)) {
         return NEVER;
       }
-      // The previous wait is not stored, so a back-off that needs it draws the last ones again.
+      // The previous wait is not stored, so a back-off that needs it samples the last ones again.
       long nanos = 0;
       for (int i = Math.max(1, attempt - REPLAYED_WAITS); i <= attempt; i++) {
         nanos = backoff.nanos(i, nanos, ThreadLocalRandom.current());

@@ -24,16 +24,19 @@ public final class Aggregate<S, E> {
   private final S initial;
   private final BiFunction<S, ? super E, S> evolve;
   private final @Nullable Snapshots<S> snapshots;
+  private final int maxAttempts;
 
   Aggregate(
       EventStore<E> store,
       S initial,
       BiFunction<S, ? super E, S> evolve,
-      @Nullable Snapshots<S> snapshots) {
+      @Nullable Snapshots<S> snapshots,
+      int maxAttempts) {
     this.store = store;
     this.initial = initial;
     this.evolve = evolve;
     this.snapshots = snapshots;
+    this.maxAttempts = maxAttempts;
   }
 
   /**
@@ -52,7 +55,22 @@ public final class Aggregate<S, E> {
         store,
         initial,
         evolve,
-        new Snapshots<>(store, Checks.name("kind", kind), requireNonNull(type, "type"), interval));
+        new Snapshots<>(store, Checks.name("kind", kind), requireNonNull(type, "type"), interval),
+        maxAttempts);
+  }
+
+  /**
+   * Returns an aggregate whose {@link #update} resolves a conflict itself: it loads the new state
+   * and runs the command again, in the same transaction. The command must therefore have no side
+   * effects. This needs the isolation level read committed; at a higher one, PostgreSQL aborts the
+   * transaction instead.
+   *
+   * @param attempts at least 1; 1 by default
+   * @return the new aggregate
+   */
+  public Aggregate<S, E> withMaxAttempts(int attempts) {
+    Checks.range("maxAttempts", attempts, 1, Integer.MAX_VALUE);
+    return new Aggregate<>(store, initial, evolve, snapshots, attempts);
   }
 
   /**
@@ -113,23 +131,33 @@ public final class Aggregate<S, E> {
    * @param stream the stream
    * @param command returns the new events, or throws to reject the request
    * @return the state after the new events
-   * @throws VersionConflictException if another writer was faster; the call can be repeated
+   * @throws VersionConflictException if another writer was faster in {@linkplain #withMaxAttempts
+   *     each attempt}; nothing was appended
    */
   public Versioned<S> update(
       Connection connection,
       String stream,
       Function<? super S, ? extends List<? extends E>> command) {
-    Versioned<S> before = load(connection, stream);
-    List<? extends E> events =
-        requireNonNull(command.apply(before.state()), "the command returned null");
-    Versioned<S> state = before;
-    for (E event : events) {
-      state = after(state, event); // First, so that an event that cannot be applied is not stored.
+    for (int attempt = 1; ; attempt++) {
+      Versioned<S> before = load(connection, stream);
+      List<? extends E> events =
+          requireNonNull(command.apply(before.state()), "the command returned null");
+      Versioned<S> state = before;
+      for (E event : events) {
+        state = after(state, event); // First, so that an event that fails here is not stored.
+      }
+      try {
+        store.append(connection, stream, before.version(), events);
+      } catch (VersionConflictException e) {
+        if (attempt == maxAttempts) {
+          throw e;
+        }
+        continue;
+      }
+      if (snapshots != null) {
+        snapshots.saveIfDue(connection, stream, before.version(), state);
+      }
+      return state;
     }
-    store.append(connection, stream, before.version(), events);
-    if (snapshots != null) {
-      snapshots.saveIfDue(connection, stream, before.version(), state);
-    }
-    return state;
   }
 }

@@ -10,7 +10,8 @@ import java.sql.Connection;
 @FunctionalInterface
 public interface EventHandler<E> {
   /**
-   * Applies one event.
+   * Applies one event. Consecutive events share a transaction, unless the SQL contains {@code SET}
+   * or {@code set_config}. The last events before a take-over always share one.
    *
    * @param connection the projection's transaction. The handler must not commit it, roll it back or
    *     keep it

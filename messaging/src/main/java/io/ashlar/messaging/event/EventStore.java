@@ -9,7 +9,6 @@ import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -171,12 +170,12 @@ public final class EventStore<E> {
     Checks.id("stream", stream);
     for (long after = afterVersion; ; after += PAGE) {
       long from = after;
-      List<RecordedEvent<E>> page =
+      List<StoredEvent> page =
           Database.on(
               connection,
               "read " + stream,
-              reader -> Sql.query(reader, READ_STREAM, this::event, name, stream, from, PAGE));
-      if (!page.stream().allMatch(visitor) || page.size() < PAGE) {
+              reader -> Sql.query(reader, READ_STREAM, StoredEvent::new, name, stream, from, PAGE));
+      if (!page.stream().map(this::decode).allMatch(visitor) || page.size() < PAGE) {
         return;
       }
     }
@@ -186,19 +185,34 @@ public final class EventStore<E> {
    * Returns the next events of all streams in the global order. It uses a connection of its own.
    *
    * @param afterPosition the position of the last event that the caller has seen, or 0
-   * @param limit the most to return, from 1 to 10,000. Fewer are returned if they exceed 4 MiB
-   * @return events with consecutive positions; empty if there is no further one
-   * @throws InvalidMessageException if an event has an unknown type or cannot be deserialized
+   * @param limit the most to return, from 1 to 10,000. Fewer are returned if they exceed 4 MiB, or
+   *     if one of them cannot be read
+   * @return events with consecutive positions; empty if there are no more
+   * @throws InvalidMessageException if the first event has an unknown type or cannot be
+   *     deserialized
    */
   public List<RecordedEvent<E>> readAll(long afterPosition, int limit) {
     Checks.range("afterPosition", afterPosition, 0, Long.MAX_VALUE);
     number(Checks.range("limit", limit, 1, MAX_READ));
-    return database.call("read " + this, connection -> readAll(connection, afterPosition, limit));
+    List<RecordedEvent<E>> events = new ArrayList<>();
+    for (StoredEvent stored :
+        database.call("read " + this, connection -> readAll(connection, afterPosition, limit))) {
+      try {
+        events.add(decode(stored));
+      } catch (InvalidMessageException e) {
+        if (events.isEmpty()) {
+          throw e;
+        }
+        break;
+      }
+    }
+    return events;
   }
 
-  List<RecordedEvent<E>> readAll(Connection connection, long afterPosition, int limit)
+  List<StoredEvent> readAll(Connection connection, long afterPosition, int limit)
       throws SQLException {
-    return Sql.query(connection, READ_ALL, this::event, name, afterPosition, limit, MAX_READ_BYTES);
+    return Sql.query(
+        connection, READ_ALL, StoredEvent::new, name, afterPosition, limit, MAX_READ_BYTES);
   }
 
   /** Assigns positions to committed events, and returns to how many. */
@@ -215,16 +229,13 @@ public final class EventStore<E> {
                 .get(0));
   }
 
-  private RecordedEvent<E> event(ResultSet row) throws SQLException {
-    String stream = row.getString("stream");
-    long version = row.getLong("version");
+  RecordedEvent<E> decode(StoredEvent stored) {
     try {
-      E event = types.read(row.getString("type"), row.getBytes("payload"));
+      E event = types.read(stored.type, stored.payload);
       return new RecordedEvent<>(
-          stream, version, row.getLong("position"), Sql.instant(row, "recorded_at"), event);
+          stored.stream, stored.version, stored.position, stored.recordedAt, event);
     } catch (RuntimeException e) {
-      throw new InvalidMessageException(
-          "cannot read version " + version + " of stream " + stream + ": " + e.getMessage(), e);
+      throw new InvalidMessageException("cannot read " + stored + ": " + e.getMessage(), e);
     }
   }
 
@@ -238,7 +249,7 @@ public final class EventStore<E> {
    */
   public <S> Aggregate<S, E> aggregate(S initial, BiFunction<S, ? super E, S> evolve) {
     return new Aggregate<>(
-        this, requireNonNull(initial, "initial"), requireNonNull(evolve, "evolve"), null);
+        this, requireNonNull(initial, "initial"), requireNonNull(evolve, "evolve"), null, 1);
   }
 
   /**

@@ -23,7 +23,7 @@ record EventTypes<E>(
     return event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
   }
 
-  /** Rejects an event that could not be read, because it would break its stream for good. */
+  /** Rejects an event that could not be read, because it would break its stream permanently. */
   byte[] write(E event) {
     byte[] bytes = serializer.serialize(event);
     Object copy = serializer.deserialize(bytes, typeOf(event));

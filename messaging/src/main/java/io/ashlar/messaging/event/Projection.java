@@ -8,6 +8,7 @@ import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * A read model that follows all events of a store.
@@ -15,13 +16,13 @@ import java.util.List;
  * <p>Its position commits in the same transaction as its data, so each event is applied exactly
  * once. Any number of instances can run it; a row lock lets one work at a time. An event that fails
  * stops the projection and is retried with back-off, because skipping it would make the model
- * wrong.
+ * wrong. All events before it are applied.
  *
  * <p>A changed projection gets a higher version and new tables. It is built from the first event
  * while the old version keeps serving. When it has caught up, one transaction switches the readers
  * and stops the old version, so readers never see the model go back in time.
  *
- * <p>Thread-safe. Its thread keeps the JVM alive until {@link #close}.
+ * <p>Thread-safe. Its threads keep the JVM alive until {@link #close}.
  */
 public final class Projection implements AutoCloseable {
   private static final Duration SHUTDOWN = Duration.ofSeconds(30);
@@ -39,6 +40,7 @@ public final class Projection implements AutoCloseable {
   static Projection start(Projector<?> projector) {
     Projection projection = new Projection(projector);
     projection.loop.start();
+    projector.watchdog().loop().start();
     return projection;
   }
 
@@ -91,9 +93,12 @@ public final class Projection implements AutoCloseable {
     return loop.isStopped();
   }
 
-  /** {@return some lines for an operator that say how far it is, and why; never throws} */
+  /** {@return a diagnosis for an operator: the position and any failure; never throws} */
   public String describe() {
-    return Failures.orUnknown(toString(), this::describeStatus);
+    StringJoiner lines = new StringJoiner("\n");
+    lines.add(Failures.orUnknown(toString(), this::describeStatus));
+    projector.watchdog().describe().forEach(lines::add);
+    return lines.toString();
   }
 
   private String describeStatus() {
@@ -108,7 +113,7 @@ public final class Projection implements AutoCloseable {
   /** Stops the thread, and waits up to 30 seconds for its transaction. Idempotent. */
   @Override
   public void close() {
-    Loop.stop(List.of(loop), SHUTDOWN);
+    Loop.stop(List.of(loop, projector.watchdog().loop()), SHUTDOWN);
     closeActions.run();
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Checks;
+import io.ashlar.messaging.engine.Watchdog;
 import java.time.Duration;
 import java.util.List;
 
@@ -19,6 +20,7 @@ public final class ProjectionBuilder<E> {
   List<String> onCreate = List.of();
   List<String> onTakeOver = List.of();
   Duration pollInterval = Duration.ofMillis(100);
+  Duration timeout = Watchdog.DEFAULT_TIMEOUT;
 
   ProjectionBuilder(EventStore<E> store, String name, int version) {
     this.store = store;
@@ -58,6 +60,18 @@ public final class ProjectionBuilder<E> {
    */
   public ProjectionBuilder<E> pollInterval(Duration interval) {
     this.pollInterval = Checks.time("pollInterval", interval);
+    return this;
+  }
+
+  /**
+   * Sets the time after which the handler is interrupted and its connection is aborted. The event
+   * is then retried like any other that fails.
+   *
+   * @param timeout at least 1 ms; 5 minutes by default
+   * @return this builder
+   */
+  public ProjectionBuilder<E> timeout(Duration timeout) {
+    this.timeout = Checks.time("timeout", timeout);
     return this;
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.messaging.engine.Loan;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.engine.Watchdog;
 import io.ashlar.messaging.event.ProjectionStatus.State;
 import io.ashlar.resilience.Deadline;
 import java.sql.Connection;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +49,20 @@ final class Projector<E> implements Loop.Step {
   private final List<String> onTakeOver;
   private final long pollNanos;
   private final EventHandler<E> handler;
+  private final Watchdog watchdog;
 
-  /** Confined to the loop. */
+  // Confined to the loop.
   private boolean isSuperseded;
+  private int nextLimit = BATCH;
+
+  /** The events that the current transaction has applied. */
+  private int applied;
+
+  /** Whether the event after these has failed. */
+  private boolean hasFailedEvent;
+
+  /** Set if the handler has ended a transaction. A retry could apply its writes again. */
+  private @Nullable MessagingException fatal;
 
   private record Row(int version, long position, State state) {
     static Row read(ResultSet row) throws SQLException {
@@ -67,6 +80,11 @@ final class Projector<E> implements Loop.Step {
     onCreate = options.onCreate;
     onTakeOver = options.onTakeOver;
     pollNanos = options.pollInterval.toNanos();
+    watchdog = new Watchdog("projection " + this, options.timeout);
+  }
+
+  Watchdog watchdog() {
+    return watchdog;
   }
 
   void register() {
@@ -94,12 +112,34 @@ final class Projector<E> implements Loop.Step {
     if (isSuperseded) {
       return Long.MAX_VALUE;
     }
+    if (fatal != null) {
+      throw fatal;
+    }
     store.number(BATCH);
-    return database.transaction("advance the projection " + this, this::advance) ? 0 : pollNanos;
+    int limit = nextLimit;
+    nextLimit = BATCH;
+    applied = 0;
+    hasFailedEvent = false;
+    try {
+      String action = "advance the projection " + this;
+      return database.transaction(action, connection -> advance(connection, limit)) ? 0 : pollNanos;
+    } catch (RuntimeException e) {
+      if (Loan.wasEnded(e)) {
+        fatal = new MessagingException("stopped until it is started again: " + e.getMessage(), e);
+        throw fatal;
+      }
+      // Commits the events before the culprit. An unknown one, as at the commit, is bisected.
+      int good = Math.min(hasFailedEvent ? applied : applied / 2, limit - 1);
+      if (good == 0) {
+        throw e;
+      }
+      nextLimit = good;
+      return 0;
+    }
   }
 
   /** Applies the next events, and returns whether more may be waiting. */
-  private boolean advance(Connection connection) throws SQLException {
+  private boolean advance(Connection connection, int limit) throws SQLException {
     String lock = "SELECT * FROM ashlar_projection" + OF_VERSION + " FOR UPDATE SKIP LOCKED";
     Row own = Sql.first(connection, lock, Row::read, store.name(), name, version).orElse(null);
     if (own == null) {
@@ -113,9 +153,10 @@ final class Projector<E> implements Loop.Step {
           this);
       return false;
     }
-    List<RecordedEvent<E>> events = store.readAll(connection, own.position(), BATCH);
+    List<StoredEvent> events = store.readAll(connection, own.position(), limit);
     long position = apply(connection, own.position(), events);
-    boolean isNearTheEnd = events.size() < BATCH && position == own.position() + events.size();
+    boolean isShort = events.isEmpty() || (limit == BATCH && events.size() < BATCH);
+    boolean isNearTheEnd = isShort && applied == events.size();
     if (own.state() == State.BUILDING && isNearTheEnd && lag(connection) < BATCH) {
       takeOver(connection, position);
     }
@@ -123,28 +164,26 @@ final class Projector<E> implements Loop.Step {
   }
 
   /** Applies events for at most a second, and returns the new position. */
-  private long apply(Connection connection, long from, List<RecordedEvent<E>> events)
+  private long apply(Connection connection, long from, List<StoredEvent> events)
       throws SQLException {
-    Loan loan = new Loan(connection);
+    Loan loan = new Loan(connection, watchdog);
     Deadline end = Waits.after(MAX_TRANSACTION);
     long position = from;
-    for (RecordedEvent<E> event : events) {
-      Connection lent = loan.lend();
+    for (StoredEvent event : events) {
+      loan.lend();
       try {
-        handler.handle(lent, event);
+        loan.call(event::toString, lent -> handler.handle(lent, store.decode(event)));
       } catch (Throwable e) {
+        hasFailedEvent = true;
         throw new MessagingException(
-            "cannot apply position "
-                + event.position()
-                + ", version "
-                + event.version()
-                + " of stream "
-                + event.stream()
-                + ": "
-                + e,
-            e);
+            "cannot apply position " + event.position + ", " + event + ": " + e, e);
       }
-      position = event.position();
+      applied++;
+      position = event.position;
+      if (loan.mustCommit()) {
+        nextLimit = 1; // The next call probably does the same, so a whole batch would be wasted.
+        break;
+      }
       if (end.hasPassed()) {
         break;
       }
@@ -163,7 +202,7 @@ final class Projector<E> implements Loop.Step {
 
   /** Stops the lower versions, applies what they have shown beyond this one, and switches. */
   private void takeOver(Connection connection, long from) throws SQLException {
-    // Each version locks only lower ones, so two that take over at once cannot deadlock.
+    // Each version locks only lower ones, so two that take over at the same time cannot deadlock.
     String stop =
         "UPDATE ashlar_projection SET state = 'SUPERSEDED'"
             + OF_NAME

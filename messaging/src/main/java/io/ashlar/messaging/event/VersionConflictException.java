@@ -5,7 +5,9 @@ import io.ashlar.resilience.Outcome;
 
 /**
  * A stream was not at the expected version, so nothing was appended. Usually another writer was
- * faster: load the stream again, and decide again.
+ * faster: load the stream again, and decide again. {@link Aggregate#withMaxAttempts} does that.
+ *
+ * <p>A {@code Retry} does not retry it, because the same append would fail again.
  */
 public final class VersionConflictException extends MessagingException {
   private static final long serialVersionUID = 1L;

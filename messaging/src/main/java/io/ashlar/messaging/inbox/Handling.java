@@ -3,15 +3,11 @@ package io.ashlar.messaging.inbox;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Failures;
+import io.ashlar.messaging.engine.Loan;
 import io.ashlar.messaging.engine.RetryPolicy;
-import java.sql.Connection;
+import io.ashlar.messaging.engine.Watchdog;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -30,13 +26,11 @@ final class Handling<T> {
   private final Class<T> type;
   private final MessageHandler<T> handler;
   private final Runnable onRetry;
-  private final Map<Thread, Running> running = new ConcurrentHashMap<>();
+  private final Watchdog watchdog;
   private final LongAdder handled = new LongAdder();
   private final LongAdder duplicates = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder handlerNanos = new LongAdder();
-
-  private record Running(Incoming message, long startNanos) {}
 
   /** A failed attempt and its consequence: a retry after a delay, or {@link RetryPolicy#NEVER}. */
   record Failure(Incoming message, int attempt, Throwable cause, long delayMillis) {}
@@ -55,10 +49,15 @@ final class Handling<T> {
     this.skipsTombstones = options.skipsTombstones;
     this.type = type;
     this.handler = handler;
+    watchdog = new Watchdog("inbox " + group, options.timeout);
   }
 
-  /** Calls the handler with a lent connection. */
-  void call(Connection lent, Incoming incoming, int attempt) throws Exception {
+  Watchdog watchdog() {
+    return watchdog;
+  }
+
+  /** Calls the handler in a lent transaction. */
+  void call(Loan loan, Incoming incoming, int attempt) throws Exception {
     Envelope envelope = incoming.envelope;
     byte[] payload = envelope.payload();
     if (skipsTombstones && payload.length == 0) {
@@ -75,15 +74,12 @@ final class Handling<T> {
             attempt,
             group + "/" + incoming.id);
     long start = System.nanoTime();
-    running.put(Thread.currentThread(), new Running(incoming, start));
     MDC.put(Envelope.ID, incoming.id);
     MDC.put(Envelope.TRACEPARENT, envelope.headers().getOrDefault(Envelope.TRACEPARENT, ""));
     try {
-      handler.handle(lent, message);
+      loan.call(() -> "message " + incoming.id, lent -> handler.handle(lent, message));
     } finally {
       MDC.clear();
-      Thread.interrupted(); // The flag must not fail the commit or the next handler.
-      running.remove(Thread.currentThread());
       handlerNanos.add(System.nanoTime() - start);
     }
   }
@@ -122,7 +118,7 @@ final class Handling<T> {
         failure.attempt(),
         message.envelope.key(),
         failure.cause());
-    Failures.tell(
+    Failures.callListener(
         onDeadLetter,
         new DeadLetter(
             message.id, message.envelope, failure.attempt(), description, Instant.now(), 0));
@@ -130,20 +126,11 @@ final class Handling<T> {
 
   InboxStats stats(Duration lag) {
     return new InboxStats(
-        handled.sum(), duplicates.sum(), failures.sum(), Duration.ofNanos(handlerNanos.sum()), lag);
-  }
-
-  List<String> describeRunning() {
-    List<String> lines = new ArrayList<>();
-    running.forEach((thread, call) ->
-        lines.add(
-            "thread \""
-                + thread.getName()
-                + "\" has been in the handler of message "
-                + call.message().id
-                + " for "
-                + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - call.startNanos())
-                + " ms"));
-    return lines;
+        handled.sum(),
+        duplicates.sum(),
+        failures.sum(),
+        watchdog.timeouts(),
+        Duration.ofNanos(handlerNanos.sum()),
+        lag);
   }
 }

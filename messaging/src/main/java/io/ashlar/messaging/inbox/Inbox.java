@@ -98,7 +98,9 @@ public final class Inbox implements AutoCloseable {
 
   private List<Loop> loops() {
     return Stream.of(
-            members.stream().map(Member::loop), retriers.stream(), Stream.of(repairs.loop()))
+            members.stream().map(Member::loop),
+            retriers.stream(),
+            Stream.of(repairs.loop(), handling.watchdog().loop()))
         .flatMap(loops -> loops)
         .toList();
   }
@@ -221,13 +223,13 @@ public final class Inbox implements AutoCloseable {
     return isClosed;
   }
 
-  /** {@return some lines for an operator that say why nothing is arriving; never throws} */
+  /** {@return a diagnosis for an operator: why nothing is arriving; never throws} */
   public String describe() {
     StringJoiner lines = new StringJoiner("\n");
     lines.add(this + (isClosed ? " is closed" : "") + ": " + stats());
     lines.add(Failures.orUnknown("unread on " + bus, () -> lag() + " messages"));
     members.forEach(member -> lines.add(member.describe()));
-    handling.describeRunning().forEach(lines::add);
+    handling.watchdog().describe().forEach(lines::add);
     lines.add(retriers.get(0).trouble() + "; " + repairs.loop().trouble());
     lines.add(Failures.orUnknown("stored", this::describeStored));
     return lines.toString();

@@ -9,9 +9,11 @@ import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.RetryPolicy;
+import io.ashlar.messaging.engine.Watchdog;
 import io.ashlar.messaging.format.Buckets;
 import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
@@ -29,6 +31,7 @@ public final class InboxBuilder {
   boolean skipsTombstones;
   int concurrency = 1;
   int maxBatch = 500;
+  Duration timeout = Watchdog.DEFAULT_TIMEOUT;
   Duration retention = Duration.ofDays(7);
   Duration shutdownTimeout = Duration.ofSeconds(30);
 
@@ -53,7 +56,7 @@ public final class InboxBuilder {
 
   /**
    * Sets the number of threads that receive, each a member of the group with its own partitions.
-   * Four further threads work on stored messages. Each needs a connection while it works.
+   * Four more threads work on stored messages. Each needs a connection while it works.
    *
    * @param threads from 1 to 64; 1 by default
    * @return this builder
@@ -66,14 +69,30 @@ public final class InboxBuilder {
   /**
    * Sets the most messages that share a transaction. The inbox never waits to fill a batch, and
    * commits after a second at the latest. If a handler fails, those before it in the batch are
-   * rolled back and run again. Choose 1 if they have costly effects outside the database, or if a
-   * setting such as {@code SET LOCAL} must not reach the next message.
+   * rolled back and run again. Choose 1 if they have costly effects outside the database.
+   *
+   * <p>A handler whose SQL contains {@code SET} or {@code set_config} ends its batch, so the
+   * setting does not reach the next message. The inbox cannot see a setting that a database
+   * function makes; choose 1 in that case, too.
    *
    * @param messages from 1 to 10,000; 500 by default
    * @return this builder
    */
   public InboxBuilder maxBatch(int messages) {
     this.maxBatch = Checks.range("maxBatch", messages, 1, 10_000);
+    return this;
+  }
+
+  /**
+   * Sets the time after which a handler is interrupted and its connection is aborted. The attempt
+   * then fails with a {@link TimeoutException}, whose stack trace shows where the handler was. A
+   * handler that ignores the interrupt keeps its thread, but holds no locks.
+   *
+   * @param timeout at least 1 ms; 5 minutes by default
+   * @return this builder
+   */
+  public InboxBuilder timeout(Duration timeout) {
+    this.timeout = Checks.time("timeout", timeout);
     return this;
   }
 

@@ -21,9 +21,6 @@ final class Incoming {
   /** The id of a numbered message, or the hash of a foreign one's. */
   final UUID idHash;
 
-  /** Equal for messages that must keep their order. */
-  final UUID keyHash;
-
   /** Null for a foreign message. */
   final @Nullable Sequence sequence;
 
@@ -37,15 +34,20 @@ final class Incoming {
     this.idHash = idHash;
     this.producedAt = producedAt;
     this.sequence = sequence;
+  }
+
+  /** Returns a value that is equal for messages that must keep their order. */
+  UUID keyHash() {
     String key = envelope.key();
-    this.keyHash = key == null ? idHash : MessageIds.hash(key);
+    return key == null ? idHash : MessageIds.hash(key);
   }
 
   static Incoming of(Delivery delivery, String topic, String idHeader) {
     Envelope envelope = delivery.envelope();
     String id = envelope.headers().getOrDefault(idHeader, "");
     if (id.isEmpty()) {
-      // The timestamp tells the messages of a topic from those of a deleted one with its name.
+      // The timestamp distinguishes the messages of a topic from those of a deleted one with its
+      // name.
       id =
           topic
               + "-"
@@ -58,7 +60,7 @@ final class Incoming {
     return of(envelope, topic, id, delivery.timestamp());
   }
 
-  /** Returns a numbered message if the headers say so, and otherwise a foreign one. */
+  /** Returns a numbered message if it has a valid sequence header, and otherwise a foreign one. */
   static Incoming of(Envelope envelope, String topic, String foreignId, Instant timestamp) {
     String header = envelope.headers().get(Sequence.HEADER);
     if (header != null) {

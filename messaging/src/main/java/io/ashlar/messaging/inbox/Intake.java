@@ -63,7 +63,7 @@ final class Intake {
   /**
    * Removes messages from a queue as they are recorded, until it is empty or the inbox closes.
    *
-   * @throws MessagingException if the database fails; the call can be repeated
+   * @throws MessagingException if the database fails; the call is retryable
    */
   void accept(Deque<Incoming> pending) {
     int singles = 0;
@@ -83,7 +83,8 @@ final class Intake {
       for (int i = 0; i < transaction.taken; i++) {
         pending.removeFirst();
       }
-      singles = Math.max(0, singles - 1);
+      // The next handler probably does the same, so locking a whole batch would be wasted.
+      singles = Math.max(transaction.isCut ? 1 : 0, singles - 1);
       handling.committed(transaction.called.size(), transaction.duplicates);
       transaction.failures.forEach(handling::failed);
     }
@@ -109,6 +110,9 @@ final class Intake {
     int taken;
     int duplicates;
 
+    /** Whether a handler has ended the batch, for example with {@code SET LOCAL}. */
+    boolean isCut;
+
     /** The failure of the last called handler. */
     @Nullable Throwable thrown;
 
@@ -120,7 +124,7 @@ final class Intake {
       Positions positions = Positions.lock(connection, group, batch);
       Set<UUID> known = knownIds.among(connection, batch, positions::needsId);
       Set<UUID> parked = parkedKeys.lockAmong(connection, batch);
-      Loan loan = new Loan(connection);
+      Loan loan = new Loan(connection, handling.watchdog());
       Deadline end = Waits.after(MAX_TRANSACTION);
 
       for (Incoming message : batch) {
@@ -130,10 +134,11 @@ final class Intake {
         } else if (verdict == Positions.Verdict.DUPLICATE || !known.add(message.idHash)) {
           duplicates++;
         } else {
-          accept(loan, message, parked.contains(message.keyHash));
+          accept(loan, message, !parked.isEmpty() && parked.contains(message.keyHash()));
         }
         taken++;
-        if (end.hasPassed() || isClosed.getAsBoolean()) {
+        isCut = loan.mustCommit();
+        if (isCut || end.hasPassed() || isClosed.getAsBoolean()) {
           break;
         }
       }
@@ -153,10 +158,10 @@ final class Intake {
         parkedKeys.park(loan.reclaim(), failure);
         failures.add(failure);
       } else {
-        Connection lent = loan.lend();
+        loan.lend();
         called.add(message);
         try {
-          handling.call(lent, message, 1);
+          handling.call(loan, message, 1);
         } catch (Throwable e) {
           thrown = e;
           throw e;

@@ -2,10 +2,13 @@ package io.ashlar.messaging.inbox;
 
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.format.MessageIds;
+import io.ashlar.messaging.format.Sequence;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +27,8 @@ final class KnownIds {
   private static final String NUMBERED =
       """
       SELECT unnest(?) AS id_hash INTERSECT
-      SELECT unnest(ids) FROM ashlar_inbox_history WHERE inbox = ? AND newest_id >= ? AND oldest_id <= ?
+      SELECT unnest(ids) FROM ashlar_inbox_history
+      WHERE inbox = ? AND newest_id >= ? AND oldest_id <= ? AND buckets & ? <> 0
       UNION ALL SELECT id_hash FROM ashlar_inbox_held WHERE inbox = ? AND id_hash = ANY (?)
       """;
   private static final String PURGE_FOREIGN =
@@ -60,7 +64,6 @@ final class KnownIds {
     }
     UUID[] numbered = numberedIds(relevant);
     if (numbered.length > 0) {
-      UUID newest = numbered[numbered.length - 1];
       known.addAll(
           Sql.query(
               connection,
@@ -68,8 +71,9 @@ final class KnownIds {
               id,
               numbered,
               group.id(),
-              numbered[0],
-              newest,
+              oldest(numbered),
+              newest(numbered),
+              buckets(relevant),
               group.id(),
               numbered));
     }
@@ -89,8 +93,9 @@ final class KnownIds {
     UUID[] ids = numberedIds(messages);
     if (ids.length > 0) {
       String sql =
-          "INSERT INTO ashlar_inbox_history (inbox, oldest_id, newest_id, ids) VALUES (?, ?, ?, ?)";
-      Sql.update(connection, sql, group.id(), ids[0], ids[ids.length - 1], ids);
+          "INSERT INTO ashlar_inbox_history (inbox, oldest_id, newest_id, buckets, ids)"
+              + " VALUES (?, ?, ?, ?, ?)";
+      Sql.update(connection, sql, group.id(), oldest(ids), newest(ids), buckets(messages), ids);
     }
   }
 
@@ -99,11 +104,28 @@ final class KnownIds {
   }
 
   private static UUID[] numberedIds(List<Incoming> messages) {
-    return Sql.array(
-        messages.stream()
-            .filter(m -> m.sequence != null)
-            .map(m -> m.idHash)
-            .sorted(MessageIds.ORDER));
+    return Sql.array(messages.stream().filter(m -> m.sequence != null).map(m -> m.idHash));
+  }
+
+  private static UUID oldest(UUID[] ids) {
+    return Collections.min(Arrays.asList(ids), MessageIds.ORDER);
+  }
+
+  private static UUID newest(UUID[] ids) {
+    return Collections.max(Arrays.asList(ids), MessageIds.ORDER);
+  }
+
+  /**
+   * Returns a bit for each bucket among messages. In a backlog, the ids of all 64 buckets span the
+   * same times, so without this filter a lookup would read the arrays of all of them.
+   */
+  private static long buckets(List<Incoming> messages) {
+    long buckets = 0;
+    for (Incoming message : messages) {
+      Sequence sequence = message.sequence;
+      buckets |= sequence == null ? 0 : 1L << sequence.bucket();
+    }
+    return buckets;
   }
 
   /** Deletes some ids that are older than the retention time, and returns whether more remain. */

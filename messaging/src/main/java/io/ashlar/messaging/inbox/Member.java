@@ -3,6 +3,8 @@ package io.ashlar.messaging.inbox;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Loop;
+import io.ashlar.messaging.engine.Waits;
+import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class Member implements Loop.Step {
   private static final Duration MAX_WAIT = Duration.ofMillis(200);
 
+  /** An offset only shortens the replay after a crash, and each commit is a write to the broker. */
+  private static final Duration COMMIT_INTERVAL = Duration.ofMillis(200);
+
   private final Group group;
   private final Bus bus;
   private final String idHeader;
@@ -24,6 +29,10 @@ final class Member implements Loop.Step {
 
   /** Received, but not yet recorded in the database. Confined to the loop. */
   private final Deque<Incoming> pending = new ArrayDeque<>();
+
+  // Confined to the loop.
+  private boolean hasUncommitted;
+  private Deadline nextCommit = Waits.passed();
 
   // Written by the loop.
   private volatile @Nullable Subscription subscription;
@@ -46,17 +55,31 @@ final class Member implements Loop.Step {
     if (pending.isEmpty()) {
       onBus(this::poll);
     }
-    if (!pending.isEmpty()) {
+    boolean isIdle = pending.isEmpty();
+    if (!isIdle) {
+      hasUncommitted = true;
       oldestPending =
           pending.stream().map(next -> next.producedAt).min(Comparator.naturalOrder()).orElse(null);
       intake.accept(pending);
-      if (pending.isEmpty()) {
-        oldestPending = null;
-        // Only now: after a crash before this line, the messages come again and are dropped.
-        onBus(Subscription::commit);
+    }
+    if (pending.isEmpty()) {
+      oldestPending = null;
+      if (isIdle || nextCommit.hasPassed()) {
+        onBus(this::commit);
       }
     }
     return 0;
+  }
+
+  /**
+   * Follows the database's commit. After a crash before it, the messages are dropped as duplicates.
+   */
+  private void commit(Subscription source) {
+    if (hasUncommitted && pending.isEmpty()) {
+      hasUncommitted = false;
+      nextCommit = Waits.after(COMMIT_INTERVAL);
+      source.commit();
+    }
   }
 
   private void poll(Subscription source) {
@@ -76,13 +99,27 @@ final class Member implements Loop.Step {
     try {
       action.accept(current);
     } catch (Throwable e) {
-      finish();
+      unsubscribe();
       throw e;
     }
   }
 
   @Override
   public void finish() {
+    try {
+      Subscription current = subscription;
+      if (current != null) {
+        commit(current);
+      }
+    } catch (RuntimeException e) {
+      // The next member gets these messages again, and drops them.
+    } finally {
+      unsubscribe();
+    }
+  }
+
+  private void unsubscribe() {
+    hasUncommitted = false;
     Subscription current = subscription;
     subscription = null;
     if (current != null) {

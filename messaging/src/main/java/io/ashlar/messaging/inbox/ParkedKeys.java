@@ -34,6 +34,9 @@ final class ParkedKeys {
       "clock_timestamp() + nullif(?, " + RetryPolicy.NEVER + ") * interval '1 millisecond'";
   private static final String OF_KEY = " WHERE inbox = ? AND key_hash = ?";
 
+  /** Up to this size, hashing and sending all keys is cheaper than another round trip. */
+  private static final int SMALL_BATCH = 16;
+
   private final Group group;
 
   /** The first message of a parked key. */
@@ -45,9 +48,14 @@ final class ParkedKeys {
 
   /** Returns the parked keys of a batch, which stay parked until the transaction ends. */
   Set<UUID> lockAmong(Connection connection, List<Incoming> batch) throws SQLException {
+    String any = "SELECT FROM ashlar_inbox_parked WHERE inbox = ? LIMIT 1";
+    if (batch.size() > SMALL_BATCH
+        && Sql.first(connection, any, row -> true, group.id()).isEmpty()) {
+      return Set.of();
+    }
     String sql =
         "SELECT key_hash FROM ashlar_inbox_parked WHERE inbox = ? AND key_hash = ANY (?) FOR KEY SHARE";
-    UUID[] keys = Sql.array(batch.stream().map(message -> message.keyHash).distinct());
+    UUID[] keys = Sql.array(batch.stream().map(Incoming::keyHash).distinct());
     return Set.copyOf(
         Sql.query(connection, sql, row -> Sql.uuid(row, "key_hash"), group.id(), keys));
   }
@@ -58,7 +66,7 @@ final class ParkedKeys {
         connection,
         "INSERT INTO ashlar_inbox_parked VALUES (?, ?, 1, " + DUE_AT + ", ?)",
         group.id(),
-        failure.message().keyHash,
+        failure.message().keyHash(),
         failure.delayMillis(),
         Failures.describe(failure.cause()));
     hold(connection, failure.message());
@@ -70,7 +78,7 @@ final class ParkedKeys {
         connection,
         "INSERT INTO ashlar_inbox_held VALUES (?, ?, DEFAULT, ?, ?, ?, ?)",
         group.id(),
-        message.keyHash,
+        message.keyHash(),
         message.id,
         message.idHash,
         message.producedAt,
@@ -131,7 +139,7 @@ final class ParkedKeys {
    * Removes the first message of a locked key. The next one becomes due, or the key is unparked.
    */
   void remove(Connection connection, First first) throws SQLException {
-    UUID key = first.message().keyHash;
+    UUID key = first.message().keyHash();
     Sql.update(
         connection,
         "DELETE FROM ashlar_inbox_held" + OF_KEY + " AND seq = ?",
@@ -164,7 +172,7 @@ final class ParkedKeys {
             + DUE_AT
             + ", failure = ?, failed_at = clock_timestamp()"
             + OF_KEY;
-    UUID key = first.message().keyHash;
+    UUID key = first.message().keyHash();
     return group
         .database()
         .transaction(
@@ -191,7 +199,8 @@ final class ParkedKeys {
             "retry " + id,
             connection -> {
               Optional<First> letter = lockDeadLetter(connection, id);
-              return letter.isPresent() && makeNextDue(connection, letter.get().message().keyHash);
+              return letter.isPresent()
+                  && makeNextDue(connection, letter.get().message().keyHash());
             });
   }
 

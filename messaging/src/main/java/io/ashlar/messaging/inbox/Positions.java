@@ -88,7 +88,7 @@ final class Positions {
     return requireNonNull(locked.get(epoch));
   }
 
-  /** Returns whether only the id can tell if a message is a duplicate. */
+  /** Returns whether only the id shows that a message is a duplicate. */
   boolean needsId(Incoming message) {
     Sequence sequence = message.sequence;
     return sequence == null

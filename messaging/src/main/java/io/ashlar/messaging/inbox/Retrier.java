@@ -85,21 +85,22 @@ final class Retrier implements Loop.Step {
 
   /** Several messages share the commit, or a busy key would never catch up and stay parked. */
   private boolean retry(Connection connection, int limit) throws Exception {
-    Loan loan = new Loan(connection);
+    Loan loan = new Loan(connection, handling.watchdog());
     Deadline end = Waits.after(Intake.MAX_TRANSACTION);
     ParkedKeys.First next = parkedKeys.lockDue(connection).orElse(null);
     while (next != null) {
-      Connection lent = loan.lend();
+      loan.lend();
       called.add(next);
       try {
-        handling.call(lent, next.message(), next.attempts() + 1);
+        handling.call(loan, next.message(), next.attempts() + 1);
       } catch (Throwable e) {
         thrown = e;
         throw e;
       }
       parkedKeys.remove(loan.reclaim(), next);
-      boolean goesOn = called.size() < limit && !end.hasPassed() && !loop.isStopped();
-      next = goesOn ? parkedKeys.first(connection, next.message().keyHash).orElse(null) : null;
+      boolean goesOn =
+          called.size() < limit && !loan.mustCommit() && !end.hasPassed() && !loop.isStopped();
+      next = goesOn ? parkedKeys.first(connection, next.message().keyHash()).orElse(null) : null;
     }
     knownIds.addHandled(connection, called.stream().map(ParkedKeys.First::message).toList());
     return true;

@@ -44,7 +44,7 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 public final class KafkaBus implements Bus {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** What Kafka adds to a message in a batch of its own, with room for some tens of headers. */
+  /** What Kafka adds to a message in a batch of its own, allowing for some tens of headers. */
   private static final int RECORD_OVERHEAD_BYTES = 512;
 
   private final String bootstrapServers;
@@ -94,8 +94,7 @@ public final class KafkaBus implements Bus {
       for (Envelope envelope : envelopes) {
         Future<RecordMetadata> reply = client.send(record(topic, partitions, envelope));
         if (reply.isDone()) {
-          Waits.await(
-              reply, deadline, action); // Otherwise each further record would time out, too.
+          Waits.await(reply, deadline, action); // Otherwise each later record would time out, too.
         }
         replies.add(reply);
       }

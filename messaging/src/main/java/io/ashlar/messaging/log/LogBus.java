@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * A {@link Bus} inside one process, on write-ahead logs in a directory. Thread-safe.
  *
  * <p>It has Kafka's model without the network. Each partition is an append-only log. Reading does
- * not remove a message: a group only stores its offset, so a further group costs a few bytes.
+ * not remove a message: a group only stores its offset, so another group costs a few bytes.
  * Messages are deleted by age or size, a segment at a time, whether or not every group has read
  * them.
  *

@@ -84,7 +84,7 @@ final class Partition {
     }
   }
 
-  /** Appends records that have room for the prefix, and shows them to consumers. */
+  /** Appends records that begin with space for the prefix, and shows them to consumers. */
   void append(List<ByteBuffer> records) {
     long millis = settings.clock().millis();
     Bookmark end;

@@ -89,6 +89,7 @@ public final class MessagingMetrics implements MeterBinder {
             counter("inbox.handled", MESSAGES, () -> inbox.stats().handled()),
             counter("inbox.duplicates", MESSAGES, () -> inbox.stats().duplicates()),
             counter("inbox.failures", null, () -> inbox.stats().failures()),
+            counter("inbox.timeouts", null, () -> inbox.stats().timeouts()),
             counter("inbox.handler", SECONDS, () -> seconds(inbox.stats().handlerTime()))));
   }
 
@@ -132,13 +133,13 @@ public final class MessagingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the same meters with further tags.
+   * Returns the same meters with additional tags.
    *
-   * @param further the tags
+   * @param additional the tags
    * @return a binder
    */
-  public MessagingMetrics withTags(Iterable<Tag> further) {
-    return new MessagingMetrics(Tags.of(further).and(tags), onClose, definitions);
+  public MessagingMetrics withTags(Iterable<Tag> additional) {
+    return new MessagingMetrics(Tags.of(additional).and(tags), onClose, definitions);
   }
 
   /**

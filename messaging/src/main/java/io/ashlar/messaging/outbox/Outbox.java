@@ -51,7 +51,7 @@ public final class Outbox implements AutoCloseable {
   /** Topics with this prefix are not sent to the bus, but wait for a {@linkplain #route route}. */
   public static final String ROUTED_PREFIX = "ashlar.";
 
-  /** Room for the header that the relay adds, apart from the topic's name in it. */
+  /** The size of the header that the relay adds, apart from the topic's name in it. */
   private static final int SEQUENCE_BYTES = 160;
 
   private static final String INSERT =
@@ -94,8 +94,8 @@ public final class Outbox implements AutoCloseable {
   }
 
   /**
-   * Writes a message without further headers; see {@link #send(Connection, String, String, Object,
-   * Map)}.
+   * Writes a message without additional headers; see {@link #send(Connection, String, String,
+   * Object, Map)}.
    *
    * @param connection the caller's transaction
    * @param topic the topic
@@ -118,7 +118,7 @@ public final class Outbox implements AutoCloseable {
    * @param topic up to 249 letters, digits, dots, underscores and hyphens
    * @param key messages with equal keys keep their order
    * @param payload the content, which is serialized immediately
-   * @param headers further headers; the id, the time and the number are always set by the outbox
+   * @param headers additional headers; the id, the time and the number are always set by the outbox
    * @return the id of the message
    * @throws InvalidMessageException if the payload cannot be serialized or the broker would reject
    *     its size; nothing was written
@@ -237,7 +237,7 @@ public final class Outbox implements AutoCloseable {
     return isClosed;
   }
 
-  /** {@return some lines for an operator that say what waits, and why; never throws} */
+  /** {@return a diagnosis for an operator: the backlog and its causes; never throws} */
   public String describe() {
     return String.join(
         "\n",

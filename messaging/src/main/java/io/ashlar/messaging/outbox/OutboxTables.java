@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /** The statements of the relay. {@code messaging-1.sql} contains the functions that they call. */
 final class OutboxTables {
-  // A round holds at most 16 batches of 256 KiB and one further message each.
+  // A round holds at most 16 batches of 256 KiB and one more message each.
   private static final int MAX_BUCKETS = 16;
   private static final int MAX_BATCH_MESSAGES = 500;
   private static final int MAX_BATCH_BYTES = 256 << 10;

@@ -11,7 +11,7 @@ import javax.sql.DataSource;
  * Installs the tables and functions of this module in PostgreSQL 13 or newer.
  *
  * <p>An application with Flyway or Liquibase copies the files {@code messaging-1.sql} and {@code
- * events-1.sql}, which lie beside this class in the jar, to its migrations instead.
+ * events-1.sql}, which are in the package of this class in the jar, to its migrations instead.
  */
 public final class Schema {
   private static final List<String> PARTS = List.of("messaging", "events");

@@ -127,7 +127,7 @@ public final class Cron {
    * Returns the first time after an instant.
    *
    * @param after exclusive
-   * @return the time, or empty if there is no further one
+   * @return the time, or empty if there is none
    */
   public Optional<Instant> next(Instant after) {
     Instant cursor =

@@ -14,6 +14,8 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Enqueues the times of cron schedules. Every instance has one, and no leader is needed.
@@ -21,10 +23,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Redis keeps a watermark for each schedule: the last time that was enqueued. One script moves
  * it by compare-and-set and enqueues the task, so each time is enqueued once. The watermark only
  * grows, so a clock that is set back repeats nothing.
+ *
+ * <p>While releases overlap, instances can have different expressions for one schedule. Only the
+ * one that was registered last fires. Its instances renew it like a lease, so if they all stop, the
+ * remaining expression takes over from their last renewal.
  */
 final class Scheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskQueue.class);
+
   /** Bounds the effect of a jump of Redis's clock on a long wait. */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+  /** How long an expression stays valid without a renewal. */
+  private static final Duration EXPIRY = MAX_PAUSE.multipliedBy(3);
 
   private final QueueScript script;
   private final Submitter submitter;
@@ -37,6 +48,12 @@ final class Scheduler {
     final Cron cron;
     final byte[] payload;
     Deadline nextLook = Waits.passed();
+
+    /** Redis's time at the first look; empty before it. */
+    String registered = "";
+
+    /** The expression of another instance that fires instead of this one. */
+    volatile @Nullable String supersededBy;
 
     /** Replaces the watermark if Redis has none, also after it has lost its data. */
     volatile @Nullable Instant watermark;
@@ -82,24 +99,32 @@ final class Scheduler {
 
   /** Enqueues a time if one is due, and returns when to look again. */
   private Duration advance(String name, Entry entry) {
-    // With the old watermark, a changed expression would fire for a time before the change.
-    String field = name + " " + entry.cron;
+    String cron = entry.cron.toString();
     Instant known = entry.watermark;
+    Object initial = known == null ? "" : known.toEpochMilli();
     QueueScript.Reply reply =
-        script.run("watermark", List.of(field, known == null ? "" : known.toEpochMilli()));
+        script.run("watermark", List.of(name, cron, initial, entry.registered, EXPIRY.toMillis()));
     Instant now = Instant.ofEpochMilli(reply.number());
     Instant last = Instant.ofEpochMilli(reply.number());
+    entry.registered = reply.string();
+    String valid = reply.string();
     entry.watermark = last;
 
+    if (!valid.equals(cron)) {
+      if (!valid.equals(entry.supersededBy)) {
+        LOG.warn("schedule {}: {} is superseded by {} of another instance", name, cron, valid);
+      }
+      entry.supersededBy = valid;
+      return pause(entry.cron.next(now), now);
+    }
+    entry.supersededBy = null;
     Instant due = entry.cron.due(last, now).orElse(null);
     if (due == null) {
-      Duration wait =
-          entry.cron.next(last).map(next -> Duration.between(now, next)).orElse(MAX_PAUSE);
-      return Collections.min(List.of(wait, MAX_PAUSE));
+      return pause(entry.cron.next(last), now);
     }
     String id = name + "@" + due;
     List<Object> arguments =
-        new ArrayList<>(List.of(field, last.toEpochMilli(), due.toEpochMilli()));
+        new ArrayList<>(List.of(name, cron, last.toEpochMilli(), due.toEpochMilli()));
     arguments.addAll(
         submitter.arguments(id, entry.payload, TaskOptions.ofDefaults().withId(id).withTime(due)));
     script.run("fire", arguments);
@@ -107,20 +132,28 @@ final class Scheduler {
     return Duration.ZERO;
   }
 
+  private static Duration pause(Optional<Instant> next, Instant now) {
+    Duration wait = next.map(time -> Duration.between(now, time)).orElse(MAX_PAUSE);
+    return Collections.min(List.of(wait, MAX_PAUSE));
+  }
+
   String describe() {
     StringJoiner lines = new StringJoiner("\n").add(loop.trouble().toString());
     new TreeMap<>(entries)
         .forEach((name, entry) ->
-            lines.add(
-                "schedule "
-                    + name
-                    + ", "
-                    + entry.cron
-                    + ", is next due at "
-                    + Optional.ofNullable(entry.watermark)
-                        .flatMap(entry.cron::next)
-                        .map(Instant::toString)
-                        .orElse("no known time")));
+            lines.add("schedule " + name + ", " + entry.cron + ", " + describe(entry)));
     return lines.toString();
+  }
+
+  private static String describe(Entry entry) {
+    String other = entry.supersededBy;
+    if (other != null) {
+      return "is superseded by " + other + " of another instance";
+    }
+    return "is next due at "
+        + Optional.ofNullable(entry.watermark)
+            .flatMap(entry.cron::next)
+            .map(Instant::toString)
+            .orElse("no known time");
   }
 }

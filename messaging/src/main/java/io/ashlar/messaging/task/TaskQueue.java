@@ -181,6 +181,9 @@ public final class TaskQueue<T> implements AutoCloseable {
    * enqueued once. A run does not wait for the previous one. A schedule that no running instance
    * has registered does not fire.
    *
+   * <p>If instances have different expressions for one schedule, only the one that was registered
+   * last fires. About 30 seconds after its last instance has stopped, the other takes over.
+   *
    * @param schedule a name that is unique in this queue. A second call replaces the schedule. A
    *     changed expression begins at that moment
    * @param cron the times
@@ -318,7 +321,7 @@ public final class TaskQueue<T> implements AutoCloseable {
     return isClosed.get();
   }
 
-  /** {@return some lines for an operator that say what waits, and why; never throws} */
+  /** {@return a diagnosis for an operator: the backlog and its causes; never throws} */
   public String describe() {
     return String.join(
         "\n",
@@ -329,9 +332,9 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   /**
-   * Takes no further tasks, and waits for the running ones while it keeps renewing their leases.
-   * After the {@linkplain TaskQueueBuilder#shutdownTimeout shutdown timeout} they are interrupted
-   * and returned to the queue. Until then they can still submit tasks. Idempotent.
+   * Takes no more tasks, and waits for the running ones while it keeps renewing their leases. After
+   * the {@linkplain TaskQueueBuilder#shutdownTimeout shutdown timeout} they are interrupted and
+   * returned to the queue. Until then they can still submit tasks. Idempotent.
    */
   @Override
   public void close() {

@@ -149,7 +149,7 @@ final class Workers<T> {
   private long work() {
     DeadTask dead = deaths.poll();
     if (dead != null) {
-      Failures.tell(onDeadLetter, dead);
+      Failures.callListener(onDeadLetter, dead);
       return 0;
     }
     Lease next = waiting.poll();
@@ -351,7 +351,7 @@ final class Workers<T> {
       } catch (RuntimeException e) {
         LOG.warn("{}: {} tasks will run again when their leases expire", name, held.size(), e);
       }
-      deaths.forEach(dead -> Failures.tell(onDeadLetter, dead));
+      deaths.forEach(dead -> Failures.callListener(onDeadLetter, dead));
     }
   }
 

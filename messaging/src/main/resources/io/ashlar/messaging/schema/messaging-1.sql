@@ -191,6 +191,7 @@ CREATE TABLE ashlar_inbox_history (
   inbox      uuid   NOT NULL,
   oldest_id  uuid   NOT NULL,
   newest_id  uuid   NOT NULL,
+  buckets    bigint NOT NULL,              -- a bit for each bucket among the messages
   handled_at timestamptz NOT NULL DEFAULT clock_timestamp(),
   ids        uuid[] NOT NULL
 );

@@ -149,19 +149,33 @@ function operations.exchange()
   end
 end
 
--- Returns the time, and up to when a schedule has been enqueued.
+-- Claims a schedule for the caller's expression, which was registered at a time in microseconds.
+-- The newest registration wins, until no instance has renewed it for a while. Returns the time,
+-- up to when the schedule has been enqueued, the time of the registration, and the valid expression.
 function operations.watermark()
-  local name, initial = argument(), tonumber(argument())
-  if redis.call('HEXISTS', schedules, name) == 0 then
-    redis.call('HSET', schedules, name, initial or now)
+  local name, cron, initial = argument(), argument(), tonumber(argument())
+  local registered, expiry = tonumber(argument()) or micros, tonumber(argument())
+  local fields = redis.call('HMGET', schedules, name, name .. ' cron', name .. ' registered', name .. ' seen')
+  local mark, valid = tonumber(fields[1]) or initial or now, fields[2] or cron
+  local newest, seen = tonumber(fields[3]) or 0, tonumber(fields[4]) or now
+  -- With the old watermark, a changed expression would fire for a time before the change.
+  if valid ~= cron and registered > newest then
+    valid, mark = cron, math.max(mark, math.floor(registered / 1000))
+  elseif valid ~= cron and now - seen > expiry then
+    valid, mark, newest = cron, math.max(mark, seen), 0
   end
-  emit(now, redis.call('HGET', schedules, name))
+  if valid == cron then
+    redis.call('HSET', schedules, name, string.format('%.0f', mark), name .. ' cron', cron,
+      name .. ' registered', string.format('%.0f', math.max(newest, registered)), name .. ' seen', now)
+  end
+  emit(now, mark, registered, valid)
 end
 
--- Enqueues one cron time, unless another instance was faster.
+-- Enqueues one cron time, unless another instance was faster or has changed the expression.
 function operations.fire()
-  local name, expected, fired = argument(), argument(), argument()
-  if redis.call('HGET', schedules, name) == expected then
+  local name, cron, expected, fired = argument(), argument(), argument(), argument()
+  local fields = redis.call('HMGET', schedules, name, name .. ' cron')
+  if fields[1] == expected and fields[2] == cron then
     submit()
     redis.call('HSET', schedules, name, fired)
   end

@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.postgresql.PGConnection;
 
 class EventStoreTest {
   private static final Duration LONG = Duration.ofMinutes(2);
@@ -235,14 +237,113 @@ class EventStoreTest {
 
     eventually(() ->
         assertThat(projection.describe())
-            .contains("BUILDING", "lag=3", "position 2, version 2 of stream a", "a bug"));
+            .contains("BUILDING", "lag=2", "position 2, version 2 of stream a", "a bug"));
     assertThat(projection.awaitCaughtUp(Duration.ofMillis(10))).isFalse();
+    assertThat(test.effects()).containsExactly("1");
     hasBug.set(false);
 
     assertThat(projection.awaitCaughtUp(LONG)).isTrue();
     assertThat(test.effects()).containsExactly("1", "2", "3");
     assertThat(projection.status())
         .isEqualTo(new ProjectionStatus(ProjectionStatus.State.LIVE, 3, 0, Duration.ZERO));
+  }
+
+  @Test
+  void unreadableEventDoesNotHoldBackTheEventsBeforeIt() {
+    append("a", 0, 1, 2);
+    EventStore<Object> newer = builder().event("AddedInEuros", AddedInEuros.class).build();
+    test.transaction(connection -> newer.append(connection, "a", 2, List.of(new AddedInEuros(3))));
+
+    Projection projection = test.own(store.projection("log", 1).build(EventStoreTest::record));
+
+    eventually(() -> assertThat(projection.describe()).contains("AddedInEuros is unknown"));
+    assertThat(test.effects()).containsExactly("1", "2");
+    assertThat(store.readAll(0, 10)).hasSize(2);
+  }
+
+  @Test
+  void eventThatFailsAtTheCommitDoesNotHoldBackTheEventsBeforeIt() {
+    append("a", 0, 1, 2, 3, 3, 5);
+    test.run("CREATE TABLE cents (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+
+    Projection projection =
+        test.own(
+            store
+                .projection("log", 1)
+                .build((connection, recorded) ->
+                    Sql.update(
+                        connection,
+                        "INSERT INTO cents VALUES (?)",
+                        ((Added) recorded.event()).cents())));
+
+    eventually(() -> assertThat(projection.describe()).contains("position=3", "duplicate key"));
+  }
+
+  @Test
+  void projectionRetriesAfterATimeoutAndDoesNotPassSettingsOn() {
+    AtomicBoolean hangs = new AtomicBoolean(true);
+    append("a", 0, 1, 2, 3);
+    String insert =
+        "INSERT INTO effects (value) SELECT concat(current_setting('app.tenant', true))";
+
+    Projection projection =
+        test.own(
+            store
+                .projection("log", 1)
+                .timeout(Duration.ofMillis(200))
+                .build((connection, event) -> {
+                  if (hangs.getAndSet(false)) {
+                    new CountDownLatch(1).await();
+                  }
+                  Sql.update(connection, insert + "; SET LOCAL app.tenant = 'a'");
+                }));
+
+    assertThat(projection.awaitCaughtUp(LONG)).isTrue();
+    assertThat(test.effects()).containsExactly("", "", "");
+  }
+
+  @Test
+  void projectionStopsIfItsHandlerHasCommittedOnItsOwn() {
+    append("a", 0, 1);
+
+    Projection projection =
+        test.own(
+            store
+                .projection("log", 1)
+                .build((connection, event) -> {
+                  Connection raw = (Connection) connection.unwrap(PGConnection.class);
+                  raw.rollback();
+                  record(raw, event);
+                  raw.commit();
+                }));
+
+    eventually(() ->
+        assertThat(projection.describe())
+            .contains("may have committed")
+            .doesNotContain("has failed 1 times"));
+    assertThat(test.effects()).containsExactly("1");
+  }
+
+  @Test
+  void updateRunsItsCommandAgainAfterAConflict() {
+    Aggregate<Integer, Object> counter =
+        store.aggregate(0, (count, event) -> count + 1).withMaxAttempts(3);
+
+    Versioned<Integer> state =
+        test.transaction(connection ->
+            counter.update(connection, "a", count -> added(count < 2 ? race("a", count) : 9)));
+
+    assertThat(state).isEqualTo(new Versioned<>(3, 3));
+    assertThatThrownBy(() ->
+            test.transaction(
+                connection -> counter.update(connection, "b", count -> added(race("b", count)))))
+        .isInstanceOf(VersionConflictException.class)
+        .hasMessageContaining("not at version 2");
+  }
+
+  /** Lets another writer append first. */
+  private int race(String stream, int version) {
+    return (int) append(stream, version, 1);
   }
 
   @Test

@@ -19,7 +19,9 @@ import io.ashlar.messaging.schema.Schema;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.testkit.Tier;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -36,6 +39,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.postgresql.PGConnection;
 
 class InboxTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -63,7 +67,7 @@ class InboxTest {
   }
 
   @Test
-  void traceTellsWhenAMessageWasWrittenSentAndHandled() {
+  void traceShowsWhenAMessageWasWrittenSentAndHandled() {
     Outbox writer = test.own(Outbox.builder(test.database(), test.bus()).withoutRelay().build());
     outbox.close();
     UUID id = test.send(writer, "a1").get(0);
@@ -260,6 +264,125 @@ class InboxTest {
                 "ok5",
                 "ok6",
                 "SET LOCAL search_path = tenant"));
+  }
+
+  /** Sends messages without keys to one partition, so that they share a batch. */
+  private void sendBatch(String... payloads) {
+    test.bus().createTopic("orders", 1);
+    List.of(payloads).forEach(payload -> sendForeign(payload, null, payload));
+  }
+
+  @Test
+  void rollbackFollowedByACommitAppliesNothingTwice() {
+    sendBatch("ok1", "sql", "statement", "ok2", "driver", "driver, then throws", "ok3");
+
+    Inbox inbox =
+        start(
+            test.inbox().maxAttempts(3),
+            (connection, message) -> {
+              try (Statement statement = connection.createStatement()) {
+                switch (message.payload()) {
+                  case "sql" ->
+                      statement.execute("ROLLBACK; INSERT INTO effects VALUES (0, 'sql'); COMMIT");
+                  case "statement" ->
+                      commitAlone(statement.getConnection().unwrap(Connection.class), message);
+                  case "driver", "driver, then throws" ->
+                      commitAlone((Connection) connection.unwrap(PGConnection.class), message);
+                  default -> Fixture.record(connection, message);
+                }
+              }
+              assertThat(message.payload()).doesNotEndWith("throws");
+            });
+
+    eventually(() ->
+        assertThat(inbox.listDeadLetters(10))
+            .extracting(letter -> letter.id() + "/" + letter.attempts())
+            .containsExactlyInAnyOrder(
+                "sql/3", "statement/3", "driver/1", "driver, then throws/1"));
+    eventually(() ->
+        assertThat(test.effects())
+            .containsExactlyInAnyOrder("ok1", "ok2", "ok3", "driver", "driver, then throws"));
+    assertThat(inbox.describe()).contains("must not end its transaction", "may have committed");
+  }
+
+  private static void commitAlone(Connection connection, Message<String> message)
+      throws SQLException {
+    connection.rollback();
+    Fixture.record(connection, message);
+    connection.commit();
+  }
+
+  @Test
+  void localSettingsDoNotReachTheNextMessage() {
+    sendBatch(
+        "SELECT 1",
+        "SET LOCAL app.tenant = 'a'",
+        "SELECT set_config('app.tenant', 'b', true)",
+        "SET LOCAL ROLE pg_monitor",
+        "SELECT 2");
+    String leaked =
+        "concat(current_setting('app.tenant', true), nullif(current_user, session_user))";
+
+    Inbox inbox =
+        start(
+            test.inbox(),
+            (connection, message) -> {
+              Sql.update(connection, "INSERT INTO effects (value) SELECT " + leaked);
+              Sql.update(connection, message.payload());
+            });
+
+    eventually(() -> assertThat(test.effects()).hasSize(5).containsOnly(""));
+    assertThat(inbox.stats().failures()).isZero();
+  }
+
+  @Test
+  void handlerThatExceedsItsTimeoutIsRolledBackAndRetried() {
+    List<Throwable> failures = new CopyOnWriteArrayList<>();
+    sendBatch("waits", "queries");
+
+    start(
+        test.inbox().timeout(Duration.ofMillis(200)).retryIf(failures::add),
+        (connection, message) -> {
+          Sql.update(connection, "LOCK effects");
+          Fixture.record(connection, message);
+          if (message.attempt() == 1 && message.payload().equals("waits")) {
+            new CountDownLatch(1).await();
+          } else if (message.attempt() == 1) {
+            Sql.update(connection, "SELECT pg_sleep(3600)");
+          }
+        });
+
+    eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("waits", "queries"));
+    assertThat(failures)
+        .filteredOn(TimeoutException.class::isInstance)
+        .extracting(Throwable::getMessage)
+        .contains(
+            "the handler of message waits exceeded its time-out of PT0.2S",
+            "the handler of message queries exceeded its time-out of PT0.2S");
+  }
+
+  @Test
+  void handlerThatIgnoresItsTimeoutIsReportedAndLosesItsLocks() {
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    Inbox inbox =
+        start(
+            test.inbox().timeout(Duration.ofMillis(100)),
+            (connection, message) -> {
+              try {
+                Fixture.record(connection, message);
+              } finally {
+                release.join();
+              }
+            });
+    test.own(() -> release.complete(null));
+
+    test.send(outbox, "a1");
+
+    eventually(() -> assertThat(inbox.stats().timeouts()).isEqualTo(1));
+    assertThat(inbox.describe()).contains("ignores the interrupt of its time-out");
+    test.run("SET LOCAL lock_timeout = '2min'; LOCK effects, ashlar_inbox_position");
+    release.complete(null);
+    eventually(() -> assertThat(test.effects()).containsExactly("a1"));
   }
 
   @Test

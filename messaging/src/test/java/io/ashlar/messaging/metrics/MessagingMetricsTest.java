@@ -79,7 +79,7 @@ class MessagingMetricsTest {
         .forEach(metrics -> metrics.bindTo(registry));
 
     assertThat(registry.getMeters())
-        .hasSize(25)
+        .hasSize(26)
         .allSatisfy(meter -> {
           assertThat(page).contains("`" + meter.getId().getName() + "`");
           eventually(() -> assertThat(meter.measure().iterator().next().getValue()).isZero());

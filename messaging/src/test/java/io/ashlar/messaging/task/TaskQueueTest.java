@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -484,6 +485,7 @@ class TaskQueueTest {
   @Test
   void changedScheduleDoesNotFireForATimeBeforeTheChange() {
     TaskQueue<String> queue = test.own(builder().build(runs::add));
+    RedisCommands<String, String> commands = commands();
     Instant lastWeek = Instant.now().minus(Duration.ofDays(7));
     queue.schedule(
         "digest",
@@ -498,9 +500,37 @@ class TaskQueueTest {
         Cron.of("0 9 * * *", ZoneOffset.UTC).withEnd(lastWeek.plus(Duration.ofDays(5))),
         "new");
 
-    eventually(() -> assertThat(commands().hlen(key("schedules"))).isEqualTo(2));
+    eventually(() -> assertThat(commands.hget(key("schedules"), "digest cron")).contains("0 9"));
     assertThat(queue.unschedule("digest")).isTrue();
     assertThat(queue.unschedule("digest")).isFalse();
     assertThat(runs).extracting(Task::payload).containsExactly("old");
+  }
+
+  @Test
+  @Tag("ci")
+  void onlyTheNewestExpressionFiresWhileReleasesOverlap() {
+    TaskQueue<String> oldRelease = test.own(builder().build(runs::add));
+    oldRelease.schedule("tick", Cron.of("0/2 * * * * *", ZoneOffset.UTC), "old");
+    eventually(() -> assertThat(runs).isNotEmpty());
+
+    TaskQueue<String> newRelease = test.own(builder().build(runs::add));
+    newRelease.schedule("tick", Cron.of("1/2 * * * * *", ZoneOffset.UTC), "new");
+
+    eventually(() -> assertThat(payloadsByTime()).endsWith("new", "new"));
+    assertThat(String.join(" ", payloadsByTime())).doesNotContain("new old");
+    assertThat(oldRelease.describe()).contains("is superseded by Cron[1/2");
+
+    // The release is rolled back, and its last renewal ages.
+    newRelease.close();
+    commands().hincrby(key("schedules"), "tick seen", -60_000);
+
+    eventually(() -> assertThat(payloadsByTime()).endsWith("old"));
+  }
+
+  private List<String> payloadsByTime() {
+    return runs.stream()
+        .sorted(Comparator.comparing(Task::scheduledAt))
+        .map(Task::payload)
+        .toList();
   }
 }

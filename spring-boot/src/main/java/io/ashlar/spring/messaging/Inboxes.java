@@ -117,12 +117,15 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
   private InboxBuilder builder(ListenerMethod listener) {
     InboxBuilder builder =
         Inbox.builder(dataSource, bus, listener.topic(), listener.group()).serializer(serializer);
+    // The inbox cannot see the SQL of a listener, so a batch would share its settings and entities.
+    builder.maxBatch(1);
     MessagingProperties.Group group = groups.get(listener.group());
     if (group != null) {
       Section section = SECTION.child(listener.group());
       section.set("concurrency", group.concurrency(), builder::concurrency);
       section.set("max-batch", group.maxBatch(), builder::maxBatch);
       section.set("max-attempts", group.maxAttempts(), builder::maxAttempts);
+      section.set("timeout", group.timeout(), builder::timeout);
       section.set("id-header", group.idHeader(), builder::idHeader);
       section.set("retention", group.retention(), builder::retention);
     }

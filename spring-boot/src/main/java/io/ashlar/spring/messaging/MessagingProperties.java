@@ -29,7 +29,7 @@ record MessagingProperties(
    * The properties of Kafka.
    *
    * @param bootstrapServers Brokers, each as host:port.
-   * @param properties Further properties of Kafka's clients, by their own names.
+   * @param properties Additional properties of Kafka's clients, by their own names.
    */
   record Kafka(
       @DefaultValue List<String> bootstrapServers, @DefaultValue Map<String, String> properties) {}
@@ -46,8 +46,11 @@ record MessagingProperties(
    * The properties of one consumer group.
    *
    * @param concurrency Number of threads for each topic. Default: 1.
-   * @param maxBatch Maximum number of messages in a transaction. Default: 500.
+   * @param maxBatch Maximum number of messages in a transaction. They share its settings and its
+   *     persistence context. Default: 1.
    * @param maxAttempts Number of failures after which a message is a dead letter. Default: 20.
+   * @param timeout Time after which a listener is interrupted and its attempt fails. Default: 5
+   *     minutes.
    * @param idHeader Header that identifies messages of foreign producers. Default: message-id.
    * @param retention How long ids are kept. Default: 7 days.
    */
@@ -55,6 +58,7 @@ record MessagingProperties(
       @Nullable Integer concurrency,
       @Nullable Integer maxBatch,
       @Nullable Integer maxAttempts,
+      @Nullable Duration timeout,
       @Nullable String idHeader,
       @Nullable Duration retention) {}
 }

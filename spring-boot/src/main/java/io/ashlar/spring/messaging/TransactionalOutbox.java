@@ -34,7 +34,7 @@ public final class TransactionalOutbox {
   }
 
   /**
-   * Writes a message with further headers; see {@link #send(String, String, Object)}.
+   * Writes a message with additional headers; see {@link #send(String, String, Object)}.
    *
    * @param topic the topic
    * @param key messages with equal keys keep their order
