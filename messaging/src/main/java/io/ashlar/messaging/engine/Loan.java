@@ -59,6 +59,8 @@ public final class Loan {
   /** The handlers that were called since the transaction was last known to be intact. */
   private int calls;
 
+  private Supplier<String> lastSubject = () -> "";
+
   private record Settings(String searchPath, String role, String statementTimeout) {}
 
   /** User code. */
@@ -69,10 +71,12 @@ public final class Loan {
   private static final class TransactionEndedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    TransactionEndedException() {
+    TransactionEndedException(String subject) {
       super(
-          "the handler has ended its transaction, so its later writes may have committed: check"
-              + " them before you retry, and remove the commit or rollback from the handler");
+          "the handler of "
+              + subject
+              + " has ended its transaction, so its later writes may have committed: check them"
+              + " before you retry, and remove the commit or rollback from the handler");
     }
   }
 
@@ -111,6 +115,7 @@ public final class Loan {
    */
   public void call(Supplier<String> subject, Handler handler) throws Exception {
     calls++;
+    lastSubject = subject;
     try {
       callInTime(subject, handler);
     } catch (Throwable e) {
@@ -168,7 +173,8 @@ public final class Loan {
             connection, RECLAIM, before.searchPath(), before.role(), before.statementTimeout());
       } catch (SQLException e) {
         if (NO_SUCH_CURSOR.equals(e.getSQLState())) {
-          throw new TransactionEndedException();
+          throw new TransactionEndedException(
+              lastSubject.get() + (calls > 1 ? ", or an earlier one," : ""));
         }
         throw e;
       }

@@ -46,8 +46,7 @@ final class Incoming {
     Envelope envelope = delivery.envelope();
     String id = envelope.headers().getOrDefault(idHeader, "");
     if (id.isEmpty()) {
-      // The timestamp distinguishes the messages of a topic from those of a deleted one with its
-      // name.
+      // The timestamp differs if the topic was deleted and created again.
       id =
           topic
               + "-"

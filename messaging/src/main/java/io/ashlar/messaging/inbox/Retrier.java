@@ -68,7 +68,8 @@ final class Retrier implements Loop.Step {
       if (called.isEmpty() || loop.isStopped() || Failures.isConflict(e)) {
         throw e;
       }
-      if (called.size() > 1) {
+      // If a handler has ended the transaction, the whole key stops, so that it is not run again.
+      if (called.size() > 1 && !Loan.wasEnded(e)) {
         nextLimit = thrown != null ? called.size() - 1 : 1; // Commits those before the culprit.
         return true;
       }

@@ -305,6 +305,28 @@ class InboxTest {
     assertThat(inbox.describe()).contains("must not end its transaction", "may have committed");
   }
 
+  @Test
+  void rollbackFollowedByACommitStopsAParkedKey() {
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    Inbox inbox =
+        start(
+            test.inbox().maxAttempts(1),
+            (connection, message) -> {
+              assertThat(isDown).isFalse();
+              if (message.payload().equals("a2")) {
+                commitAlone((Connection) connection.unwrap(PGConnection.class), message);
+              }
+            });
+    List<UUID> ids = test.send(outbox, "a1", "a2");
+    eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 1, 2, 0)));
+
+    isDown.set(false);
+    inbox.retryAll();
+
+    eventually(() -> assertThat(inbox.describe()).contains(ids.get(1) + " has ended"));
+    assertThat(test.effects()).containsExactly("a2");
+  }
+
   private static void commitAlone(Connection connection, Message<String> message)
       throws SQLException {
     connection.rollback();
