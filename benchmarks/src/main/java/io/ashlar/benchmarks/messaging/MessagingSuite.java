@@ -52,11 +52,11 @@ public final class MessagingSuite {
                     Subject.peer("id-table", "a consumer that inserts each id", kafka),
                     "Backlog$ThroughIdTable")),
             count(
-                "latency",
-                "from the start of a transaction to its handler's commit, 200 a second, through Kafka",
-                List.of(Metric.lowerIsBetter("p50", "ms"), Metric.lowerIsBetter("p99", "ms")),
-                contender(ours, "CommitToHandled"))
-.withFlags(WITHOUT_C2),
+                    "latency",
+                    "from the start of a transaction to its handler's commit, 200 a second, through Kafka",
+                    List.of(Metric.lowerIsBetter("p50", "ms"), Metric.lowerIsBetter("p99", "ms")),
+                    contender(ours, "CommitToHandled"))
+                .withFlags(WITHOUT_C2),
             count(
                 "bus",
                 "messages sent and received, without fsync",

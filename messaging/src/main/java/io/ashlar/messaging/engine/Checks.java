@@ -30,7 +30,10 @@ public final class Checks {
         return false;
       }
     }
-    return !name.isEmpty() && name.length() <= MAX_NAME_LENGTH && !name.equals(".") && !name.equals("..");
+    return !name.isEmpty()
+        && name.length() <= MAX_NAME_LENGTH
+        && !name.equals(".")
+        && !name.equals("..");
   }
 
   /** Checks an identifier that PostgreSQL can store and index. */
