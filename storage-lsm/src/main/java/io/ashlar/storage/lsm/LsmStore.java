@@ -329,7 +329,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @param <V> the type of the values
    * @return a view, which need not be closed
    */
-  public <K, V> TypedStore<K, V> typed(Codec<K> keys, Codec<V> values) {
+  public <K, V> TypedStore<K, V> typed(StorageCodec<K> keys, StorageCodec<V> values) {
     return new TypedStore<>(this, keys, values);
   }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * All methods behave like those of the store.
  *
  * <pre>{@code
- * TypedStore<String, Long> visits = store.typed(Codec.strings(), Codec.longs());
+ * TypedStore<String, Long> visits = store.typed(StorageCodec.strings(), StorageCodec.longs());
  * visits.update("/index.html", count -> count == null ? 1 : count + 1);
  * }</pre>
  *
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TypedStore<K, V> {
   private final LsmStore store;
-  private final Codec<K> keys;
-  private final Codec<V> values;
+  private final StorageCodec<K> keys;
+  private final StorageCodec<V> values;
 
-  TypedStore(LsmStore store, Codec<K> keys, Codec<V> values) {
+  TypedStore(LsmStore store, StorageCodec<K> keys, StorageCodec<V> values) {
     this.store = store;
     this.keys = keys;
     this.values = values;

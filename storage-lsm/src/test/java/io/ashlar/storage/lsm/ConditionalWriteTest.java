@@ -106,7 +106,8 @@ class ConditionalWriteTest {
   @Test
   void updatesOfSeveralThreadsAreNotLost() {
     LsmStore threaded = LsmStore.open(disk.getPath("/threads"));
-    TypedStore<String, Integer> counts = threaded.typed(Codec.strings(), Codec.ints());
+    TypedStore<String, Integer> counts =
+        threaded.typed(StorageCodec.strings(), StorageCodec.ints());
     List<CompletableFuture<Void>> threads = new ArrayList<>();
     for (int thread = 0; thread < 4; thread++) {
       threads.add(
@@ -128,7 +129,8 @@ class ConditionalWriteTest {
 
   private List<Integer> firstBytes(LsmStore from) {
     List<Integer> keys = new ArrayList<>();
-    from.typed(Codec.bytes(), Codec.bytes()).forEach((key, value) -> keys.add(key[0] & 0xFF));
+    from.typed(StorageCodec.bytes(), StorageCodec.bytes())
+        .forEach((key, value) -> keys.add(key[0] & 0xFF));
     return keys;
   }
 
@@ -209,7 +211,7 @@ class ConditionalWriteTest {
   /** Red when the codec replaces the surrogate by a question mark, as {@code getBytes} does. */
   @Test
   void aTextWithHalfASurrogatePairDoesNotOverwriteAnotherKey() {
-    TypedStore<String, Integer> counts = store.typed(Codec.strings(), Codec.ints());
+    TypedStore<String, Integer> counts = store.typed(StorageCodec.strings(), StorageCodec.ints());
     String bird = "owl" + Character.toString(0x1F989);
     counts.put("owl?", 1);
     counts.put(bird, 2);
@@ -236,12 +238,12 @@ class ConditionalWriteTest {
 
   @Test
   void estimatesTheSizeOfARangeWithoutReadingIt() {
-    TypedStore<Integer, String> entries = store.typed(Codec.ints(), Codec.strings());
+    TypedStore<Integer, String> entries = store.typed(StorageCodec.ints(), StorageCodec.strings());
     for (int i = 0; i < 10_000; i++) {
       entries.put(i, "value " + i);
     }
     store.compactMajor();
-    Codec<Integer> key = Codec.ints();
+    StorageCodec<Integer> key = StorageCodec.ints();
 
     RangeEstimate all = store.estimate(new byte[0], null);
     RangeEstimate tenth = store.estimate(key.encode(3_000), key.encode(4_000));
@@ -255,7 +257,7 @@ class ConditionalWriteTest {
 
   @Test
   void typedKeysHaveTheOrderOfTheirType() {
-    TypedStore<Long, Integer> numbers = store.typed(Codec.longs(), Codec.ints());
+    TypedStore<Long, Integer> numbers = store.typed(StorageCodec.longs(), StorageCodec.ints());
     for (long key : new long[] {5, -3, Long.MIN_VALUE, Long.MAX_VALUE, 0}) {
       numbers.put(key, -1, Duration.ofDays(1));
     }
@@ -272,10 +274,10 @@ class ConditionalWriteTest {
   /** Red when a codec reads the first half of a longer number: the count would be 0. */
   @Test
   void aNumberOfAnotherTypeIsRefusedAndNotMisread() {
-    store.typed(Codec.strings(), Codec.longs()).put("count", 7L);
+    store.typed(StorageCodec.strings(), StorageCodec.longs()).put("count", 7L);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> store.typed(Codec.strings(), Codec.ints()).get("count"))
+        .isThrownBy(() -> store.typed(StorageCodec.strings(), StorageCodec.ints()).get("count"))
         .withMessage("length=8, must be 4: not written by this codec");
   }
 }

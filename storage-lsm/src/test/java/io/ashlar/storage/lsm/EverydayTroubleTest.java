@@ -510,7 +510,7 @@ class EverydayTroubleTest {
 
   private static int entries(LsmStore store) {
     int[] entries = {0};
-    store.typed(Codec.bytes(), Codec.bytes()).forEach((key, value) -> entries[0]++);
+    store.typed(StorageCodec.bytes(), StorageCodec.bytes()).forEach((key, value) -> entries[0]++);
     return entries[0];
   }
 

@@ -16,7 +16,7 @@ class ReadmeTest {
   private static final String BIRDS =
       """
           // snippet: first
-          import io.ashlar.storage.lsm.Codec;
+          import io.ashlar.storage.lsm.StorageCodec;
           import io.ashlar.storage.lsm.LsmStore;
           import io.ashlar.storage.lsm.TypedStore;
           import java.nio.file.Path;
@@ -24,7 +24,7 @@ class ReadmeTest {
           public class Birds {
             public static void main(String[] arguments) {
               try (LsmStore store = LsmStore.open(Path.of("birds"))) {
-                TypedStore<String, Integer> seen = store.typed(Codec.strings(), Codec.ints());
+                TypedStore<String, Integer> seen = store.typed(StorageCodec.strings(), StorageCodec.ints());
                 seen.putIfAbsent("owl", 0);
                 seen.update("lark", count -> count == null ? 1 : count + 1);
                 seen.forEach((bird, count) -> System.out.println(bird + ": " + count));

@@ -12,7 +12,7 @@ import java.util.function.Function;
  *
  * @param <T> the type of the keys or values
  */
-public interface Codec<T> {
+public interface StorageCodec<T> {
   /**
    * Converts an object to bytes.
    *
@@ -37,8 +37,8 @@ public interface Codec<T> {
    * @param <T> the type of the objects
    * @return the codec
    */
-  static <T> Codec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
-    return new Codec<>() {
+  static <T> StorageCodec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
+    return new StorageCodec<>() {
       @Override
       public byte[] encode(T value) {
         return encode.apply(value);
@@ -56,7 +56,7 @@ public interface Codec<T> {
    *
    * @return the codec
    */
-  static Codec<byte[]> bytes() {
+  static StorageCodec<byte[]> bytes() {
     return of(Function.identity(), Function.identity());
   }
 
@@ -66,8 +66,8 @@ public interface Codec<T> {
    *
    * @return the codec
    */
-  static Codec<String> strings() {
-    return of(Codec::utf8, bytes -> new String(bytes, UTF_8));
+  static StorageCodec<String> strings() {
+    return of(StorageCodec::utf8, bytes -> new String(bytes, UTF_8));
   }
 
   private static byte[] utf8(String text) {
@@ -88,7 +88,7 @@ public interface Codec<T> {
    *
    * @return the codec
    */
-  static Codec<Long> longs() {
+  static StorageCodec<Long> longs() {
     return of(
         // The sign bit is inverted, so that negative numbers come first.
         number -> ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array(),
@@ -101,7 +101,7 @@ public interface Codec<T> {
    *
    * @return the codec
    */
-  static Codec<Integer> ints() {
+  static StorageCodec<Integer> ints() {
     return of(
         number -> ByteBuffer.allocate(Integer.BYTES).putInt(number ^ Integer.MIN_VALUE).array(),
         bytes -> wrap(bytes, Integer.BYTES).getInt() ^ Integer.MIN_VALUE);
