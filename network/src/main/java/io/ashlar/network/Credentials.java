@@ -19,6 +19,7 @@ import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Certificates, with or without a private key, and where they come from. */
 sealed interface Credentials {
@@ -50,6 +52,7 @@ sealed interface Credentials {
     for (String alias : Collections.list(store.aliases())) {
       if (store.getKey(alias, password()) instanceof PrivateKey key) {
         requireMatch(key, store.getCertificate(alias).getPublicKey());
+        warnIfNotValid(store.getCertificate(alias));
         hasKey = true;
       }
     }
@@ -67,6 +70,23 @@ sealed interface Credentials {
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(load());
     return factory.getTrustManagers();
+  }
+
+  /** Only warns: the node recovers without a restart once its files are renewed. */
+  private void warnIfNotValid(Certificate certificate) {
+    if (certificate instanceof X509Certificate own) {
+      try {
+        own.checkValidity();
+      } catch (CertificateException e) {
+        LoggerFactory.getLogger(Tls.class)
+            .warn(
+                "the certificate {} in {} has expired or is not valid yet ({}): peers will reject"
+                    + " it",
+                own.getSubjectX500Principal(),
+                this,
+                e.getMessage());
+      }
+    }
   }
 
   /** Without this check, a mismatch would show only as failed handshakes on the other side. */

@@ -43,7 +43,7 @@ public final class TcpTransport implements Transport {
   private static final int BACKLOG = 1_024;
   private static final int RESOLVER_THREADS = 4;
 
-  /** How long {@link #close} waits for the last bytes, and then for the threads. */
+  /** How long {@link #close} waits for a listener, for the last bytes, and for the threads. */
   private static final long PATIENCE_SECONDS = 3;
 
   private final EventLoopGroup loops;
@@ -305,7 +305,7 @@ public final class TcpTransport implements Transport {
       listeners.remove(this);
       ChannelFuture closing = channel.close();
       if (!isTransportThread()) {
-        closing.awaitUninterruptibly();
+        boolean unused = closing.awaitUninterruptibly(PATIENCE_SECONDS, TimeUnit.SECONDS);
       }
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * <pre>{@code
  * Transport transport = TcpTransport.ofDefaults();
  * Listener listener = transport.listen(new InetSocketAddress(7000), EchoHandler::new);
- * transport.connect(new InetSocketAddress("localhost", 7000), GreetingHandler::new);
+ * transport.connect(new InetSocketAddress("localhost", 7000), ClientHandler::new);
  * }</pre>
  *
  * <p>Everything above this interface runs unchanged over TCP ({@link TcpTransport}), within one

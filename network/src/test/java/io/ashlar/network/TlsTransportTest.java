@@ -149,9 +149,9 @@ class TlsTransportTest extends TransportContractTest {
 
   @Test
   void certificateOfAnUnknownAuthorityIsRejected() throws Exception {
-    Transport stranger = transport(identity("stranger", authority("their"), "localhost"));
+    Transport untrusted = transport(identity("untrusted", authority("their"), "localhost"));
 
-    assertThat(rejection(client, stranger))
+    assertThat(rejection(client, untrusted))
         .hasMessageContaining("Tls.withTrust")
         .hasStackTraceContaining("PKIX path");
   }
@@ -170,7 +170,7 @@ class TlsTransportTest extends TransportContractTest {
   }
 
   @Test
-  void transportWithoutACertificateRefusesToListen() {
+  void transportWithoutACertificateCannotListen() {
     Transport anonymous = transport(Tls.ofDefaults());
 
     assertThatThrownBy(() -> anonymous.listen(address(), connection -> new Recorder()))

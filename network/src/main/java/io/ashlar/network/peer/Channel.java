@@ -38,6 +38,11 @@ public final class Channel implements AutoCloseable {
     return name;
   }
 
+  /** Returns false if the channel was closed before. */
+  boolean markClosed() {
+    return !closed.getAndSet(true);
+  }
+
   boolean isClosed() {
     return closed.get();
   }
@@ -48,7 +53,7 @@ public final class Channel implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (!closed.getAndSet(true)) {
+    if (markClosed()) {
       onClose.accept(this);
     }
   }

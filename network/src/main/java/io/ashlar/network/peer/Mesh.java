@@ -414,5 +414,19 @@ final class Mesh implements Link.Owner {
     members.values().forEach(Mesh::abandonAttempt);
     established.forEach(Link::shutDown);
     List.copyOf(handshaking).forEach(Link::shutDown);
+    closeChannels();
+  }
+
+  /** Notifies the handlers. Called by any thread if the event loop has ended. */
+  void closeChannels() {
+    for (Channel channel : channels) {
+      if (channel.markClosed()) {
+        try {
+          channel.handler.onClosed();
+        } catch (Throwable e) {
+          log.warn("the handler of the channel " + channel.name + " has failed: " + e, e);
+        }
+      }
+    }
   }
 }

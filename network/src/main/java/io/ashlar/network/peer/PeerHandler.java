@@ -75,4 +75,11 @@ public interface PeerHandler {
    * @param peer the other side
    */
   default void onDisconnected(PeerId peer) {}
+
+  /**
+   * Called once, as the last call, if the {@link Peers} or their transport are closed before this
+   * channel. Timers of the event loop may not fire any more. If the event loop has ended already,
+   * another thread makes this call.
+   */
+  default void onClosed() {}
 }

@@ -2,7 +2,9 @@ package io.ashlar.network.peer;
 
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.InProcessTransport;
 import io.ashlar.network.Listener;
+import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -41,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> {@link #send}, {@link #sendBulk}, {@link #flush} and {@link #unsentBytes} are
  * confined to the {@linkplain #executor event loop}, in which all handlers run. Other methods are
- * thread-safe. Changes take effect in the order of the calls, in a later task of the event loop.
+ * thread-safe. Changes take effect in the order of the calls, in a later task of the event loop. If
+ * a handler blocks the event loop for the timeout, the log shows its stack.
  */
 public final class Peers implements AutoCloseable {
   private static final int MAX_CHANNELS = 32;
@@ -50,6 +53,7 @@ public final class Peers implements AutoCloseable {
   private final Transport transport;
   private final boolean ownsTransport;
   private final Mesh mesh;
+  private final Watchdog watchdog;
   private final @Nullable Listener listener;
   private final Map<String, Channel> channels = new ConcurrentHashMap<>();
   private final AtomicInteger channelIds = new AtomicInteger();
@@ -62,6 +66,14 @@ public final class Peers implements AutoCloseable {
     this.mesh = new Mesh(settings, transport);
     this.listener =
         cluster.isClient() ? null : transport.listen(cluster.listenAddress(), mesh::accept);
+    this.watchdog = new Watchdog(cluster.self(), transport.executor(), settings.timeout());
+    // Other transports may run in virtual time.
+    if (transport instanceof TcpTransport || transport instanceof InProcessTransport) {
+      watchdog.start(() -> {
+        closed.set(true);
+        mesh.closeChannels();
+      });
+    }
     transport.executor().execute(mesh::start);
   }
 
@@ -239,7 +251,12 @@ public final class Peers implements AutoCloseable {
 
   /** {@return the state of the connection with each other member, sorted by name} */
   public List<PeerStatus> status() {
-    return mesh.status();
+    List<PeerStatus> members = mesh.status();
+    if (!watchdog.isBlocked()) {
+      return members;
+    }
+    String state = "is not served: the event loop of " + cluster.self() + " is blocked";
+    return members.stream().map(member -> member.withState(state)).toList();
   }
 
   /**
@@ -286,8 +303,10 @@ public final class Peers implements AutoCloseable {
   }
 
   /**
-   * Closes the port and all connections. The handlers of open channels see their peers disconnect.
-   * A transport that was given to the builder stays open. Idempotent.
+   * Closes the port and all connections. The handlers of open channels see their peers disconnect,
+   * and then get {@link PeerHandler#onClosed}. A transport that was given to the builder stays
+   * open. Takes a few seconds at most: if a handler blocks the event loop, the port is released
+   * only when that handler returns. Idempotent.
    */
   @Override
   public void close() {
@@ -297,9 +316,12 @@ public final class Peers implements AutoCloseable {
     if (listener != null) {
       listener.close();
     }
-    boolean unused = tryExecute(mesh::close);
+    boolean reachesLoop = tryExecute(mesh::close);
     if (ownsTransport) {
       transport.close();
+    }
+    if (reachesLoop) {
+      watchdog.stop(); // Otherwise it has yet to notify the handlers.
     }
   }
 

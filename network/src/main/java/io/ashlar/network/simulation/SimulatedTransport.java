@@ -15,8 +15,8 @@ import java.util.concurrent.ScheduledExecutorService;
  *
  * <p>The host name of an address is the name of a node: {@code
  * InetSocketAddress.createUnresolved("stock-1", 7000)}. Everything happens on the simulation's
- * thread, in the node's time. After a crash no callback follows; the node's next life creates a new
- * transport.
+ * thread, in the node's time. After a crash no callback follows; the node's next incarnation
+ * creates a new transport.
  */
 public final class SimulatedTransport implements Transport {
   private final SimulatedNode node;
@@ -27,7 +27,7 @@ public final class SimulatedTransport implements Transport {
   }
 
   /**
-   * Returns a transport for the present life of a node.
+   * Returns a transport for the present incarnation of a node.
    *
    * @param node the node whose program uses it
    * @return a new transport

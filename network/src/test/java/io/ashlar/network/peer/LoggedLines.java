@@ -8,13 +8,22 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** The warnings of {@link Peers} while a test runs. They do not reach the console. */
+/**
+ * The warnings of a class, by default {@link Peers}, while a test runs. They do not reach the
+ * console.
+ */
 final class LoggedLines implements AutoCloseable {
-  private final Logger logger = (Logger) LoggerFactory.getLogger(Peers.class);
-  private final Level before = logger.getLevel();
+  private final Logger logger;
+  private final Level before;
   private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
   LoggedLines() {
+    this(Peers.class);
+  }
+
+  LoggedLines(Class<?> source) {
+    logger = (Logger) LoggerFactory.getLogger(source);
+    before = logger.getLevel();
     events.list = new CopyOnWriteArrayList<>();
     events.start();
     logger.setAdditive(false);

@@ -9,10 +9,12 @@ import io.ashlar.network.HandlerFactory;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
+import io.netty.pkitesting.X509Bundle;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +51,20 @@ class TlsPeersTest extends TcpPeersTest {
       awaitState(forger, "rejects this node: " + reason); // when it dials
       awaitState(ada, "is rejected: " + reason); // when it is dialled
       assertThat(channel.connected).isEmpty();
+    }
+  }
+
+  @Test
+  void nodeWarnsOfItsOwnExpiredCertificate() {
+    X509Bundle expired =
+        authority.issue(
+            "ada", options -> options.notBefore(Instant.EPOCH).notAfter(Instant.ofEpochSecond(60)));
+    Tls tls = authority.tls(expired.getCertificatePathPEM(), expired.getPrivateKeyPEM());
+
+    try (LoggedLines log = new LoggedLines(Tls.class)) {
+      Peers.open(Cluster.of("ada", members("ada")).withTls(tls)).close();
+
+      assertThat(log.lines()).singleElement().asString().contains("CN=ada", ".crt", "has expired");
     }
   }
 
