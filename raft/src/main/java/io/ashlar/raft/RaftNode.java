@@ -2,8 +2,11 @@ package io.ashlar.raft;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.engine.EngineObserver;
+import io.ashlar.raft.engine.Internals;
 import io.ashlar.raft.engine.NodeRuntime;
 import io.ashlar.raft.engine.RaftSettings;
+import io.ashlar.raft.engine.Tuning;
 import io.ashlar.resilience.Deadline;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +30,20 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class RaftNode implements AutoCloseable {
+  static {
+    Internals.install(
+        new Internals() {
+          @Override
+          public NodeRuntime runtimeOf(RaftNode node) {
+            return node.runtime;
+          }
+
+          @Override
+          public void instrument(RaftNodeBuilder builder, Tuning tuning, EngineObserver observer) {
+            builder.instrument(tuning, observer);
+          }
+        });
+  }
 
   private final NodeRuntime runtime;
 
@@ -125,8 +142,8 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Returns why this member has stopped. It stops if its disk or its state machine fails, and must
-   * be restarted then.
+   * Returns why this member has stopped. It stops if its disk or its state machine fails, or if its
+   * {@link Peers} or their transport are closed, and must be restarted then.
    *
    * @return the failure, or nothing while the member works
    */
@@ -144,13 +161,7 @@ public final class RaftNode implements AutoCloseable {
     return runtime.describe();
   }
 
-  /**
-   * Returns the internals, for the other packages of this module. Only they can name the type.
-   *
-   * @return the same object each time
-   */
-  @SuppressWarnings("exports")
-  public NodeRuntime runtime() {
+  NodeRuntime runtime() {
     return runtime;
   }
 

@@ -155,19 +155,9 @@ public final class RaftNodeBuilder {
     return this;
   }
 
-  /**
-   * Lets {@link io.ashlar.raft.simulation.RaftSimulation} shrink buffers and audit the member. Only
-   * this module can name the parameter types.
-   *
-   * @param tuning the sizes
-   * @param observer changes nothing
-   * @return this builder
-   */
-  @SuppressWarnings("exports")
-  public RaftNodeBuilder instrument(Tuning tuning, EngineObserver observer) {
+  void instrument(Tuning tuning, EngineObserver observer) {
     this.tuning = tuning;
     this.observer = observer;
-    return this;
   }
 
   /**

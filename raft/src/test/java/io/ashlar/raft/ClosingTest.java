@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.network.peer.Peers;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -139,6 +141,38 @@ class ClosingTest {
           .hasMessageContaining("alone has lost its transport");
       node.close();
       assertThat(result(task)).isEqualTo("interrupted");
+    }
+  }
+
+  /** It went on claiming to lead, and its task ran beside that of the next leader. */
+  @Test
+  void leaderStepsDownWhenItsPeersAreClosedFirst() {
+    Peers peers =
+        Peers.open(Cluster.of("alone", LocalMembers.members("alone")).withDirectory(directory));
+    try (RaftNode node = RaftNode.builder(peers).build()) {
+      CompletableFuture<String> task = taskOf(node);
+
+      peers.close();
+
+      assertThat(node.describe()).startsWith("alone has lost its transport");
+      assertThat(node.status().isLeader()).isFalse();
+      assertThat(node.leadership().token()).isEmpty();
+      assertThat(node.failure()).containsInstanceOf(IllegalStateException.class);
+      assertThat(result(task)).isEqualTo("interrupted");
+    }
+  }
+
+  @Test
+  void leaderStepsDownWhenItsTransportIsClosedFirst() {
+    TcpTransport transport = TcpTransport.ofDefaults();
+    try (TestCluster cluster = new TestCluster(directory, "alone")) {
+      RaftNode node = cluster.start("alone", options -> options.transport(transport));
+      CompletableFuture<String> task = taskOf(node);
+
+      transport.close();
+
+      assertThat(result(task)).isEqualTo("interrupted");
+      assertThat(node.leadership().token()).isEmpty();
     }
   }
 

@@ -86,7 +86,7 @@ class OutcomeTest {
 
     final Simulation simulation;
 
-    /** The state of each member, of its present life. */
+    /** The state of each member, of its present incarnation. */
     final Map<String, Numbers> states = new TreeMap<>();
 
     final Set<Long> committed = new HashSet<>();

@@ -353,11 +353,11 @@ class RaftNodeTest {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta")) {
       cluster.start("alpha");
 
-      RaftNode stranger = cluster.startIn("beta", own -> own.withName("other"));
+      RaftNode outsider = cluster.startIn("beta", own -> own.withName("other"));
 
       await()
           .until(() ->
-              stranger.describe().contains("beta belongs to the cluster other, alpha to default"));
+              outsider.describe().contains("beta belongs to the cluster other, alpha to default"));
     }
   }
 

@@ -17,7 +17,7 @@ public final class VirtualNodes {
 
   private VirtualNodes() {}
 
-  /** Returns the options of the member that a simulated node starts in its present life. */
+  /** Returns the options of the member that a simulated node starts in its present incarnation. */
   public static RaftNodeBuilder member(SimulatedNode node) {
     return RaftNode.builder(
             Cluster.of(

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * for real votes. So a member behind a broken link raises no terms, and cannot depose a leader when
  * it comes back.
  *
- * <p>Two leaders in one term are impossible, because a majority must vote, each member votes once
- * in a term, and its disk remembers the vote.
+ * <p>Split brain within one term is impossible, because a majority must vote, each member votes
+ * once in a term, and its disk remembers the vote.
  */
 final class Elections {
   private final MemberState state;

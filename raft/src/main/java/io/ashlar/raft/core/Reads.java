@@ -32,7 +32,9 @@ final class Reads {
   /** The newest round with reads. */
   private long asked;
 
-  /** Starts anywhere, so that late responses to an earlier life of this member match nothing. */
+  /**
+   * Starts anywhere, so that late responses to an earlier incarnation of this member match nothing.
+   */
   private long lastBatch;
 
   /** Reads with a common fate. */
@@ -172,7 +174,7 @@ final class Reads {
     }
   }
 
-  /** Reads end with the term in which they began, or with the leader's office. */
+  /** Reads end with the term in which they began, or when the leader steps down. */
   private void rejectThoseOfOldTerms() {
     if (!waiting.isEmpty() && isOver(waiting.element())) {
       rejectAll(waiting);

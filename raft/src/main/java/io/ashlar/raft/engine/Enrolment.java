@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * <p>An empty disk alone does not show whether it was lost or is new. So each disk gets a random
  * identity, and the other members store it before they accept any message from it. A new member
  * takes part only when more than half of the others have stored its identity. Two disks of one
- * member would both need that, and then at least one member would have stored both, which it
- * refuses to do.
+ * member would both need that, and then at least one member would have stored both, which it never
+ * does.
  *
  * <p>The price is paid once: in a new cluster of three, all three members must meet before the
  * first election. From then on, any two are enough.

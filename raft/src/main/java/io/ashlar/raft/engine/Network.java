@@ -58,6 +58,9 @@ final class Network implements PeerHandler {
 
     /** The connection with a member was lost. */
     void lost(Member peer);
+
+    /** The connections were closed before this member. */
+    void closed();
   }
 
   Network(
@@ -190,6 +193,11 @@ final class Network implements PeerHandler {
     connected.clear(member.id());
     reached = 1 + connected.cardinality();
     inputs.lost(member);
+  }
+
+  @Override
+  public void onClosed() {
+    inputs.closed();
   }
 
   void close() {

@@ -124,7 +124,7 @@ final class Proposals {
     return taken;
   }
 
-  /** Gives up all with a place in the log: other members decide about them from now on. */
+  /** Fails all appended, uncommitted proposals: other members decide about them from now on. */
   void abandon(String reason) {
     for (Proposal.Appended caller : appended) {
       respond(caller.result(), new ProposalResult.Unknown(reason));

@@ -112,6 +112,7 @@ final class RaftEngine implements Network.Inputs {
   /** Why this member takes no further part: it was closed, or it has failed. For any thread. */
   private volatile @Nullable String end;
 
+  private final AtomicBoolean ending = new AtomicBoolean();
   private volatile @Nullable Throwable failure;
 
   RaftEngine(
@@ -412,6 +413,15 @@ final class RaftEngine implements Network.Inputs {
     }
   }
 
+  @Override
+  public void closed() {
+    if (end == null) {
+      failure = new IllegalStateException(self.name() + " " + NO_LOOP);
+      LOG.warn("{} {}. Close a member before its Peers and their transport", self.name(), NO_LOOP);
+      end(NO_LOOP);
+    }
+  }
+
   // The end
 
   private void guarded(Runnable action) {
@@ -432,9 +442,9 @@ final class RaftEngine implements Network.Inputs {
     }
   }
 
-  /** Ends this member's part in the cluster. */
+  /** Ends this member's part in the cluster. Called by any thread if the event loop has ended. */
   void end(String reason) {
-    if (end != null) {
+    if (ending.getAndSet(true)) {
       return;
     }
     end = reason;

@@ -2,6 +2,7 @@ package io.ashlar.raft.map;
 
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.engine.Internals;
 import io.ashlar.raft.engine.NodeRuntime;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -55,7 +56,7 @@ final class SessionMap implements ReplicatedMap {
   SessionMap(RaftNode node, MapStateMachine store) {
     this.node = node;
     this.store = store;
-    this.runtime = node.runtime();
+    this.runtime = Internals.get().runtimeOf(node);
     if (runtime.settings().stateMachine() instanceof MapStateMachine own && own != store) {
       throw new IllegalArgumentException(
           "store must be the state machine with which " + node.name() + " was built");

@@ -60,7 +60,7 @@ final class Ambush {
     this.silencesLeaders = silencing.nextInt(3) == 0;
   }
 
-  /** Perhaps ends the life of a member soon. */
+  /** May crash a member soon. */
   void on(SimulatedNode node, Moment moment) {
     boolean leads = moment == Moment.LEADS || moment == Moment.COMMITS;
     if (over || crashes >= MAX_CRASHES) {

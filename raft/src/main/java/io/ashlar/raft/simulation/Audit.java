@@ -1,5 +1,6 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.Entry;
@@ -96,6 +97,10 @@ final class Audit {
         Invariant.DURABLE_PROMISES,
         member.recover(stored),
         () -> "member " + number + " has lost something that its disk had confirmed");
+    require(
+        Invariant.DURABLE_SNAPSHOTS,
+        stored.snapshotIndex() >= member.acknowledgedSnapshot,
+        () -> "member " + number + " has lost its snapshot " + member.acknowledgedSnapshot);
   }
 
   /** A member has finished a turn. */
@@ -190,11 +195,16 @@ final class Audit {
     if (member.log.last() > committed.last()) {
       simulation.reached("a leader was elected while entries were not committed");
     }
+    requireCommitted(member, term, committedBefore(term));
+  }
+
+  /** Returns the last entry that was committed in an earlier term. */
+  private long committedBefore(long term) {
     long last = committed.last();
     while (last > committed.start() && committedIn[position(last)] >= term) {
       last--;
     }
-    requireCommitted(member, term, last);
+    return last;
   }
 
   private void requireCommitted(AuditedMember leader, long term, long index) {
@@ -331,6 +341,58 @@ final class Audit {
                 + ", but "
                 + committedBefore
                 + " was committed");
+  }
+
+  /** A caller has learned that the snapshot that it requested is durable. */
+  void snapshotted(int number, long index) {
+    AuditedMember member = member(number);
+    require(
+        Invariant.DURABLE_SNAPSHOTS,
+        index <= member.applied,
+        () -> "member " + number + " has a snapshot of entry " + index + " before applying it");
+    member.acknowledgedSnapshot = Math.max(member.acknowledgedSnapshot, index);
+  }
+
+  /**
+   * A listener has learned that its member leads.
+   *
+   * @param held the token that the listener had until now, or 0
+   */
+  void gained(int number, long held, long token) {
+    require(
+        Invariant.ANNOUNCED_LEADERSHIP,
+        held == 0 && isLeader(number, token) && applied(number) >= committedBefore(token),
+        () -> "member " + number + " announces term " + token + " at entry " + applied(number));
+  }
+
+  /** A listener has learned that its member no longer leads. */
+  void lost(int number, long held, long token) {
+    require(
+        Invariant.ANNOUNCED_LEADERSHIP,
+        held == token,
+        () -> "member " + number + " revokes the token " + token + " instead of " + held);
+  }
+
+  /** A member has returned its status. */
+  void reported(int number, NodeStatus status) {
+    require(
+        Invariant.TRUTHFUL_STATUS,
+        (!status.isLeader() || isLeader(number, status.term()))
+            && status.appliedIndex() <= status.commitIndex()
+            && status.commitIndex() <= Math.min(status.lastIndex(), committed.last()),
+        () -> "member " + number + " reports " + status);
+  }
+
+  /** A member has named the leader of a term. */
+  void named(int number, int leader, long term) {
+    require(
+        Invariant.TRUTHFUL_STATUS,
+        isLeader(leader, term),
+        () -> "member " + number + " names member " + leader + " as the leader of term " + term);
+  }
+
+  private boolean isLeader(int number, long term) {
+    return leaders.getOrDefault(term, 0) == number;
   }
 
   /** Returns how many requests the members have sent. Answers do not count. */

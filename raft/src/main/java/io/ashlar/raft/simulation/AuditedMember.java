@@ -33,6 +33,9 @@ final class AuditedMember {
   /** The size of the commands of the term {@link #leads} that are not applied. */
   long unappliedBytes;
 
+  /** The last entry of the newest snapshot that a caller has requested and received. */
+  long acknowledgedSnapshot;
+
   boolean hasJoined;
 
   /** The term that the member leads, 0 if none. */
@@ -41,7 +44,7 @@ final class AuditedMember {
   /** The last term in which the member has committed entries as the leader. */
   long committedIn;
 
-  /** The last term that the member has led, in all its lives. */
+  /** The last term that the member has led, in all its incarnations. */
   long lastToken;
 
   private final LogDigest committed;
@@ -81,7 +84,7 @@ final class AuditedMember {
   }
 
   /**
-   * Begins another life with what the disk holds.
+   * Begins another incarnation with what the disk holds.
    *
    * @return whether that is all that was confirmed, and perhaps more
    */

@@ -16,6 +16,9 @@ enum Invariant {
   INCREASING_TOKENS("a member's fencing tokens increase"),
   FRESH_READS("a read sees every write that was committed before it began"),
   HONEST_OUTCOMES("a caller gets the result of its own command"),
+  DURABLE_SNAPSHOTS("a snapshot that was acknowledged survives a restart"),
+  ANNOUNCED_LEADERSHIP("listeners learn of each leadership in order, after all earlier commands"),
+  TRUTHFUL_STATUS("a member reports only elected leaders and committed entries"),
   EQUAL_RESULTS("the state machines of all members return the same results");
 
   private final String text;

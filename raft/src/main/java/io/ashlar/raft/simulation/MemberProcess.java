@@ -3,6 +3,7 @@ package io.ashlar.raft.simulation;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.RaftNodeBuilder;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Message;
@@ -12,6 +13,7 @@ import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.engine.EngineObserver;
+import io.ashlar.raft.engine.Internals;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.raft.wire.EncodedEntries;
@@ -64,7 +66,7 @@ final class MemberProcess implements NodeProgram {
     }
     Incarnation started = new Incarnation(node);
     current = started;
-    started.raft =
+    RaftNodeBuilder builder =
         RaftNode.builder(Cluster.of(node.name(), plan.members()).withDirectory(directory))
             .stateMachine(started.machine)
             .electionTimeout(plan.electionTimeout())
@@ -72,9 +74,9 @@ final class MemberProcess implements NodeProgram {
             .transport(new LossyTransport(SimulatedTransport.of(node), conditions, node.random()))
             .executors(started::executor)
             .ticker(node.clock().ticker())
-            .random(node.random())
-            .instrument(plan.tuning(), started)
-            .build();
+            .random(node.random());
+    Internals.get().instrument(builder, plan.tuning(), started);
+    started.raft = builder.build();
     SeededRandom random = node.random().fork("disk errors");
     if (plan.diskErrors()
         && random.nextInt(8) == 0

@@ -189,6 +189,8 @@ public final class RaftSimulation {
   private void run(Simulation simulation, SimulatedCluster cluster, SeededRandom random) {
     simulation.runFor(Duration.ZERO); // The first start prepares the directories.
     Runnable verdict = clients.start(simulation, cluster);
+    Operator operator = new Operator(simulation, cluster);
+    operator.start();
     simulation.faults().targets(cluster.names()).aim("leader", cluster::leaderName);
     simulation.faults().unleash(swarm(simulation, cluster), time);
     simulation.runFor(time);
@@ -199,6 +201,9 @@ public final class RaftSimulation {
       throw new AssertionError("the members have not met within " + RECOVERY + " without faults");
     }
     requireProgress(simulation, cluster, random);
+    if (!simulation.runUntil(operator::listenersAreCurrent, RECOVERY)) {
+      throw new AssertionError("a listener has missed a change of the leadership");
+    }
     verdict.run();
   }
 

@@ -6,25 +6,34 @@ import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.CoreOptions;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.resilience.Deadline;
 import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The members of one cluster in a simulation, and the audit of what they do. */
 final class SimulatedCluster {
+  private static final Duration GRACE_PERIOD = Duration.ofMillis(50);
+  private static final int GRACE_PERIODS = 3;
+
   private final Simulation simulation;
   private final List<String> names;
   private final List<MemberProcess> members = new ArrayList<>();
   private final Audit audit;
   private final Ambush ambush;
   private LinkConditions conditions = LinkConditions.ofDefaults();
+  private Supplier<@Nullable Duration> deadlines = () -> null;
   private long acknowledged;
   private long lastAcknowledged;
 
@@ -58,10 +67,24 @@ final class SimulatedCluster {
     conditions = next;
   }
 
+  /** Sets the source of the time that each call may take; null stands for no deadline. */
+  void setDeadlines(Supplier<@Nullable Duration> next) {
+    deadlines = next;
+  }
+
   /** Returns whether a member is up and takes itself for the leader. */
   boolean claimsLeadership(String name) {
-    RaftNode raft = member(names.indexOf(name) + 1).raft();
+    RaftNode raft = member(numberOf(name)).raft();
     return raft != null && raft.status().isLeader();
+  }
+
+  /** Returns whether a node is the present incarnation of a member that is up. */
+  boolean runs(int number, RaftNode raft) {
+    return member(number).raft() == raft && node(number).isUp();
+  }
+
+  int numberOf(String name) {
+    return names.indexOf(name) + 1;
   }
 
   int size() {
@@ -101,7 +124,7 @@ final class SimulatedCluster {
    * @param onResult receives the result, if the command is committed and its caller learns that
    */
   void propose(int number, byte[] command, Consumer<byte[]> onResult) {
-    inMember(
+    call(
         number,
         raft ->
             raft.propose(command)
@@ -122,7 +145,7 @@ final class SimulatedCluster {
    */
   void read(int number, Consumer<StateMachine> query) {
     long committed = audit.committed();
-    inMember(
+    call(
         number,
         raft -> {
           StateMachine machine = Objects.requireNonNull(member(number).machine());
@@ -134,13 +157,49 @@ final class SimulatedCluster {
         });
   }
 
-  /** Makes a call in the process of a member, if that is up. A future must not hide a failure. */
-  private void inMember(int number, Function<RaftNode, CompletableFuture<?>> call) {
+  /** Makes a call at a member. A future must not hide a failure. */
+  private void call(int number, Function<RaftNode, CompletableFuture<?>> call) {
+    inMember(
+        number,
+        raft -> {
+          Duration timeout = deadlines.get();
+          CompletableFuture<?> result =
+              timeout == null ? call.apply(raft) : within(timeout, number, () -> call.apply(raft));
+          Object unused = result.whenComplete((value, failure) -> rethrow(failure));
+        });
+  }
+
+  /** Makes a call with a deadline, and checks that it ends soon after that. */
+  private CompletableFuture<?> within(
+      Duration timeout, int number, Supplier<CompletableFuture<?>> call) {
+    SimulatedNode node = node(number);
+    CompletableFuture<?> result = Deadline.after(timeout, node.clock().ticker()).call(call::get);
+    awaitEnd(node, result, timeout, GRACE_PERIODS);
+    return result;
+  }
+
+  /** Counts periods instead of reading the clock, because the process may be paused meanwhile. */
+  private void awaitEnd(SimulatedNode node, Future<?> result, Duration delay, int periodsLeft) {
+    Runnable check =
+        () -> {
+          if (result.isDone()) {
+            return;
+          } else if (periodsLeft == 0) {
+            throw new AssertionError("a call at " + node.name() + " has outlived its deadline");
+          }
+          simulation.reached("a call reached its deadline");
+          awaitEnd(node, result, GRACE_PERIOD, periodsLeft - 1);
+        };
+    Object unused = node.executor().schedule(check, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Runs an action in the process of a member, if that is up. */
+  void inMember(int number, Consumer<RaftNode> action) {
     Runnable task =
         () -> {
           RaftNode raft = member(number).raft();
           if (raft != null) {
-            Object unused = call.apply(raft).whenComplete((result, failure) -> rethrow(failure));
+            action.accept(raft);
           }
         };
     node(number).executor().execute(task);
@@ -158,7 +217,7 @@ final class SimulatedCluster {
 
   /** Stops the disk of a member until its next restart. */
   void hangDisk(String name) {
-    member(names.indexOf(name) + 1).hangDisk();
+    member(numberOf(name)).hangDisk();
   }
 
   /** Returns how many commands were acknowledged to their clients. */

@@ -49,7 +49,7 @@ public final class SnapshotReceiver {
       if (fileOffset < item.size()) {
         return;
       } else if ((int) checksum.getValue() != item.checksum()) {
-        throw SnapshotStore.damaged(item.name());
+        throw SnapshotStore.corrupt(item.name());
       }
       file++;
       fileOffset = 0;

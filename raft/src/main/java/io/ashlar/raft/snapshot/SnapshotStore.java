@@ -255,8 +255,8 @@ public final class SnapshotStore {
     return new SnapshotReceiver(this, begin());
   }
 
-  /** Reports damage of a received snapshot. */
-  static CorruptionException damaged(String file) {
+  /** Returns the exception for a corrupt file of a received snapshot. */
+  static CorruptionException corrupt(String file) {
     return new CorruptionException("the file " + file + " of a received snapshot is corrupt");
   }
 }

@@ -341,7 +341,7 @@ class ElectionTest {
   }
 
   @Test
-  void messagesOfStrangersAreRejected() {
+  void messagesOfUnknownMembersAreRejected() {
     RaftCore member = Cores.follower(1, 3, StoredState.empty());
 
     assertThatThrownBy(() -> member.step(new VoteRequest(4, 1, 1, 0, 0, true)))

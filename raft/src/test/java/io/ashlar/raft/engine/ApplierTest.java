@@ -35,8 +35,8 @@ class ApplierTest {
       entries.add(new Entry(index, 1, new byte[1]));
       CompletableFuture<ProposalResult> result = new CompletableFuture<>();
       Object unused =
-          result.thenAccept(
-              response -> events.add(applier.gathersCalls() ? "call that waits" : "call at once"));
+          result.thenAccept(response ->
+              events.add(applier.gathersCalls() ? "call that waits" : "immediate call"));
       callers.add(new Proposal.Appended(index, 1, result));
     }
 

@@ -128,7 +128,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   }
 
   @Test
-  void beginsAgainAfterDamage() throws IOException {
+  void beginsAgainAfterCorruption() throws IOException {
     download.offered(OFFER);
     SnapshotPiece piece = piece(0);
     piece.bytes()[20] ^= 1;

@@ -2,7 +2,9 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.core.VoteDecision;
 import io.ashlar.raft.core.VoteRequest;
@@ -10,6 +12,7 @@ import io.ashlar.raft.core.VoteResponse;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -62,5 +65,41 @@ class AuditTest {
           audit.read(1, 5, 4);
           audit.read(2, 5, 4);
         });
+  }
+
+  @Test
+  void snapshotCoversAnEntryThatIsNotApplied() {
+    assertBreaks(Invariant.DURABLE_SNAPSHOTS, audit -> audit.snapshotted(1, 1));
+  }
+
+  @Test
+  void memberRestartsWithoutItsAcknowledgedSnapshot() {
+    assertBreaks(
+        Invariant.DURABLE_SNAPSHOTS,
+        audit -> {
+          audit.restored(1, new SnapshotMark(1, 1));
+          audit.snapshotted(1, 1);
+          audit.started(1, new StoredState(1, 0, 0, 0, List.of()));
+        });
+  }
+
+  @Test
+  void listenerGetsATokenWithoutAnElectionOrOutOfOrder() {
+    assertBreaks(Invariant.ANNOUNCED_LEADERSHIP, audit -> audit.gained(1, 0, 2));
+    assertBreaks(Invariant.ANNOUNCED_LEADERSHIP, audit -> audit.gained(1, 1, 2));
+    assertBreaks(Invariant.ANNOUNCED_LEADERSHIP, audit -> audit.lost(1, 0, 2));
+  }
+
+  @Test
+  void memberReportsWhatHasNotHappened() {
+    Invariant truthful = Invariant.TRUTHFUL_STATUS;
+    assertBreaks(truthful, audit -> audit.named(1, 2, 1));
+    assertBreaks(truthful, audit -> audit.reported(1, status(true, 0, 0)));
+    assertBreaks(truthful, audit -> audit.reported(1, status(false, 1, 0)));
+    assertBreaks(truthful, audit -> audit.reported(1, status(false, 0, 1)));
+  }
+
+  private static NodeStatus status(boolean isLeader, long commitIndex, long appliedIndex) {
+    return new NodeStatus(1, isLeader, Optional.empty(), 1, commitIndex, appliedIndex);
   }
 }

@@ -194,7 +194,7 @@ public class MutantsTest {
             ELECTIONS,
             "    } else if (state.hearsLeader()) {",
             "    } else if (state.isLeader()) {",
-            "1"),
+            "2"),
         new Mutant(
             "all members wait equally long",
             "core/ElectionTimer",
@@ -222,7 +222,7 @@ public class MutantsTest {
             "try { storage.sync(); } catch (RuntimeException ignored) {}",
             "2"),
         new Mutant(
-            "a leader whose disk hangs keeps its office",
+            "a leader whose disk hangs does not step down",
             LEADER,
             "if (state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks()) {",
             "if (state.disk.waitingTicks(state.now()) < 0) {",
@@ -341,12 +341,37 @@ public class MutantsTest {
             "core/RaftCore",
             "      if (state.isLeader()) {\n        replication.onForgotten();\n      }",
             "      replication.onForgotten();",
-            "16"),
+            "21"),
         new Mutant(
             "a leader answers reads before it has committed an entry",
             STATE,
             "return log.termAt(commitIndex) == term;",
             "return true;",
+            "1"),
+        new Mutant(
+            "a leadership is announced before earlier commands are applied",
+            "engine/Roles",
+            "    leadership.setLeader(members.name(next.leader()));",
+            "    leadership.setLeader(members.name(next.leader()));\n"
+                + "    if (next.role() == Role.LEADER) leadership.gained(next.term());",
+            "1"),
+        new Mutant(
+            "listeners do not learn that the leader has stepped down",
+            "engine/LeaderListeners",
+            "listeners.forEach(listener -> call(listener.lost, ended));",
+            "",
+            "1"),
+        new Mutant(
+            "a snapshot is acknowledged before the log names it",
+            "engine/Snapshots",
+            "    SnapshotMark mark = snapshot.mark();\n",
+            "    SnapshotMark mark = snapshot.mark();\n    maker.marked(mark.index());\n",
+            "132"),
+        new Mutant(
+            "an earlier deadline does not move the timer",
+            "engine/Timeouts",
+            "timer == null || deadline - timerDeadline < -MIN_DELAY_NANOS",
+            "timer == null",
             "1"));
   }
 

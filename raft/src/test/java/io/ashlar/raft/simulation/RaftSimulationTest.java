@@ -23,7 +23,11 @@ class RaftSimulationTest {
                 "a snapshot replaced a log",
                 "a leader was elected while entries were not committed",
                 "a member crashed at a transition",
-                "a leader crashed before the others heard from it")
+                "a leader crashed before the others heard from it",
+                "a call reached its deadline",
+                "a requested snapshot was made",
+                "a listener lost the leadership",
+                "a description named the leader")
             .sweep(SweepPlan.ofProperties(1, Tier.select(10, 100, 10_000)));
 
     System.out.println(result);

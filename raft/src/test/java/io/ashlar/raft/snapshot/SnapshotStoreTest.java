@@ -108,16 +108,16 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void rejectsADamagedSnapshot() throws IOException {
+  void rejectsACorruptSnapshot() throws IOException {
     Snapshot sent = write(store, 7, "seven");
     byte[] bytes = sent.read(0, (int) sent.length());
     List<Integer> accepted = new ArrayList<>();
     for (int place = 0; place < bytes.length; place++) {
-      byte[] damaged = bytes.clone();
-      damaged[place] ^= 4;
+      byte[] corrupt = bytes.clone();
+      corrupt[place] ^= 4;
       SnapshotReceiver receiver = store.receive();
       try {
-        receiver.write(ByteBuffer.wrap(damaged));
+        receiver.write(ByteBuffer.wrap(corrupt));
         receiver.complete();
         accepted.add(place);
       } catch (CorruptionException e) {
