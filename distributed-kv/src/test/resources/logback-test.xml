@@ -6,7 +6,7 @@
     </encoder>
   </appender>
   <!-- Simulated nodes lose connections and power all the time. -->
-  <logger name="io.ashlar.kv.Links" level="ERROR"/>
+  <logger name="io.ashlar.kv.node.Node" level="ERROR"/>
   <logger name="io.ashlar.storage.lsm" level="ERROR"/>
   <logger name="io.ashlar.network.peer" level="ERROR"/>
   <root level="WARN">

@@ -10,7 +10,7 @@ public enum BucketStorage {
 
   /**
    * On disk, acknowledged when the operating system has the data. Survives the end of all
-   * processes. If all nodes lose power at once, the last writes may be lost.
+   * processes. If all nodes lose power at the same time, the last writes may be lost.
    */
   OS_BUFFERED,
 

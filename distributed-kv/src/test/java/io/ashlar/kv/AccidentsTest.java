@@ -14,6 +14,7 @@ import io.ashlar.kv.replica.Keyspace;
 import io.ashlar.kv.replica.NodeRecord;
 import io.ashlar.kv.version.LastWriteWins;
 import io.ashlar.kv.version.SiblingSet;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.storage.lsm.LsmStore;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -175,6 +177,39 @@ class AccidentsTest {
       cluster.start("c");
 
       Awaitility.await().until(a::isReadable);
+    }
+  }
+
+  @Test
+  void nodesReportAPeerThatReturnsWithAnotherDirectory() {
+    try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "a", "b");
+        LoggedLines log = new LoggedLines(Node.class)) {
+      cluster.start("a");
+      for (String volume : List.of("first", "first", "second")) {
+        Cluster members = cluster.cluster("b").withDirectory(directory.resolve(volume));
+        try (KvNode b = KvNode.builder(members).build()) {
+          Awaitility.await().until(() -> b.runtime().status().connected() == 1);
+        }
+      }
+
+      assertThat(log.await("b has returned with another directory")).hasSize(1);
+    }
+  }
+
+  /** The call waited for a timer of the event loop, which had ended. */
+  @Test
+  void callThatWaitsForTheStartFailsWhenThePeersAreClosed() {
+    try (LocalCluster cluster = inMemory("a", "b")) {
+      Peers peers = Peers.open(cluster.cluster("a"));
+      KvNode a = cluster.add(KvNode.builder(peers).startupWait(Duration.ofMinutes(1)).build());
+      CompletableFuture<?> call = a.bucket("last", String.class, String.class).putAsync("k", "v");
+
+      peers.close();
+
+      assertThat(call)
+          .failsWithin(PATIENCE_SECONDS, TimeUnit.SECONDS)
+          .withThrowableThat()
+          .withMessageContaining("is closed");
     }
   }
 

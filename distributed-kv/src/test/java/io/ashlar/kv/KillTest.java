@@ -143,9 +143,9 @@ class KillTest {
     public static void main(String[] arguments) {
       KvNode node = Server.start(arguments);
       Bucket<String, String> bucket = node.bucket("kills", String.class, String.class);
-      long life = System.nanoTime();
+      long incarnation = System.nanoTime();
       for (int number = 0; ; number++) {
-        String key = life + "-" + number;
+        String key = incarnation + "-" + number;
         try {
           bucket.put(key, key);
         } catch (NotEnoughReplicasException | UnknownWriteOutcomeException e) {

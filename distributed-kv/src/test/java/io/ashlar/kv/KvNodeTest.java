@@ -202,14 +202,14 @@ class KvNodeTest {
   }
 
   @Test
-  void strangerIsRejectedWithAClearLogLine() {
+  void nodeOfAnotherClusterIsRejectedWithAClearLogLine() {
     try (LocalCluster cluster = new LocalCluster(UnaryOperator.identity(), "a", "b");
         LoggedLines log = new LoggedLines(Peers.class)) {
       cluster.start("a");
-      KvNode stranger = cluster.add(KvNode.builder(cluster.cluster("b").withName("other")).build());
+      KvNode outsider = cluster.add(KvNode.builder(cluster.cluster("b").withName("other")).build());
 
       log.await("belongs to the cluster other");
-      assertThat(stranger.runtime().status().connected()).isZero();
+      assertThat(outsider.runtime().status().connected()).isZero();
     }
   }
 

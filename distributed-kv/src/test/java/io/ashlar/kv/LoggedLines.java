@@ -22,11 +22,16 @@ final class LoggedLines implements AutoCloseable {
     logger.addAppender(lines);
   }
 
-  void await(String part) {
-    Awaitility.await()
-        .until(() ->
-            List.copyOf(lines.list).stream()
-                .anyMatch(line -> line.getFormattedMessage().contains(part)));
+  /** Waits for a line that contains a string, and returns all such lines. */
+  List<String> await(String part) {
+    return Awaitility.await()
+        .until(
+            () ->
+                List.copyOf(lines.list).stream()
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .filter(line -> line.contains(part))
+                    .toList(),
+            found -> !found.isEmpty());
   }
 
   @Override

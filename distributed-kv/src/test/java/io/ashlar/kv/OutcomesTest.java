@@ -34,7 +34,7 @@ class OutcomesTest {
       String name,
       Function<SimulatedNodes.Incarnation, CompletableFuture<T>> call) {
     List<CompletableFuture<T>> result = new ArrayList<>();
-    nodes.execute(name, () -> result.add(call.apply(nodes.life(name))));
+    nodes.execute(name, () -> result.add(call.apply(nodes.incarnation(name))));
     assertThat(
             simulation.runUntil(
                 () -> !result.isEmpty() && result.get(0).isDone(), Duration.ofSeconds(10)))
@@ -52,7 +52,8 @@ class OutcomesTest {
     simulation.node("n1").pause();
     simulation.node("n2").pause();
 
-    Throwable failure = failure(call(nodes, "n0", life -> life.last().putAsync("k", "v")));
+    Throwable failure =
+        failure(call(nodes, "n0", incarnation -> incarnation.last().putAsync("k", "v")));
 
     assertThat(failure)
         .isInstanceOfSatisfying(
@@ -67,7 +68,8 @@ class OutcomesTest {
     simulation.node("n1").resume();
     simulation.node("n2").resume();
     simulation.runFor(Duration.ofSeconds(1));
-    assertThat(call(nodes, "n1", life -> life.last().getAsync("k")).join()).isEqualTo("v");
+    assertThat(call(nodes, "n1", incarnation -> incarnation.last().getAsync("k")).join())
+        .isEqualTo("v");
   }
 
   @Test
@@ -77,7 +79,7 @@ class OutcomesTest {
     simulation.node("n2").pause();
     simulation.runFor(Duration.ofSeconds(3));
 
-    Throwable failure = failure(call(nodes, "n0", life -> life.last().getAsync("k")));
+    Throwable failure = failure(call(nodes, "n0", incarnation -> incarnation.last().getAsync("k")));
 
     assertThat(failure)
         .isInstanceOf(NotEnoughReplicasException.class)
@@ -87,11 +89,12 @@ class OutcomesTest {
   @Test
   void readAsksAnotherReplicaIfOneIsSlow() {
     SimulatedNodes nodes = start(3);
-    call(nodes, "n0", life -> life.last().putAsync("k", "v")).join();
+    call(nodes, "n0", incarnation -> incarnation.last().putAsync("k", "v")).join();
     simulation.node("n1").pause();
     Duration before = simulation.elapsed();
 
-    assertThat(call(nodes, "n0", life -> life.last().getAsync("k")).join()).isEqualTo("v");
+    assertThat(call(nodes, "n0", incarnation -> incarnation.last().getAsync("k")).join())
+        .isEqualTo("v");
     assertThat(simulation.elapsed().minus(before)).isLessThan(Duration.ofMillis(100));
   }
 
@@ -100,15 +103,18 @@ class OutcomesTest {
     SimulatedNodes nodes = start(3);
     simulation.node("n0").clock().jump(Duration.ofHours(1));
 
-    Throwable failure = failure(call(nodes, "n0", life -> life.last().putAsync("k", "v")));
+    Throwable failure =
+        failure(call(nodes, "n0", incarnation -> incarnation.last().putAsync("k", "v")));
 
     assertThat(failure)
         .isInstanceOf(ClockSkewException.class)
         .hasMessageContaining("correct the clock");
-    assertThat(call(nodes, "n1", life -> life.last().putAsync("k", "v"))).isCompleted();
+    assertThat(call(nodes, "n1", incarnation -> incarnation.last().putAsync("k", "v")))
+        .isCompleted();
 
     simulation.node("n0").clock().jump(Duration.ofHours(-1));
-    assertThat(call(nodes, "n0", life -> life.last().putAsync("k", "w"))).isCompleted();
+    assertThat(call(nodes, "n0", incarnation -> incarnation.last().putAsync("k", "w")))
+        .isCompleted();
   }
 
   /** Nodes with a correct clock gave their writes to that replica, and reported its failure. */
@@ -120,7 +126,8 @@ class OutcomesTest {
     for (int i = 0; i < 100; i++) {
       String key = "k" + i / 4;
       String name = "n" + (1 + i % 4);
-      assertThat(call(nodes, name, life -> life.last().putAsync(key, "v"))).isCompleted();
+      assertThat(call(nodes, name, incarnation -> incarnation.last().putAsync(key, "v")))
+          .isCompleted();
     }
   }
 
@@ -133,7 +140,7 @@ class OutcomesTest {
         "n0",
         () -> {
           for (int i = 0; i < 65; i++) {
-            calls.add(nodes.life("n0").last().putAsync("k" + i, "v"));
+            calls.add(nodes.incarnation("n0").last().putAsync("k" + i, "v"));
           }
         });
     simulation.runFor(Duration.ofSeconds(1));
@@ -149,8 +156,9 @@ class OutcomesTest {
     SimulatedNodes nodes = start(5);
     for (int i = 0; i < 5; i++) {
       String value = "v" + i;
-      call(nodes, "n" + i, life -> life.last().putAsync("k", value)).join();
-      assertThat(call(nodes, "n0", life -> life.last().getAsync("k")).join()).isEqualTo(value);
+      call(nodes, "n" + i, incarnation -> incarnation.last().putAsync("k", value)).join();
+      assertThat(call(nodes, "n0", incarnation -> incarnation.last().getAsync("k")).join())
+          .isEqualTo(value);
     }
     simulation.node("n1").pause();
     simulation.node("n2").pause();
@@ -160,7 +168,8 @@ class OutcomesTest {
     List<Throwable> failures = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       String key = "k" + i;
-      CompletableFuture<?> call = call(nodes, "n0", life -> life.last().putAsync(key, "v"));
+      CompletableFuture<?> call =
+          call(nodes, "n0", incarnation -> incarnation.last().putAsync(key, "v"));
       failures.add(failure(call));
     }
     assertThat(failures).allMatch(failure -> failure instanceof KvException);
@@ -170,38 +179,44 @@ class OutcomesTest {
   @Test
   void cashMachineThatIsCutOffRejectsOrOverdraws() {
     SimulatedNodes nodes = start(3);
-    call(nodes, "n0", life -> life.last().putAsync("balance", "100")).join();
+    call(nodes, "n0", incarnation -> incarnation.last().putAsync("balance", "100")).join();
     simulation.runFor(Duration.ofSeconds(1));
     simulation.network().partition(List.of("n2"), List.of("n0", "n1"));
     simulation.runFor(Duration.ofSeconds(10));
 
     // The bank pays out everything.
-    call(nodes, "n0", life -> life.last().putAsync("balance", "0")).join();
+    call(nodes, "n0", incarnation -> incarnation.last().putAsync("balance", "0")).join();
 
-    Throwable rejection = failure(call(nodes, "n2", life -> life.last().getAsync("balance")));
+    Throwable rejection =
+        failure(call(nodes, "n2", incarnation -> incarnation.last().getAsync("balance")));
     assertThat(rejection).isInstanceOf(NotEnoughReplicasException.class);
     String seen =
-        call(nodes, "n2", life -> life.last().withQuorums(1, 1).getAsync("balance")).join();
+        call(nodes, "n2", incarnation -> incarnation.last().withQuorums(1, 1).getAsync("balance"))
+            .join();
     assertThat(seen).as("what a machine sees that must not reject").isEqualTo("100");
   }
 
   @Test
   void nodeWithoutItsDataDoesNotReadBeforeItHasCopiedIt() {
     SimulatedNodes nodes = start(3);
-    call(nodes, "n0", life -> life.last().putAsync("k", "v")).join();
+    call(nodes, "n0", incarnation -> incarnation.last().putAsync("k", "v")).join();
     simulation.node("n1").crash(CrashKind.POWER_LOSS);
     simulation.network().partition(List.of("n1"), List.of("n0"));
     simulation.node("n1").restart();
     simulation.runFor(Duration.ofSeconds(5));
 
     assertThat(nodes.node(1).catchUp.isReadable()).isFalse();
-    assertThat(call(nodes, "n1", life -> life.last().withQuorums(1, 1).getAsync("k")).join())
+    assertThat(
+            call(nodes, "n1", incarnation -> incarnation.last().withQuorums(1, 1).getAsync("k"))
+                .join())
         .as("answer of another replica")
         .isEqualTo("v");
 
     simulation.network().heal();
     assertThat(simulation.runUntil(nodes::areHealthy, Duration.ofSeconds(10))).isTrue();
-    assertThat(call(nodes, "n1", life -> life.last().withQuorums(1, 1).getAsync("k")).join())
+    assertThat(
+            call(nodes, "n1", incarnation -> incarnation.last().withQuorums(1, 1).getAsync("k"))
+                .join())
         .isEqualTo("v");
   }
 
@@ -209,13 +224,15 @@ class OutcomesTest {
   @Test
   void nodeWithASlowClockCopiesWhatItHasLost() {
     SimulatedNodes nodes = start(3);
-    call(nodes, "n0", life -> life.last().putAsync("k", "v")).join();
+    call(nodes, "n0", incarnation -> incarnation.last().putAsync("k", "v")).join();
     simulation.node("n1").crash(CrashKind.POWER_LOSS);
     simulation.node("n1").clock().jump(Duration.ofHours(-1));
     simulation.node("n1").restart();
     assertThat(simulation.runUntil(nodes::areHealthy, Duration.ofSeconds(10))).isTrue();
 
-    assertThat(call(nodes, "n1", life -> life.last().withQuorums(1, 1).getAsync("k")).join())
+    assertThat(
+            call(nodes, "n1", incarnation -> incarnation.last().withQuorums(1, 1).getAsync("k"))
+                .join())
         .isEqualTo("v");
     assertThat(nodes.node(1).coordinator.clock.latest()).isZero();
   }
@@ -227,8 +244,8 @@ class OutcomesTest {
     do {
       simulation.node("n0").crash(CrashKind.PROCESS_KILL);
       simulation.node("n0").restart();
-      simulation.runUntil(() -> nodes.life("n0") != null, Duration.ofSeconds(1));
-    } while (nodes.life("n0").node().runtime().settings().startupWait().isZero());
+      simulation.runUntil(() -> nodes.incarnation("n0") != null, Duration.ofSeconds(1));
+    } while (nodes.incarnation("n0").node().runtime().settings().startupWait().isZero());
     return nodes;
   }
 
@@ -239,7 +256,8 @@ class OutcomesTest {
     Deadline deadline = Deadline.after(Duration.ofMinutes(1), ticker::get);
     List<CompletableFuture<?>> calls = new ArrayList<>();
     nodes.execute(
-        "n0", () -> calls.add(deadline.call(() -> nodes.life("n0").last().putAsync("k", "v"))));
+        "n0",
+        () -> calls.add(deadline.call(() -> nodes.incarnation("n0").last().putAsync("k", "v"))));
     simulation.runFor(Duration.ofMillis(10));
 
     ticker.set(Duration.ofMinutes(1).toNanos());
@@ -248,7 +266,7 @@ class OutcomesTest {
 
     assertThat(calls.get(0)).isCompletedExceptionally();
     assertThat(failure(calls.get(0))).isInstanceOf(DeadlineExceededException.class);
-    assertThat(call(nodes, "n1", life -> life.last().getAsync("k")).join()).isNull();
+    assertThat(call(nodes, "n1", incarnation -> incarnation.last().getAsync("k")).join()).isNull();
   }
 
   /** The call waited three seconds for the other nodes, and only then did its time begin. */
@@ -260,10 +278,11 @@ class OutcomesTest {
         Deadline.after(Duration.ofMillis(100), simulation.node("n0").clock().ticker());
 
     CompletableFuture<?> call =
-        call(nodes, "n0", life -> deadline.call(() -> life.last().putAsync("k", "v")));
+        call(
+            nodes, "n0", incarnation -> deadline.call(() -> incarnation.last().putAsync("k", "v")));
 
     assertThat(simulation.elapsed().minus(before)).isLessThan(Duration.ofMillis(200));
     assertThat(failure(call)).isInstanceOf(DeadlineExceededException.class);
-    assertThat(nodes.life("n0").node().runtime().inFlight()).isZero();
+    assertThat(nodes.incarnation("n0").node().runtime().inFlight()).isZero();
   }
 }

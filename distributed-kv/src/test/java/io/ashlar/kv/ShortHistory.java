@@ -204,41 +204,45 @@ final class ShortHistory {
   }
 
   private void begin(String node, @Nullable String value) {
-    if (nodes.life(node) != null) {
+    if (nodes.incarnation(node) != null) {
       begin(new Call(node, value, now()));
     }
   }
 
   private void begin(Call call) {
     calls.add(call);
-    Incarnation life = nodes.life(call.node);
+    Incarnation incarnation = nodes.incarnation(call.node);
     nodes.execute(
         call.node,
         () -> {
           if (combination.siblings) {
-            callSiblings(call, life);
+            callSiblings(call, incarnation);
           } else if (call.written == null) {
-            life.last()
+            incarnation
+                .last()
                 .getAsync(KEY)
                 .whenComplete((value, failure) ->
                     end(call, value == null ? List.of() : List.of(value), failure));
           } else {
-            life.last()
+            incarnation
+                .last()
                 .putAsync(KEY, call.written)
                 .whenComplete((nothing, failure) -> end(call, List.of(), failure));
           }
         });
   }
 
-  private void callSiblings(Call call, Incarnation life) {
+  private void callSiblings(Call call, Incarnation incarnation) {
     if (call.written == null) {
-      life.all()
+      incarnation
+          .all()
           .getAsync(KEY)
           .whenComplete((versions, failure) ->
               end(call, failure == null ? versions.values() : List.of(), failure));
     } else {
-      life.all()
-          .putAsync(KEY, call.written, life.all().emptyContext(KEY))
+      incarnation
+          .all()
+          .putAsync(KEY, call.written, incarnation.all().emptyContext(KEY))
           .whenComplete((nothing, failure) -> end(call, List.of(), failure));
     }
   }

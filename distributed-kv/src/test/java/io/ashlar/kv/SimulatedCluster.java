@@ -245,10 +245,11 @@ final class SimulatedCluster {
           .executor()
           .schedule(
               () -> {
-                Incarnation life = nodes.life(name);
+                Incarnation incarnation = nodes.incarnation(name);
                 Versions<String> read = old.get(key);
-                if (calling && life != null && read != null) {
-                  nodes.execute(name, () -> replace(life, key, read, read.values(), () -> {}));
+                if (calling && incarnation != null && read != null) {
+                  nodes.execute(
+                      name, () -> replace(incarnation, key, read, read.values(), () -> {}));
                 }
               },
               random.nextInt(20),
@@ -271,8 +272,8 @@ final class SimulatedCluster {
 
   private void call(int client, String key, boolean onlyRead) {
     String name = nodes.names.get(random.nextInt(nodes.names.size()));
-    Incarnation life = nodes.life(name);
-    if (life == null) {
+    Incarnation incarnation = nodes.incarnation(name);
+    if (incarnation == null) {
       callLater(client);
       return;
     }
@@ -290,14 +291,14 @@ final class SimulatedCluster {
         () -> {
           int choice = random.nextInt(30);
           if (onlyRead) {
-            read(life, client, key, next);
+            read(incarnation, client, key, next);
           } else if (choice == 0) {
             duel(client, key);
             next.run();
           } else if (choice <= 10) {
-            replaceSiblings(life, key, next);
+            replaceSiblings(incarnation, key, next);
           } else if (choice <= 15) {
-            read(life, client, key, next);
+            read(incarnation, client, key, next);
           } else if (choice <= 20) {
             // The next read follows immediately, and perhaps at another node.
             Runnable again =
@@ -307,9 +308,9 @@ final class SimulatedCluster {
                     callAfter(0, client, key, true);
                   }
                 };
-            read(life, client, key, again);
+            read(incarnation, client, key, again);
           } else {
-            write(life, client, key, next);
+            write(incarnation, client, key, next);
           }
         });
   }
@@ -318,9 +319,10 @@ final class SimulatedCluster {
     return simulation.elapsed().toNanos();
   }
 
-  private void read(Incarnation life, int client, String key, Runnable next) {
+  private void read(Incarnation incarnation, int client, String key, Runnable next) {
     Calls.Call call = calls.begin(client, key, false, null, now());
-    life.last()
+    incarnation
+        .last()
         .getAsync(key)
         .whenComplete((value, failure) -> {
           if (failure == null) {
@@ -334,11 +336,13 @@ final class SimulatedCluster {
         });
   }
 
-  private void write(Incarnation life, int client, String key, Runnable next) {
+  private void write(Incarnation incarnation, int client, String key, Runnable next) {
     String value = random.nextInt(5) == 0 ? null : "v" + ++written;
     Calls.Call call = calls.begin(client, key, true, value, now());
     CompletableFuture<?> result =
-        value == null ? life.last().deleteAsync(key) : life.last().putAsync(key, value);
+        value == null
+            ? incarnation.last().deleteAsync(key)
+            : incarnation.last().putAsync(key, value);
     result.whenComplete((nothing, failure) -> {
       if (failure == null) {
         call.end = now();
@@ -357,9 +361,9 @@ final class SimulatedCluster {
   private void duel(int client, String key) {
     for (int i = 0; i < 2; i++) {
       String name = nodes.names.get(i);
-      Incarnation life = nodes.life(name);
-      if (life != null) {
-        nodes.execute(name, () -> write(life, client, key, () -> {}));
+      Incarnation incarnation = nodes.incarnation(name);
+      if (incarnation != null) {
+        nodes.execute(name, () -> write(incarnation, client, key, () -> {}));
       }
     }
   }
@@ -378,9 +382,10 @@ final class SimulatedCluster {
   }
 
   /** Reads a key and writes or deletes with the context, after a while in which others write. */
-  private void replaceSiblings(Incarnation life, String key, Runnable next) {
+  private void replaceSiblings(Incarnation incarnation, String key, Runnable next) {
     long start = now();
-    life.all()
+    incarnation
+        .all()
         .getAsync(key)
         .whenComplete((versions, failure) -> {
           if (failure != null) {
@@ -390,12 +395,14 @@ final class SimulatedCluster {
           }
           check(key, versions, start);
           int pause = random.nextInt(40);
-          life.node()
+          incarnation
+              .node()
               .runtime()
               .settings()
               .transport()
               .executor()
-              .schedule(() -> replace(life, key, versions, next), pause, TimeUnit.MILLISECONDS);
+              .schedule(
+                  () -> replace(incarnation, key, versions, next), pause, TimeUnit.MILLISECONDS);
         });
   }
 
@@ -406,13 +413,15 @@ final class SimulatedCluster {
     }
   }
 
-  private void replace(Incarnation life, String key, Versions<String> versions, Runnable next) {
+  private void replace(
+      Incarnation incarnation, String key, Versions<String> versions, Runnable next) {
     int choice = random.nextInt(20);
     if (choice < 2) { // a mistake of the client
-      replace(life, key, foreign, foreignKey.equals(key) ? foreign.values() : List.of(), next);
+      replace(
+          incarnation, key, foreign, foreignKey.equals(key) ? foreign.values() : List.of(), next);
     } else {
       Versions<String> used = choice < 5 ? old.getOrDefault(key, versions) : versions;
-      replace(life, key, used, used.values(), next);
+      replace(incarnation, key, used, used.values(), next);
     }
     foreign = versions;
     foreignKey = key;
@@ -422,13 +431,17 @@ final class SimulatedCluster {
   }
 
   private void replace(
-      Incarnation life, String key, Versions<String> used, List<String> seen, Runnable next) {
+      Incarnation incarnation,
+      String key,
+      Versions<String> used,
+      List<String> seen,
+      Runnable next) {
     String value = random.nextInt(8) == 0 ? null : "s" + ++written;
     SiblingWrites.Write write = siblings.begin(key, value, seen, now());
     CompletableFuture<?> result =
         value == null
-            ? life.all().deleteAsync(key, used.context())
-            : life.all().putAsync(key, value, used.context());
+            ? incarnation.all().deleteAsync(key, used.context())
+            : incarnation.all().putAsync(key, value, used.context());
     result.whenComplete((nothing, failure) -> {
       if (failure == null) {
         write.end = now();
@@ -448,7 +461,7 @@ final class SimulatedCluster {
   private void readEverything() {
     Set<String> missing = new HashSet<>();
     for (String name : nodes.names) {
-      Incarnation life = nodes.life(name);
+      Incarnation incarnation = nodes.incarnation(name);
       for (int i = 0; i < KEYS; i++) {
         String key = "k" + i;
         missing.add(name + key);
@@ -457,9 +470,10 @@ final class SimulatedCluster {
             name,
             () -> {
               int client = 100 + nodes.names.indexOf(name);
-              read(life, client, key, () -> missing.remove(name + key));
+              read(incarnation, client, key, () -> missing.remove(name + key));
               long start = now();
-              life.all()
+              incarnation
+                  .all()
                   .getAsync(key)
                   .thenAccept(versions -> {
                     check(key, versions, start);

@@ -32,7 +32,7 @@ final class SimulatedNodes implements NodeProgram {
   private final Simulation simulation;
   private final BucketOptions options;
   private final BucketStorage storage;
-  private final Map<String, Incarnation> lives = new HashMap<>();
+  private final Map<String, Incarnation> incarnations = new HashMap<>();
 
   /** Learns the name of each node that starts. */
   Consumer<String> onStart = name -> {};
@@ -92,7 +92,7 @@ final class SimulatedNodes implements NodeProgram {
     if (disk != null) {
       stores.add(disk.store);
     }
-    lives.put(
+    incarnations.put(
         node.name(),
         new Incarnation(
             started,
@@ -103,7 +103,7 @@ final class SimulatedNodes implements NodeProgram {
 
   @Override
   public void crashed(SimulatedNode node, CrashKind kind) {
-    lives.remove(node.name());
+    incarnations.remove(node.name());
     if (kind != CrashKind.PROCESS_KILL) {
       boots.merge(node.name(), 1, Integer::sum);
     }
@@ -121,8 +121,8 @@ final class SimulatedNodes implements NodeProgram {
   }
 
   /** Returns the present incarnation of a node, or null if it is down or paused. */
-  @Nullable Incarnation life(String name) {
-    return simulation.node(name).isPaused() ? null : lives.get(name);
+  @Nullable Incarnation incarnation(String name) {
+    return simulation.node(name).isPaused() ? null : incarnations.get(name);
   }
 
   /** Runs a task in the thread of a node. */
@@ -132,9 +132,9 @@ final class SimulatedNodes implements NodeProgram {
 
   /** Returns whether all nodes run and have all data that they have acknowledged. */
   boolean areHealthy() {
-    return lives.size() == names.size()
-        && lives.values().stream()
-            .allMatch(life -> life.node.runtime().loop().node.catchUp.isReadable());
+    return incarnations.size() == names.size()
+        && incarnations.values().stream()
+            .allMatch(incarnation -> incarnation.node.runtime().loop().node.catchUp.isReadable());
   }
 
   /** Returns whether any two nodes have the same cells in the partitions that both hold. */
@@ -158,14 +158,14 @@ final class SimulatedNodes implements NodeProgram {
 
   /** Returns the state machine of a node that is up. */
   Node node(int index) {
-    return lives.get(names.get(index)).node.runtime().loop().node;
+    return incarnations.get(names.get(index)).node.runtime().loop().node;
   }
 
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(storage + ":");
-    lives.forEach((name, life) -> {
-      Node node = life.node.runtime().loop().node;
+    incarnations.forEach((name, incarnation) -> {
+      Node node = incarnation.node.runtime().loop().node;
       text.append("\n  ").append(name).append(node.catchUp.isReadable() ? " readable" : " copying");
       for (int i = 0; i < names.size(); i++) {
         text.append(", ").append(node.neighbours.describe(i));

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The channel of this node to the others. Confined to the node's thread.
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * one message of the channel.
  */
 final class Links implements Messages, PeerHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
   private static final String CHANNEL = "kv";
   private static final int FIRST_CAPACITY = 1 << 10;
 
@@ -47,35 +50,45 @@ final class Links implements Messages, PeerHandler {
 
   private final Peers peers;
   private final Neighbours neighbours;
-  private final Handshake own;
   private final Map<String, Integer> numbers = new HashMap<>();
 
   /** Null for a node that is not connected. */
   private final @Nullable ByteOutput[] batches;
 
-  /** The incarnation of each node: in its last handshake, and when it was last connected. */
-  private final long[] offered;
+  /** The last handshake of each node, and that of its last connection. */
+  private final @Nullable Handshake[] offered;
 
-  private final long[] incarnations;
+  private final @Nullable Handshake[] known;
 
   /** Completed by the thread that builds the node, which the first connection might overtake. */
   private final CompletableFuture<Channel> channel = new CompletableFuture<>();
 
+  private Handshake own;
   private @Nullable Node local;
   private Runnable endOfTurn = () -> {};
+  private Runnable onClosed = () -> {};
 
   Links(Peers peers, Neighbours neighbours, Handshake own) {
     this.peers = peers;
     this.neighbours = neighbours;
     this.own = own;
     this.batches = new ByteOutput[neighbours.size()];
-    this.offered = new long[neighbours.size()];
-    this.incarnations = new long[neighbours.size()];
+    this.offered = new Handshake[neighbours.size()];
+    this.known = new Handshake[neighbours.size()];
     neighbours.names.forEach(name -> numbers.put(name, numbers.size()));
   }
 
-  /** Opens the channel, given the receiver of messages and what is to be done after each turn. */
-  void open(Node node, Runnable endOfTurn) {
+  /**
+   * Opens the channel.
+   *
+   * @param node receives the messages
+   * @param directory the identity of its directory, or 0
+   * @param endOfTurn runs after each batch of events
+   * @param onClosed runs if the connections are closed before the node
+   */
+  void open(Node node, long directory, Runnable endOfTurn, Runnable onClosed) {
+    this.own = own.withDirectory(directory);
+    this.onClosed = onClosed;
     this.local = node;
     this.endOfTurn = endOfTurn;
     channel.complete(peers.register(CHANNEL, Audience.MEMBERS, this));
@@ -111,7 +124,7 @@ final class Links implements Messages, PeerHandler {
           "%s has %s, %s has %s"
               .formatted(neighbours.ownName(), own.placement(), peer.name(), other.placement()));
     } else {
-      offered[numberOf(peer)] = other.incarnation();
+      offered[numberOf(peer)] = other;
       admission.accept();
     }
   }
@@ -124,9 +137,17 @@ final class Links implements Messages, PeerHandler {
   public void onConnected(PeerId peer) {
     int node = numberOf(peer);
     batches[node] = new ByteOutput(FIRST_CAPACITY);
-    boolean restarted = incarnations[node] != offered[node];
-    incarnations[node] = offered[node];
-    local().connected(node, restarted);
+    Handshake last = known[node];
+    Handshake next = Objects.requireNonNull(offered[node], "an admitted node");
+    known[node] = next;
+    if (last != null && last.directory() != 0 && last.directory() != next.directory()) {
+      LOG.warn(
+          "{}: {} has returned with another directory or with none. The writes that it"
+              + " acknowledged before have one replica fewer until it has caught up",
+          neighbours.ownName(),
+          peer.name());
+    }
+    local().connected(node, last == null || last.incarnation() != next.incarnation());
     endOfTurn.run();
   }
 
@@ -150,6 +171,11 @@ final class Links implements Messages, PeerHandler {
     batches[node] = null;
     local().disconnected(node);
     endOfTurn.run();
+  }
+
+  @Override
+  public void onClosed() {
+    onClosed.run();
   }
 
   /** Closes the channel after what was sent. */

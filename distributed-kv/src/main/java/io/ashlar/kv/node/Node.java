@@ -198,11 +198,11 @@ public final class Node implements Messages {
 
   /** A corrupt disk must not end the connection, which all other keys need. */
   private void rejectCorrupt(int node, long call, RuntimeException e) {
-    logDamage(e);
+    logCorruption(e);
     out.rejected(node, call, Rejection.CORRUPT);
   }
 
-  private void logDamage(RuntimeException e) {
+  private void logCorruption(RuntimeException e) {
     LOG.error("{} cannot read its disk", neighbours.ownName(), e);
   }
 
@@ -276,7 +276,7 @@ public final class Node implements Messages {
       replica.scan(node, partition, after);
     } catch (RuntimeException e) {
       // Without a response, the other node does not believe that it has copied everything.
-      logDamage(e);
+      logCorruption(e);
     }
   }
 
@@ -286,7 +286,7 @@ public final class Node implements Messages {
       catchUp.page(node, partition, page);
     } catch (RuntimeException e) {
       // This node does not ask for the next page, and so does not believe that it has everything.
-      logDamage(e);
+      logCorruption(e);
     }
   }
 

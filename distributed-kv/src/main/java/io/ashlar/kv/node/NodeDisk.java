@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directory of a node: the store of its cells, and the {@link NodeRecord} from which its next
- * life learns what may be lost. Confined to the node's thread until that has ended its work.
+ * incarnation learns what may be lost. Confined to the node's thread until that has ended its work.
  */
 public final class NodeDisk {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDisk.class);
@@ -112,6 +112,11 @@ public final class NodeDisk {
       thread.setDaemon(true);
       return thread;
     });
+  }
+
+  /** Returns the identity of the directory, which lasts for as long as its data. */
+  long identity() {
+    return record.directory();
   }
 
   /** Gives a new node the buckets and cells of its earlier incarnations. */

@@ -64,6 +64,7 @@ public final class NodeLoop implements NodeDisk.Loop {
   private final Links links;
   private final Queue<Operation> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
+  private final AtomicBoolean failed = new AtomicBoolean();
   private final long startNanos;
 
   /** Whether no further call is carried out. */
@@ -109,7 +110,7 @@ public final class NodeLoop implements NodeDisk.Loop {
     Neighbours neighbours = new Neighbours(settings.self(), settings.names(), maxSkew);
     String placement = settings.partitions() + " partitions on " + settings.hosts();
     Handshake handshake =
-        new Handshake(settings.fingerprint(), settings.random().nextLong(), placement);
+        new Handshake(settings.fingerprint(), settings.random().nextLong(), 0, placement);
     links = new Links(peers, neighbours, handshake);
     long actor = settings.newActor();
     node =
@@ -120,7 +121,7 @@ public final class NodeLoop implements NodeDisk.Loop {
       if (disk != null) {
         disk.restore(node);
       }
-      links.open(node, this::endTurn);
+      links.open(node, disk == null ? 0 : disk.identity(), this::endTurn, this::failCalls);
     } catch (RuntimeException | Error e) {
       if (disk != null) {
         disk.close(false);
@@ -415,6 +416,9 @@ public final class NodeLoop implements NodeDisk.Loop {
 
   /** Fails all calls. Confined to the loop, or to any thread after the end of the loop's. */
   void failCalls() {
+    if (failed.getAndSet(true)) {
+      return;
+    }
     rejectAll();
     early.forEach(this::reject);
     early.clear();

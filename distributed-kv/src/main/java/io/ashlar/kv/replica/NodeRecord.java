@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name of the node
  * @param cluster identifies the cluster and its members
+ * @param directory identifies the directory: the author of its first incarnation
  * @param actor the author of this incarnation's versions
  * @param boot identifies the time since the machine was started; empty if unknown
  * @param closed whether the incarnation has ended by {@code close()}
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeRecord(
     String name,
     long cluster,
+    long directory,
     long actor,
     String boot,
     boolean closed,
@@ -54,7 +56,10 @@ public record NodeRecord(
   public static final byte[] NODE = key("node");
 
   private static final byte[] BUCKETS = key("bucket ");
-  private static final int VERSION = 1;
+  private static final int BUCKET_VERSION = 1;
+
+  /** Version 1 lacks the identity of the directory. */
+  private static final int NODE_VERSION = 2;
 
   private static byte[] key(String text) {
     byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
@@ -76,7 +81,7 @@ public record NodeRecord(
   public static NodeRecord begin(
       @Nullable NodeRecord last, String name, long cluster, String boot, long newActor) {
     if (last == null) {
-      return new NodeRecord(name, cluster, newActor, boot, false, false, false);
+      return new NodeRecord(name, cluster, newActor, newActor, boot, false, false, false);
     }
     if (!last.name.equals(name)) {
       throw new KvException(
@@ -93,6 +98,7 @@ public record NodeRecord(
     return new NodeRecord(
         name,
         cluster,
+        last.directory,
         last.closed ? last.actor : newActor,
         boot,
         false,
@@ -102,17 +108,19 @@ public record NodeRecord(
 
   /** Returns this record with another author of versions. */
   public NodeRecord by(long newActor) {
-    return new NodeRecord(name, cluster, newActor, boot, closed, syncedComplete, bufferedComplete);
+    return new NodeRecord(
+        name, cluster, directory, newActor, boot, closed, syncedComplete, bufferedComplete);
   }
 
   /** Returns this record for a node that has copied what it had lost. */
   public NodeRecord complete() {
-    return new NodeRecord(name, cluster, actor, boot, closed, true, true);
+    return new NodeRecord(name, cluster, directory, actor, boot, closed, true, true);
   }
 
   /** Returns this record for a node that is closing. */
   public NodeRecord closing() {
-    return new NodeRecord(name, cluster, actor, boot, true, syncedComplete, bufferedComplete);
+    return new NodeRecord(
+        name, cluster, directory, actor, boot, true, syncedComplete, bufferedComplete);
   }
 
   /** Stores the record on the disk, and with it everything that was written before. */
@@ -123,12 +131,13 @@ public record NodeRecord(
   /** Returns the value of {@link #NODE}. */
   public byte[] encode() {
     ByteOutput out = new ByteOutput(64);
-    out.writeByte(VERSION);
+    out.writeByte(NODE_VERSION);
     out.writeText(name);
     out.writeLong(cluster);
     out.writeLong(actor);
     out.writeText(boot);
     out.writeByte((closed ? 1 : 0) | (syncedComplete ? 2 : 0) | (bufferedComplete ? 4 : 0));
+    out.writeLong(directory);
     return out.toByteArray();
   }
 
@@ -139,20 +148,29 @@ public record NodeRecord(
       return null;
     }
     ByteInput in = new ByteInput(stored, 0, stored.length);
-    requireVersion(store, in.readByte());
+    int version = in.readByte();
+    requireVersion(store, version, NODE_VERSION);
     String name = text(in);
     long cluster = in.readLong();
     long actor = in.readLong();
     String boot = text(in);
     int flags = in.readByte();
+    long directory = version == 1 ? actor : in.readLong();
     return new NodeRecord(
-        name, cluster, actor, boot, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0);
+        name,
+        cluster,
+        directory,
+        actor,
+        boot,
+        (flags & 1) != 0,
+        (flags & 2) != 0,
+        (flags & 4) != 0);
   }
 
-  private static void requireVersion(LsmStore store, int version) {
-    if (version != VERSION) {
+  private static void requireVersion(LsmStore store, int version, int newest) {
+    if (version < 1 || version > newest) {
       throw new KvException(
-          store + " has the format " + version + " of kv nodes, this code reads format " + VERSION);
+          store + " has the format " + version + " of kv nodes, this code reads up to " + newest);
     }
   }
 
@@ -175,7 +193,7 @@ public record NodeRecord(
   /** Stores the definition of a bucket. */
   public static void writeBucket(LsmStore store, BucketSpec spec) {
     ByteOutput out = new ByteOutput(64);
-    out.writeByte(VERSION);
+    out.writeByte(BUCKET_VERSION);
     MessageFormat.writeSpec(out, spec);
     byte[] name = spec.name().getBytes(StandardCharsets.UTF_8);
     byte[] key = ByteBuffer.allocate(BUCKETS.length + name.length).put(BUCKETS).put(name).array();
@@ -189,7 +207,7 @@ public record NodeRecord(
       for (stored.seekToFirst(); stored.isValid(); stored.next()) {
         byte[] value = stored.value();
         ByteInput in = new ByteInput(value, 0, value.length);
-        requireVersion(store, in.readByte());
+        requireVersion(store, in.readByte(), BUCKET_VERSION);
         specs.add(MessageFormat.readSpec(in));
       }
     }

@@ -25,7 +25,7 @@ import java.util.List;
  * seen and overwritten.
  *
  * <p>An actor must never use a number twice, and must know all its earlier writes of the key. A
- * node that has lost data does not, so every life of a node is an actor of its own.
+ * node that has lost data does not, so every incarnation of a node is an actor of its own.
  *
  * <p>N. Preguiça, C. Baquero, P. S. Almeida, V. Fonte and R. Gonçalves, <i>Dotted Version Vectors:
  * Logical Clocks for Optimistic Replication</i>, arXiv 1011.5808, 2010.

@@ -132,7 +132,7 @@ class CatchUpTest {
 
   /**
    * A restarted node numbers its calls from the beginning. It took the responses to calls of its
-   * last life for those to new ones, and reported writes as successful that did not exist.
+   * last incarnation for those to new ones, and reported writes as successful that did not exist.
    */
   @Test
   void responsesToThePreviousIncarnationOfANodeAreNotSent() {

@@ -145,7 +145,7 @@ class WireTest {
 
   @Test
   void handshakeArrivesAsItWasSentAndOtherVersionsAreRejectedByName() {
-    Handshake handshake = new Handshake(1, 2, "256 partitions");
+    Handshake handshake = new Handshake(1, 2, 3, "256 partitions");
 
     assertThat(Handshake.decode(handshake.encode())).isEqualTo(handshake);
     assertThatThrownBy(() -> Handshake.decode(new byte[] {9})).hasMessageContaining("version 9");

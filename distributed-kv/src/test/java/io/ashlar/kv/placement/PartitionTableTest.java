@@ -78,9 +78,9 @@ class PartitionTableTest {
     assertThat(table.owner(hash)).isEqualTo(hosts.get(0));
     int second = table.ownerIndex(hash, index -> index != table.ownerIndex(hash));
     assertThat(table.members().get(second).value()).isEqualTo(hosts.get(1));
-    int stranger =
+    int outsider =
         table.ownerIndex(hash, index -> !hosts.contains(table.members().get(index).value()));
-    assertThat(hosts).doesNotContain(table.members().get(stranger).value());
+    assertThat(hosts).doesNotContain(table.members().get(outsider).value());
     assertThat(table.ownerIndex(hash, index -> false)).isEqualTo(-1);
   }
 
