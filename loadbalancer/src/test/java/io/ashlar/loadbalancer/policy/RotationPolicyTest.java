@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.LoadBalancer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -132,6 +134,24 @@ class RotationPolicyTest {
     assertThat(word.chars().filter(id -> id == 'a').count() / (double) word.length())
         .isBetween(0.66, 0.67);
     assertThat(word.chars().filter(id -> id == 'c').count()).isBetween(8L, 12L);
+  }
+
+  /**
+   * During a slow start, callers rebuild the cycle, and each turn compared all members. That would
+   * take two trillion steps here instead of six million.
+   */
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void cycleOfALargeFleetComparesOnlyTheDifferentWeights() {
+    int[] weights = new int[1_000_000];
+    Arrays.setAll(weights, place -> 1 + place % 3);
+    int[] turns = new int[weights.length];
+
+    for (int place : CycleRule.SMOOTH.cycle(weights)) {
+      turns[place]++;
+    }
+
+    assertThat(Arrays.mismatch(turns, weights)).isEqualTo(-1);
   }
 
   /** The definition: ngx_http_upstream_get_peer, without failures. */
