@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.tier.RemoteStoreException;
 import io.ashlar.spring.cache.AshlarCacheManager;
@@ -14,6 +17,9 @@ import java.io.Serializable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -216,5 +222,37 @@ class CacheTest {
             assertThat(manager.healthDetails().get("items")).asString().startsWith("without Redis");
           }));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "itmes, 1",
+    "item, 1",
+    "Items, 1",
+    "it-ems, 1",
+    "items, 0",
+    "users, 0",
+    "itemsById, 0"
+  })
+  void warnsOfAConfiguredNameThatResemblesThatOfAnUnconfiguredCache(String name, int warnings) {
+    Logger logger = (Logger) LoggerFactory.getLogger(AshlarCacheManager.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    try {
+      runner
+          .withPropertyValues("ashlar.cache.caches." + name + ".maximum-size=5")
+          .run(context -> {
+            logger.addAppender(log);
+            context.getBean(Items.class).find("tea");
+            context.getBean(Items.class).find("rum");
+          });
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .hasSize(warnings)
+        .allMatch(line -> line.contains("the cache items") && line.contains("caches." + name));
   }
 }

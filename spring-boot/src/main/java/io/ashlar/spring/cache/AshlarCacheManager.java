@@ -6,20 +6,26 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.util.ClassUtils;
 
 /**
  * The caches that {@code ashlar.cache} configures. A cache that is not named there is created with
- * the defaults when it is first used. Thread-safe.
+ * the defaults when it is first used, with a warning if a similar name is configured. Thread-safe.
  */
 public final class AshlarCacheManager implements CacheManager, HealthCheck, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AshlarCacheManager.class);
+
   private final CacheProperties properties;
   private final CacheSerializer serializer;
   private final Map<String, CacheAdapter> caches = new ConcurrentHashMap<>();
@@ -56,6 +62,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     try {
       CacheAdapter cache = caches.get(name);
       if (cache == null) {
+        warnIfMisspelt(name);
         cache = create(name);
         caches.put(name, cache);
         for (Consumer<CacheAdapter> listener : listeners) {
@@ -66,6 +73,44 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     } finally {
       creating.unlock();
     }
+  }
+
+  /** Any name is a valid cache, so only its similarity to a configured one reveals a typo. */
+  private void warnIfMisspelt(String name) {
+    Set<String> configured = properties.caches().keySet();
+    if (configured.contains(name)) {
+      return;
+    }
+    for (String other : configured) {
+      if (areSimilar(normalized(name), normalized(other))) {
+        LOG.warn(
+            "the cache {} is not configured and uses ashlar.cache.defaults. Is"
+                + " ashlar.cache.caches.{} meant for it?",
+            name,
+            other);
+      }
+    }
+  }
+
+  private static String normalized(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[-_.]", "");
+  }
+
+  /** Returns whether two strings differ in at most two adjacent characters of either one. */
+  private static boolean areSimilar(String one, String other) {
+    int shorter = Math.min(one.length(), other.length());
+    int prefix = 0;
+    while (prefix < shorter && one.charAt(prefix) == other.charAt(prefix)) {
+      prefix++;
+    }
+    int suffix = 0;
+    while (prefix + suffix < shorter
+        && one.charAt(one.length() - 1 - suffix) == other.charAt(other.length() - 1 - suffix)) {
+      suffix++;
+    }
+    int equal = prefix + suffix;
+    int different = Math.max(one.length(), other.length()) - equal;
+    return different <= 2 && different < equal;
   }
 
   private CacheAdapter create(String name) {
