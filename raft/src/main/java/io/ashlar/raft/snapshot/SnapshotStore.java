@@ -41,12 +41,21 @@ public final class SnapshotStore {
   private long lastUnfinished;
 
   /**
-   * Creates a store.
+   * Creates a store, and its directory if that is missing. Only this constructor fsyncs the parent,
+   * which holds the log: a failed fsync there can lose the name of a segment, so it must stop the
+   * member, and a failed snapshot does not.
    *
-   * @param directory is created with the first snapshot
+   * @throws StorageException if the directory cannot be created
    */
   public SnapshotStore(Path directory) {
     this.directory = directory;
+    try {
+      if (!Files.isDirectory(directory)) {
+        forceName(Files.createDirectories(directory));
+      }
+    } catch (IOException e) {
+      throw new StorageException("cannot create " + directory, e);
+    }
   }
 
   /**
@@ -111,7 +120,7 @@ public final class SnapshotStore {
     if (Files.isDirectory(folder)) {
       // The log may name this one, and it may be read now. Both have the same state.
       delete(unfinished);
-      forceNames();
+      force(directory);
       return open(manifest.index());
     }
     Files.write(unfinished.resolve(MANIFEST), manifest.encode());
@@ -119,37 +128,25 @@ public final class SnapshotStore {
       force(path);
     }
     Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
-    try {
-      forceNames();
-    } catch (IOException e) {
-      discardNames(folder, e);
-      throw e;
-    }
+    forceName(folder);
     return new Snapshot(folder, manifest);
   }
 
   /**
-   * Deletes the names whose fsync failed, so that the next snapshot creates them again. A file
-   * system may drop such a name from its dirty state, and a second fsync would then prove nothing.
+   * Makes the name of a new folder durable, or deletes the folder. A file system may drop a name
+   * whose fsync failed from its dirty state, and a second fsync would then prove nothing.
    */
-  private void discardNames(Path folder, IOException failure) {
+  private static void forceName(Path folder) throws IOException {
     try {
-      delete(folder);
-      boolean wasFirst;
-      try (Stream<Path> all = Files.list(directory)) {
-        wasFirst = all.allMatch(other -> other.getFileName().toString().startsWith(UNFINISHED));
-      }
-      if (wasFirst) {
-        delete(directory);
-      }
+      force(folder.toAbsolutePath().getParent());
     } catch (IOException e) {
-      failure.addSuppressed(e);
+      try {
+        delete(folder);
+      } catch (IOException undeletable) {
+        e.addSuppressed(undeletable);
+      }
+      throw e;
     }
-  }
-
-  private void forceNames() throws IOException {
-    force(directory);
-    force(directory.toAbsolutePath().getParent());
   }
 
   /** Returns a folder and everything in it, the deepest first. */
@@ -213,9 +210,6 @@ public final class SnapshotStore {
   }
 
   private void deleteIf(Predicate<String> condition) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return;
-    }
     List<Path> folders;
     try (Stream<Path> all = Files.list(directory)) {
       folders = all.toList();

@@ -38,7 +38,7 @@ public class MutantsTest {
             LEADER,
             "agreed > state.commitIndex() && state.log.termAt(agreed) == state.term()",
             "agreed > state.commitIndex()",
-            "43"),
+            "52"),
         new Mutant(
             "entries are confirmed before they are durable",
             STATE,
@@ -82,7 +82,7 @@ public class MutantsTest {
             STATE,
             "this.vote = stored.vote();",
             "vote = 0;",
-            "1"),
+            "2"),
         new Mutant(
             "a member with an empty disk takes part again",
             "engine/Enrolment",
@@ -106,7 +106,7 @@ public class MutantsTest {
             ELECTIONS,
             "    } else if (response.preVote()",
             "    } else if (state.role() == Role.PRE_CANDIDATE",
-            "1"),
+            "2"),
         new Mutant(
             "every request cuts the log after its entries",
             FOLLOWER,
@@ -152,7 +152,7 @@ public class MutantsTest {
             LEADER,
             "} else if (!hearsMajority()) {",
             "} else if (peers.isEmpty() && !hearsMajority()) {",
-            "9"),
+            "11"),
         new Mutant(
             "a finished write confirms entries that were replaced meanwhile",
             "core/DiskProgress",
@@ -238,13 +238,13 @@ public class MutantsTest {
             "core/Reads",
             "        batch.round = asked;",
             "        batch.round = asked - 1;",
-            "19"),
+            "26"),
         new Mutant(
             "a read does not wait until its index is applied",
             "engine/Queries",
             "if (next.index <= handedOut) {",
             "if (next.index > 0) {",
-            "4"),
+            "18"),
         new Mutant(
             "the leader looks for entries that its snapshot has replaced",
             PEER,
@@ -256,7 +256,7 @@ public class MutantsTest {
             FOLLOWER,
             "if (request.index() > state.commitIndex()) {",
             "if (request.index() > 0) {",
-            "37"),
+            "42"),
         new Mutant(
             "a command that is sent again is executed again",
             "map/Sessions",
@@ -316,11 +316,11 @@ public class MutantsTest {
             "storage/MemberStorage",
             "parts.getFirst().greatestIndex <= base.index()",
             "parts.getFirst().greatestIndex <= base.index() + 10",
-            "24"),
+            "39"),
         new Mutant(
             "a second snapshot of an entry replaces the first",
             "snapshot/SnapshotStore",
-            "      delete(unfinished);\n      forceNames();\n"
+            "      delete(unfinished);\n      force(directory);\n"
                 + "      return open(manifest.index());\n",
             "      delete(folder);\n",
             "snapshot.SnapshotStoreTest.secondSnapshotOfAnEntryDoesNotReplaceTheFirst"),
@@ -341,13 +341,13 @@ public class MutantsTest {
             "core/RaftCore",
             "      if (state.isLeader()) {\n        replication.onForgotten();\n      }",
             "      replication.onForgotten();",
-            "21"),
+            "22"),
         new Mutant(
             "a leader answers reads before it has committed an entry",
             STATE,
             "return log.termAt(commitIndex) == term;",
             "return true;",
-            "1"),
+            "13"),
         new Mutant(
             "a leadership is announced before earlier commands are applied",
             "engine/Roles",
@@ -360,13 +360,13 @@ public class MutantsTest {
             "engine/LeaderListeners",
             "listeners.forEach(listener -> call(listener.lost, ended));",
             "",
-            "1"),
+            "8"),
         new Mutant(
             "a snapshot is acknowledged before the log names it",
             "engine/Snapshots",
             "    SnapshotMark mark = snapshot.mark();\n",
             "    SnapshotMark mark = snapshot.mark();\n    maker.marked(mark.index());\n",
-            "132"),
+            "simulation.RaftSimulationTest.snapshotIsNotAcknowledgedBeforeTheLogNamesIt"),
         new Mutant(
             "an earlier deadline does not move the timer",
             "engine/Timeouts",

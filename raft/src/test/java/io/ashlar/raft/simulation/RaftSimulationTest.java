@@ -2,12 +2,19 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.simulation.Simulation;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,10 +41,29 @@ class RaftSimulationTest {
     assertThat(result.elapsed()).isGreaterThan(Duration.ofMinutes(result.runs()));
   }
 
-  /** A member lost its snapshots at a power loss, after the fsync of their directory had failed. */
+  /** Random crashes hardly ever meet the moment between the snapshot and the log's record of it. */
   @Test
-  void seedWithAFailedFsyncOfTheFirstSnapshotPasses() {
-    assertThat(Tally.simulation().check(6379).faults()).isNotEmpty();
+  void snapshotIsNotAcknowledgedBeforeTheLogNamesIt() {
+    Duration second = Duration.ofSeconds(1);
+    Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 16, 0, 1 << 10);
+    Simulation simulation = Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
+    SimulatedCluster cluster =
+        new SimulatedCluster(
+            simulation,
+            new ClusterPlan(1, Tally::new, Duration.ofMillis(150), 0, 1 << 20, tuning, false));
+    cluster.ambush().end();
+    simulation.runFor(second);
+    List<CompletableFuture<Long>> requests = new ArrayList<>();
+    cluster.inMember(1, raft -> requests.add(raft.snapshot()));
+    simulation.runFor(second);
+
+    cluster.hangDisk("member1");
+    cluster.inMember(1, raft -> requests.add(raft.snapshot()));
+    simulation.runFor(second);
+    cluster.release();
+
+    assertThat(requests.get(0)).isCompleted();
+    assertThat(requests.get(1)).isNotDone();
   }
 
   @Test
@@ -55,6 +81,6 @@ class RaftSimulationTest {
     SimulationResult result =
         Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x7c4a488f441e8c2dL);
+    assertThat(result.traceHash()).isEqualTo(0x7a2933c78447584dL);
   }
 }

@@ -2,8 +2,12 @@ package io.ashlar.raft.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
@@ -17,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,11 +67,11 @@ class SnapshotStoreTest {
   }
 
   /**
-   * Found by seed 6379: the second fsync of a directory succeeded, but the first had dropped its
-   * new entry. This snapshot takes eight fsyncs.
+   * Found by the simulation: the second fsync of a directory succeeded, but the first had dropped
+   * its new entry. This snapshot takes seven fsyncs.
    */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
   void snapshotAfterAFailedFsyncSurvivesAPowerLoss(int nth) throws IOException {
     disk.injectAt(nth, FileFault.ioError(), operation -> operation.kind() == OperationKind.FORCE);
     assertThatThrownBy(() -> write(store, 7, "seven")).isInstanceOf(IOException.class);
@@ -75,6 +80,34 @@ class SnapshotStoreTest {
 
     Path found = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(3)).getPath("/snapshots");
     assertThat(new SnapshotStore(found).open(7).state().resolve("text")).hasContent("seven");
+  }
+
+  /**
+   * A snapshot fsynced the log's directory, too. If that failed, it dropped the name of a new
+   * segment, and the log's own fsync of the directory then succeeded without it.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  void failedFsyncOfASnapshotDoesNotHarmTheLog(int nth) {
+    AtomicBoolean isFaulty = new AtomicBoolean(true);
+    MemberStorage.open(disk.getPath("/raft"), 1 << 16).close();
+    SnapshotStore beside = new SnapshotStore(disk.getPath("/raft/snapshots"));
+    try (MemberStorage log = MemberStorage.open(disk.getPath("/raft"), 1 << 16)) {
+      disk.injectAt(
+          nth,
+          FileFault.ioError(),
+          operation -> isFaulty.get() && operation.kind() == OperationKind.FORCE);
+      Throwable unused = catchThrowable(() -> write(beside, 7, "seven"));
+      isFaulty.set(false);
+
+      log.write(new Persist(1, 5, 2, null, List.of()), EncodedEntries.of(List.of()));
+      log.sync();
+
+      Path found = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(3)).getPath("/raft");
+      try (MemberStorage restarted = MemberStorage.open(found, 1 << 16)) {
+        assertThat(restarted.stored().vote()).isEqualTo(2);
+      }
+    }
   }
 
   /** After a power loss in between, the log named a snapshot that was not there. */
