@@ -30,6 +30,11 @@ class KvSimulationTest {
   }
 
   @Test
+  void writeAfterALostNewerVersionWinsOrIsNotAcknowledged() {
+    System.out.println(LostVersionSchedule.check().sweep(FIRST, 20));
+  }
+
+  @Test
   void sameSeedGivesTheSameTrace() {
     System.out.println(Setting.ofDefaults().check().checkReproducible(FIRST));
   }

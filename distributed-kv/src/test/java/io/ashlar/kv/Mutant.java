@@ -3,6 +3,7 @@ package io.ashlar.kv;
 import io.ashlar.conventions.SourcePatch;
 import io.ashlar.kv.SimulatedCluster.Clocks;
 import io.ashlar.kv.SimulatedCluster.Setting;
+import io.ashlar.testkit.simulation.SimulationCheck;
 
 /**
  * Mistakes that real stores have made, as patches of the production code, and a seed for which the
@@ -79,21 +80,21 @@ enum Mutant {
       "hasKept(space) || hasCopied(space)",
       "true"),
   DENIES_LOST_VERSIONS(
-      94,
-      Setting.ofDefaults().with(BucketStorage.MEMORY),
-      "replica/Replica",
-      "return Messages.UNKNOWN;",
-      "");
+      0, LostVersionSchedule.check(), "replica/Replica", "return Messages.UNKNOWN;", "");
 
   /** Added to the first seed of the simulation. */
   final int killer;
 
-  final Setting setting;
+  final SimulationCheck check;
   final SourcePatch patch;
 
   Mutant(int killer, Setting setting, String file, String original, String replacement) {
+    this(killer, setting.check(), file, original, replacement);
+  }
+
+  Mutant(int killer, SimulationCheck check, String file, String original, String replacement) {
     this.killer = killer;
-    this.setting = setting;
+    this.check = check;
     this.patch = new SourcePatch("io.ashlar.kv", file, original, replacement);
   }
 }

@@ -36,7 +36,7 @@ public class MutantsTest {
 
   /** Called by reflection, in the class loader that has the patched class. */
   public static SimulationCheck check(String mutant) {
-    return Mutant.valueOf(mutant).setting.check();
+    return Mutant.valueOf(mutant).check;
   }
 
   private static String firstLines(SimulationResult result) {
