@@ -15,7 +15,9 @@ import java.util.function.ToDoubleFunction;
  * <p><b>Slow start.</b> The share of a new member grows evenly from a sixteenth to the full share.
  * Members that join while no other member serves get their full share, because there is no other
  * member for the remaining calls. If all serving members are new, all have the same share, which
- * changes nothing.
+ * changes nothing. The shares of members that start at different times grow at the same moments,
+ * because each change makes one caller compute a new picker. So a large rollout causes sixteen of
+ * these computations in the time of a slow start, instead of sixteen for each new member.
  *
  * <p><b>Suspicion.</b> Up to a {@linkplain PhiAccrualDetector phi} of {@value #NO_DOUBT}, the share
  * is full. From there to {@value #NO_TRUST} it falls evenly. So a silent member loses calls before
@@ -30,18 +32,33 @@ final class Handicap {
   /** The time since which each member has been serving without a break. */
   private Map<Member, Long> serving = new HashMap<>();
 
+  /** The start of the newest members. */
+  private long latestStart;
+
   Handicap(long slowStartNanos) {
     this.slowStartNanos = slowStartNanos;
   }
 
   /** Sets the serving members. Called before the shares are requested. */
   void serve(Set<Member> healthy, long now) {
-    long start = serving.isEmpty() ? now - slowStartNanos : now;
+    long start = serving.isEmpty() ? now - slowStartNanos : alignedStart(now);
+    if (!serving.keySet().containsAll(healthy)) {
+      latestStart = start;
+    }
     Map<Member, Long> next = new HashMap<>();
     for (Member member : healthy) {
       next.put(member, serving.getOrDefault(member, start));
     }
     serving = next;
+  }
+
+  /** Returns the time nearest to now that is a whole number of steps after the latest start. */
+  private long alignedStart(long now) {
+    long elapsed = now - latestStart;
+    long step = slowStartNanos / ClusterSnapshot.WEIGHT_UNIT;
+    return step == 0 || elapsed >= slowStartNanos
+        ? now
+        : latestStart + Math.round(elapsed / (double) step) * step;
   }
 
   int share(Member member, long now, ToDoubleFunction<Member> phi) {

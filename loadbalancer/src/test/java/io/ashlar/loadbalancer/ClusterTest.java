@@ -268,6 +268,28 @@ class ClusterTest {
         .contains("12.00 ms");
   }
 
+  /** Red when each member has steps of its own: then callers compute many more snapshots. */
+  @Test
+  void membersOfARolloutShareTheStepsOfTheirSlowStart() {
+    EndpointFeed feed = new EndpointFeed(endpoints(2));
+    LoadBalancer balancer = balancer(feed, Duration.ofSeconds(30));
+    for (int count = 3; count <= 22; count++) {
+      feed.publish(endpoints(count));
+      time.advance(Duration.ofMillis(700));
+    }
+
+    int snapshots = 0;
+    for (int call = 0; call < 400; call++) {
+      ClusterSnapshot before = balancer.snapshot();
+      time.advance(Duration.ofMillis(100));
+      balancer.lease().close(Outcome.SUCCESS, 1_000);
+      snapshots += balancer.snapshot() == before ? 0 : 1;
+    }
+
+    assertThat(snapshots).isBetween(14, 17);
+    assertThat(balancer.snapshot().weight(21)).isEqualTo(balancer.snapshot().weight(0));
+  }
+
   @Test
   void refusesOptionsThatMakeNoSense() {
     assertThatIllegalArgumentException()
