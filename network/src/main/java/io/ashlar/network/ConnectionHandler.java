@@ -26,6 +26,18 @@ public interface ConnectionHandler {
   void onRead(ByteBuffer bytes);
 
   /**
+   * Returns the buffer that the next bytes belong in, such as the rest of a large message. A
+   * transport may put them there directly, which saves a copy, and calls {@link #onRead} afterwards
+   * with the bytes that follow them, if any. A handler must also accept them through {@code
+   * onRead}.
+   *
+   * @return a buffer with remaining capacity, or null, which is the default
+   */
+  default @Nullable ByteBuffer readTarget() {
+    return null;
+  }
+
+  /**
    * All bytes that had arrived were read. The place to {@linkplain Connection#flush flush} answers.
    */
   default void onReadComplete() {}

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * loop costs one system call and one object of Netty's, however many messages it has produced.
  *
  * <p><b>Reading.</b> Netty's buffer is copied once into the thread's own, which is an array, and
- * parsed there. The JDK would make the same copy to read into an array.
+ * parsed there. The JDK would make the same copy to read into an array. A large message is copied
+ * into the handler's {@linkplain ConnectionHandler#readTarget own array} instead.
  *
  * <p><b>Closing.</b> A socket that is closed while unread bytes wait in it sends a reset, and a
  * reset destroys what the other side has not read yet: the last responses of a server that shuts
@@ -54,6 +55,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
   /** Buffers with at most so many bytes are copied. */
   private static final int MAX_COPIED = 1 << 12;
+
+  /** After a large message, only so many bytes are parsed before the next one can be recognized. */
+  private static final int PEEK_SIZE = 512;
 
   /** How long a closed connection waits for the other side's end. */
   private static final long LINGER_SECONDS = 2;
@@ -87,6 +91,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private boolean unflushed;
 
   private boolean paused;
+
+  /** Whether the last bytes went into the handler's own buffer, so that the next ones may, too. */
+  private boolean peeking;
+
   private @Nullable IOException cause;
 
   TcpConnection(
@@ -418,8 +426,16 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     try {
       ByteBuf arrived = (ByteBuf) message;
       while (arrived.isReadable() && state == State.OPEN) {
+        ByteBuffer target = paused || !unread.isEmpty() ? null : handler().readTarget();
+        if (target != null) {
+          int length = Math.min(target.remaining(), arrived.readableBytes());
+          arrived.readBytes(target.slice(target.position(), length));
+          target.position(target.position() + length);
+          peeking = true;
+        }
         ByteBuffer buffer = TransportThread.currentBuffer();
-        buffer.limit(Math.min(buffer.capacity(), arrived.readableBytes()));
+        buffer.limit(Math.min(peeking ? PEEK_SIZE : buffer.capacity(), arrived.readableBytes()));
+        peeking = target != null;
         arrived.readBytes(buffer);
         buffer.flip();
         if (paused) {

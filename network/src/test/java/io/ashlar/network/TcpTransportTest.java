@@ -9,7 +9,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
@@ -168,5 +173,40 @@ class TcpTransportTest extends TransportContractTest {
     assertThatThrownBy(() -> builder.maxUnsentBytes(1)).hasMessageContaining("maxUnsentBytes=1");
     assertThatThrownBy(() -> builder.connectTimeout(Duration.ZERO))
         .hasMessageContaining("connectTimeout=PT0S");
+  }
+
+  @Test
+  void bytesGoDirectlyIntoTheBufferOfTheHandler() throws IOException {
+    byte[] sent = new byte[300_001];
+    new Random(1).nextBytes(sent);
+    ByteBuffer target = ByteBuffer.allocate(sent.length - 1);
+    CompletableFuture<Byte> following = new CompletableFuture<>();
+    ConnectionHandler handler =
+        new ConnectionHandler() {
+          @Override
+          public ByteBuffer readTarget() {
+            return target.hasRemaining() ? target : null;
+          }
+
+          @Override
+          public void onRead(ByteBuffer bytes) {
+            if (bytes.hasRemaining()) {
+              following.complete(bytes.get());
+            }
+          }
+
+          @Override
+          public void onClosed(IOException cause) {}
+        };
+
+    try (TcpTransport own = TcpTransport.ofDefaults();
+        Socket socket = new Socket()) {
+      socket.connect(
+          own.listen(new InetSocketAddress("localhost", 0), connection -> handler).address());
+      socket.getOutputStream().write(sent);
+
+      assertThat(following.join()).isEqualTo(sent[sent.length - 1]);
+      assertThat(target.array()).isEqualTo(Arrays.copyOf(sent, sent.length - 1));
+    }
   }
 }

@@ -174,34 +174,41 @@ public final class ByteOutput {
   /**
    * Begins a block that is preceded by its length plus one.
    *
+   * @param expectedLength a guess, for whose encoding bytes are reserved
    * @return the block, for {@link #endBlock}
    * @throws CodecException if blocks are nested too deeply, as in a list that contains itself
    */
-  public int beginBlock() {
+  public int beginBlock(int expectedLength) {
     if (++depth > MAX_DEPTH) {
       throw new CodecException("values are nested more than " + MAX_DEPTH + " times");
     }
-    writeByte(0);
+    int reserved = sizeOfVarint(expectedLength + 1L);
+    ensure(reserved);
+    position += reserved;
     return position;
   }
 
   /**
-   * Ends a block and writes its length. A long block is moved to make room for that.
+   * Ends a block and writes its length. The block is moved only if the length needs another number
+   * of bytes than the guess.
    *
    * @param start returned by {@link #beginBlock}
+   * @param expectedLength passed to {@link #beginBlock}
+   * @return the guess for a similar block: the same one if it was good
    */
-  public void endBlock(int start) {
+  public int endBlock(int start, int expectedLength) {
     depth--;
     int length = position - start;
-    int prefix = length + 1;
-    int more = sizeOfVarint(prefix) - 1;
-    if (more > 0) {
+    int reserved = sizeOfVarint(expectedLength + 1L);
+    int more = sizeOfVarint(length + 1L) - reserved;
+    if (more != 0) {
       ensure(more);
       System.arraycopy(bytes, start, bytes, start + more, length);
     }
-    position = start - 1;
-    writeVarint(prefix);
+    position = start - reserved;
+    writeVarint(length + 1L);
     position += length;
+    return more == 0 ? expectedLength : length;
   }
 
   /** Returns how many bytes {@link #writeVarint} writes: one for each seven bits. */

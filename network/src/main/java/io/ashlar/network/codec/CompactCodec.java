@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Types.</b> Records, beans, Kotlin data classes, enums and sealed types, also generic ones;
  * primitive types and their boxes, {@code String}, arrays, {@code UUID}, {@code BigInteger}, {@code
  * BigDecimal}, the classes of {@code java.time}, {@code Date}, {@code URI}, {@code Locale}, {@code
- * Currency}, {@code Optional}, and the JDK's usual collections and maps; any other class
- * {@linkplain #withConverter with a converter}. Null is a value of every type that is not
- * primitive. Collections arrive mutable, and sorted ones in their natural order.
+ * Currency}, {@code Optional} and its primitive variants, and the JDK's usual collections and maps;
+ * any other class {@linkplain #withConverter with a converter}. Null is a value of every type that
+ * is not primitive. Collections arrive mutable, and sorted ones in their natural order.
  *
  * <p><b>Versions.</b> Values carry no names. Instead, the writer passes on the {@linkplain
  * Format#description description} of its type once, and the reader {@linkplain Format#decoderOf

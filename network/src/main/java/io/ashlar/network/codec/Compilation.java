@@ -95,12 +95,16 @@ final class Compilation {
           shape(arguments.get(1)),
           Containers.map(raw, arguments.get(0).raw));
     }
+    Shape optional = OptionalShape.ofPrimitive(raw);
+    if (optional != null) {
+      return optional;
+    }
     if (arguments.size() != 1) {
       throw unsupported(raw);
     }
     Shape element = shape(arguments.get(0));
     return raw == Optional.class
-        ? new OptionalShape(element)
+        ? OptionalShape.of(element)
         : new CollectionShape(element, Containers.collection(raw, arguments.get(0).raw));
   }
 

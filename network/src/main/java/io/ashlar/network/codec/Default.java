@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Declares what {@link CompactCodec} uses if the writer, another version of the application, does
- * not have a field or parameter. On an enum constant, it marks the fallback for unknown constants.
+ * Declares what a codec uses if the writer, another version of the application, does not have a
+ * field or parameter. On an enum constant, it marks the fallback for unknown constants.
  *
  * <pre>{@code
  * record Order(String item, @Default("1") int count, @Default List<String> notes) {}

@@ -1,37 +1,58 @@
 package io.ashlar.network.codec;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.ValueInstantiators;
+import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@link JsonCodec} on Jackson 2. The two versions of Jackson share no type, so each has a class of
  * its own, which is loaded only if that version is present.
  */
-final class Jackson2Codec implements Codec {
+final class Jackson2Codec implements JacksonCodec {
   private final ObjectMapper mapper;
 
   private Jackson2Codec(ObjectMapper mapper) {
     this.mapper = mapper;
   }
 
-  static Codec ofDefaults() {
+  static JacksonCodec ofDefaults() {
     JsonFactory factory =
         JsonFactory.builder()
             .streamReadConstraints(
@@ -39,7 +60,12 @@ final class Jackson2Codec implements Codec {
             .build();
     return of(
         JsonMapper.builder(factory)
+            .annotationIntrospector(new SealedTypes())
             .findAndAddModules()
+            .addModule(new StrictValues())
+            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -47,7 +73,7 @@ final class Jackson2Codec implements Codec {
             .build());
   }
 
-  static Codec of(Object mapper) {
+  static JacksonCodec of(Object mapper) {
     return new Jackson2Codec((ObjectMapper) mapper);
   }
 
@@ -71,6 +97,44 @@ final class Jackson2Codec implements Codec {
             .map(type -> mapper.readerFor(mapper.constructType(type)))
             .map(reader -> reader.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS))
             .toList());
+  }
+
+  @Override
+  public Map<String, @Nullable Object> readMembers(
+      ByteInput in, Map<String, Format<Object>> formats) {
+    Map<String, @Nullable Object> members = new HashMap<>();
+    String name = null;
+    try (JsonParser parser = mapper.createParser(in.array(), in.position(), in.remaining())) {
+      in.skip(in.remaining());
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        throw new CodecException("JSON: expected an object with the members " + formats.keySet());
+      }
+      while (parser.nextToken() != JsonToken.END_OBJECT) {
+        name = parser.currentName();
+        parser.nextToken();
+        if (members.containsKey(name)) {
+          throw new CodecException("JSON: parameter " + name + " occurs twice");
+        } else if (formats.get(name) instanceof ValueFormat format) {
+          members.put(
+              name,
+              format
+                  .reader
+                  .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                  .readValue(parser));
+        } else {
+          parser.skipChildren();
+        }
+        name = null;
+      }
+      if (parser.nextToken() != null) {
+        throw new CodecException("JSON: further text follows the object");
+      }
+      return members;
+    } catch (IOException e) {
+      throw name == null
+          ? failed(e)
+          : new CodecException("JSON: parameter " + name + ": " + e.getMessage(), e);
+    }
   }
 
   private static CodecException failed(IOException cause) {
@@ -141,12 +205,123 @@ final class Jackson2Codec implements Codec {
           }
         }
         for (; count < values.length; count++) {
-          values[count] = readers.get(count).readValue("null");
+          values[count] =
+              readers
+                  .get(count)
+                  .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                  .readValue("null");
         }
         return values;
       } catch (IOException e) {
         throw failed(e);
       }
+    }
+  }
+
+  /** Applies {@link JsonDefaults} to numbers and to the absent components of records. */
+  private static final class StrictValues extends SimpleModule {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public void setupModule(SetupContext context) {
+      context.addBeanDeserializerModifier(
+          new BeanDeserializerModifier() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public JsonDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
+              DoublePredicate accepted = JsonDefaults.numbersOf(bean.getBeanClass());
+              return accepted == null ? usual : new CheckedNumbers(usual, accepted);
+            }
+          });
+      context.addValueInstantiators(
+          new ValueInstantiators.Base() {
+            @Override
+            public ValueInstantiator findValueInstantiator(
+                DeserializationConfig config, BeanDescription bean, ValueInstantiator usual) {
+              return bean.getBeanClass().isRecord() && usual instanceof StdValueInstantiator plain
+                  ? new RecordInstantiator(plain)
+                  : usual;
+            }
+          });
+    }
+  }
+
+  private static final class RecordInstantiator extends StdValueInstantiator {
+    private static final long serialVersionUID = 1L;
+
+    RecordInstantiator(StdValueInstantiator usual) {
+      super(usual);
+    }
+
+    @Override
+    public Object createFromObjectWith(
+        DeserializationContext context,
+        SettableBeanProperty[] properties,
+        PropertyValueBuffer buffer)
+        throws IOException {
+      for (int i = 0; i < properties.length; i++) {
+        SettableBeanProperty property = properties[i];
+        if (!buffer.hasParameter(property)
+            && !property.isIgnorable()
+            && getWithArgsCreator().getAnnotated() instanceof Constructor<?> creator
+            && JsonDefaults.isCanonical(creator)) {
+          Object value = JsonDefaults.ofComponent(getValueClass(), i);
+          if (value != null) {
+            buffer.assignParameter(property, value);
+          }
+        }
+      }
+      return super.createFromObjectWith(context, properties, buffer);
+    }
+  }
+
+  private static final class CheckedNumbers extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    private final transient DoublePredicate accepted;
+
+    CheckedNumbers(JsonDeserializer<?> usual, DoublePredicate accepted) {
+      super(usual);
+      this.accepted = accepted;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
+      return new CheckedNumbers(usual, accepted);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      if (parser.currentToken().isNumeric() && !accepted.test(parser.getDoubleValue())) {
+        return context.reportInputMismatch(
+            this, "%s is no %s", parser.getText(), handledType().getSimpleName());
+      }
+      return super.deserialize(parser, context);
+    }
+  }
+
+  /** Names the variants of sealed types that have no annotations for that. */
+  private static final class SealedTypes extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
+        MapperConfig<?> config, Annotated type) {
+      JsonTypeInfo.Value declared = super.findPolymorphicTypeInfo(config, type);
+      return declared != null ? declared : JsonDefaults.tagOf(type.getAnnotated());
+    }
+
+    @Override
+    public List<com.fasterxml.jackson.databind.jsontype.NamedType> findSubtypes(Annotated type) {
+      return Objects.requireNonNullElseGet(
+          super.findSubtypes(type),
+          () ->
+              JsonDefaults.variantsOf(type.getAnnotated()).stream()
+                  .map(com.fasterxml.jackson.databind.jsontype.NamedType::new)
+                  .toList());
     }
   }
 }

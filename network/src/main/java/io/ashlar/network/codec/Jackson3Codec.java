@@ -1,37 +1,58 @@
 package io.ashlar.network.codec;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.ValueInstantiators;
+import tools.jackson.databind.deser.bean.PropertyValueBuffer;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.deser.std.StdValueInstantiator;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * {@link JsonCodec} on Jackson 3. The two versions of Jackson share no type, so each has a class of
  * its own, which is loaded only if that version is present.
  */
-final class Jackson3Codec implements Codec {
+final class Jackson3Codec implements JacksonCodec {
   private final ObjectMapper mapper;
 
   private Jackson3Codec(ObjectMapper mapper) {
     this.mapper = mapper;
   }
 
-  static Codec ofDefaults() {
+  static JacksonCodec ofDefaults() {
     JsonFactory factory =
         JsonFactory.builder()
             .streamReadConstraints(
@@ -39,15 +60,19 @@ final class Jackson3Codec implements Codec {
             .build();
     return of(
         JsonMapper.builder(factory)
+            .annotationIntrospector(new SealedTypes())
             .findAndAddModules()
+            .addModule(new StrictValues())
+            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES) // as in Jackson 2
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .build());
   }
 
-  static Codec of(Object mapper) {
+  static JacksonCodec of(Object mapper) {
     return new Jackson3Codec((ObjectMapper) mapper);
   }
 
@@ -71,6 +96,44 @@ final class Jackson3Codec implements Codec {
             .map(type -> mapper.readerFor(mapper.constructType(type)))
             .map(reader -> reader.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS))
             .toList());
+  }
+
+  @Override
+  public Map<String, @Nullable Object> readMembers(
+      ByteInput in, Map<String, Format<Object>> formats) {
+    Map<String, @Nullable Object> members = new HashMap<>();
+    String name = null;
+    try (JsonParser parser = mapper.createParser(in.array(), in.position(), in.remaining())) {
+      in.skip(in.remaining());
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        throw new CodecException("JSON: expected an object with the members " + formats.keySet());
+      }
+      while (parser.nextToken() != JsonToken.END_OBJECT) {
+        name = parser.currentName();
+        parser.nextToken();
+        if (members.containsKey(name)) {
+          throw new CodecException("JSON: parameter " + name + " occurs twice");
+        } else if (formats.get(name) instanceof ValueFormat format) {
+          members.put(
+              name,
+              format
+                  .reader
+                  .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                  .readValue(parser));
+        } else {
+          parser.skipChildren();
+        }
+        name = null;
+      }
+      if (parser.nextToken() != null) {
+        throw new CodecException("JSON: further text follows the object");
+      }
+      return members;
+    } catch (JacksonException e) {
+      throw name == null
+          ? failed(e)
+          : new CodecException("JSON: parameter " + name + ": " + e.getMessage(), e);
+    }
   }
 
   private static CodecException failed(JacksonException cause) {
@@ -141,12 +204,112 @@ final class Jackson3Codec implements Codec {
           }
         }
         for (; count < values.length; count++) {
-          values[count] = readers.get(count).readValue("null");
+          values[count] =
+              readers
+                  .get(count)
+                  .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                  .readValue("null");
         }
         return values;
       } catch (JacksonException e) {
         throw failed(e);
       }
+    }
+  }
+
+  /** Applies {@link JsonDefaults} to numbers and to the absent components of records. */
+  private static final class StrictValues extends SimpleModule {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public void setupModule(SetupContext context) {
+      context.addDeserializerModifier(
+          new ValueDeserializerModifier() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public ValueDeserializer<?> modifyDeserializer(
+                DeserializationConfig config,
+                BeanDescription.Supplier bean,
+                ValueDeserializer<?> usual) {
+              DoublePredicate accepted = JsonDefaults.numbersOf(bean.getBeanClass());
+              return accepted == null ? usual : new CheckedNumbers(usual, accepted);
+            }
+          });
+      context.addValueInstantiators(
+          new ValueInstantiators.Base() {
+            @Override
+            public ValueInstantiator modifyValueInstantiator(
+                DeserializationConfig config,
+                BeanDescription.Supplier bean,
+                ValueInstantiator usual) {
+              return bean.getBeanClass().isRecord() && usual instanceof StdValueInstantiator plain
+                  ? new RecordInstantiator(plain)
+                  : usual;
+            }
+          });
+    }
+  }
+
+  private static final class RecordInstantiator extends StdValueInstantiator {
+
+    RecordInstantiator(StdValueInstantiator usual) {
+      super(usual);
+    }
+
+    @Override
+    public Object createFromObjectWith(
+        DeserializationContext context,
+        SettableBeanProperty[] properties,
+        PropertyValueBuffer buffer) {
+      for (int i = 0; i < properties.length; i++) {
+        SettableBeanProperty property = properties[i];
+        if (!buffer.hasParameter(property)
+            && !property.isIgnorable()
+            && getWithArgsCreator().getAnnotated() instanceof Constructor<?> creator
+            && JsonDefaults.isCanonical(creator)) {
+          Object value = JsonDefaults.ofComponent(getValueClass(), i);
+          if (value != null) {
+            buffer.assignParameter(property, value);
+          }
+        }
+      }
+      return super.createFromObjectWith(context, properties, buffer);
+    }
+  }
+
+  private static final class CheckedNumbers extends DelegatingDeserializer {
+    private final DoublePredicate accepted;
+
+    CheckedNumbers(ValueDeserializer<?> usual, DoublePredicate accepted) {
+      super(usual);
+      this.accepted = accepted;
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> usual) {
+      return new CheckedNumbers(usual, accepted);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      if (parser.currentToken().isNumeric() && !accepted.test(parser.getDoubleValue())) {
+        return context.reportInputMismatch(
+            this, "%s is no %s", parser.getString(), handledType().getSimpleName());
+      }
+      return super.deserialize(parser, context);
+    }
+  }
+
+  /** Names the variants of sealed types that have no annotations for that. */
+  private static final class SealedTypes extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
+        MapperConfig<?> config, Annotated type) {
+      JsonTypeInfo.Value declared = super.findPolymorphicTypeInfo(config, type);
+      return declared != null ? declared : JsonDefaults.tagOf(type.getAnnotated());
     }
   }
 }

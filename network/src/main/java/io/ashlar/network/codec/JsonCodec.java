@@ -1,6 +1,7 @@
 package io.ashlar.network.codec;
 
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,25 +18,31 @@ public final class JsonCodec implements Codec {
   private static final String JACKSON_2 = "com.fasterxml.jackson.databind.ObjectMapper";
   private static final String JACKSON_3 = "tools.jackson.databind.ObjectMapper";
 
-  private final Codec jackson;
+  private final JacksonCodec jackson;
+  private final boolean namesParameters;
 
-  private JsonCodec(Codec jackson) {
+  JsonCodec(JacksonCodec jackson, boolean namesParameters) {
     this.jackson = jackson;
+    this.namesParameters = namesParameters;
   }
 
   /**
    * Returns a codec that uses the Jackson modules on the class path, for example the one for {@code
    * java.time}, and writes times as text. If both versions of Jackson are present, it uses 3.
    *
+   * <p>An absent record component takes its {@link Default}. Without one it is null, or an error if
+   * it is primitive. Numbers are never truncated, nor taken for enum constants, booleans or times.
+   * A sealed type names its variant in the member {@code "@type"}.
+   *
    * @return a new codec
    * @throws IllegalStateException if Jackson is missing
    */
   public static JsonCodec ofDefaults() {
     if (find(JACKSON_3) != null) {
-      return new JsonCodec(Jackson3Codec.ofDefaults());
+      return new JsonCodec(Jackson3Codec.ofDefaults(), false);
     }
     if (find(JACKSON_2) != null) {
-      return new JsonCodec(Jackson2Codec.ofDefaults());
+      return new JsonCodec(Jackson2Codec.ofDefaults(), false);
     }
     throw new IllegalStateException(
         "JsonCodec needs the dependency jackson-databind, of tools.jackson.core or of"
@@ -53,10 +60,10 @@ public final class JsonCodec implements Codec {
   public static JsonCodec of(Object mapper) {
     Objects.requireNonNull(mapper, "mapper");
     if (isInstance(JACKSON_3, mapper)) {
-      return new JsonCodec(Jackson3Codec.of(mapper));
+      return new JsonCodec(Jackson3Codec.of(mapper), false);
     }
     if (isInstance(JACKSON_2, mapper)) {
-      return new JsonCodec(Jackson2Codec.of(mapper));
+      return new JsonCodec(Jackson2Codec.of(mapper), false);
     }
     throw new IllegalArgumentException(
         "mapper=" + mapper.getClass().getName() + ", must be an ObjectMapper of Jackson 2 or 3");
@@ -75,6 +82,16 @@ public final class JsonCodec implements Codec {
     }
   }
 
+  /**
+   * Returns a codec that writes the parameters of a method as an object, by name. A parameter may
+   * be absent if it has a {@link Default}, or is an {@code Optional} or {@code @Nullable}.
+   *
+   * @return a new codec with the same mapper
+   */
+  public JsonCodec withNamedParameters() {
+    return new JsonCodec(jackson, true);
+  }
+
   @Override
   public int id() {
     return jackson.id();
@@ -88,6 +105,13 @@ public final class JsonCodec implements Codec {
   @Override
   public Format<@Nullable Object[]> parameters(Type... types) {
     return jackson.parameters(types);
+  }
+
+  @Override
+  public Format<@Nullable Object[]> parameters(List<NamedType> parameters) {
+    return namesParameters
+        ? new NamedParameters(jackson, parameters)
+        : jackson.parameters(parameters);
   }
 
   @Override

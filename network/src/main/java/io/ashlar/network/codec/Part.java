@@ -49,7 +49,7 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
   }
 
   /** Accepts the annotation of any library. */
-  private static boolean isNullable(AnnotatedElement declaration) {
+  static boolean isNullable(AnnotatedElement declaration) {
     AnnotatedElement type =
         declaration instanceof Field field
             ? field.getAnnotatedType()

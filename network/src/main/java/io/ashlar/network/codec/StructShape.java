@@ -17,6 +17,9 @@ abstract class StructShape extends Shape {
   /** Set by {@link #link}, because a type can contain itself. */
   List<Part> fields = List.of();
 
+  /** The length of a recent value. Any thread may change it: a wrong one only costs a copy. */
+  private int expectedLength;
+
   StructShape(Class<?> type) {
     this.type = type;
   }
@@ -49,13 +52,17 @@ abstract class StructShape extends Shape {
       out.writeByte(0);
       return;
     }
-    int start = out.beginBlock();
+    int expected = expectedLength;
+    int start = out.beginBlock(expected);
     try {
       writeFields(value, out);
     } catch (Throwable failure) {
       throw failure("encode", type, failure);
     }
-    out.endBlock(start);
+    int next = out.endBlock(start, expected);
+    if (next != expected) {
+      expectedLength = next;
+    }
   }
 
   @Override

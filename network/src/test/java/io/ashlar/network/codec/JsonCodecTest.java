@@ -8,7 +8,12 @@ import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,11 +25,12 @@ class JsonCodecTest {
   record Item(int id, String name) {}
 
   private final int version;
-  private final Codec codec;
+  private final JsonCodec codec;
 
   JsonCodecTest(int version) {
     this.version = version;
-    codec = version == 2 ? Jackson2Codec.ofDefaults() : JsonCodec.ofDefaults();
+    codec =
+        version == 2 ? new JsonCodec(Jackson2Codec.ofDefaults(), false) : JsonCodec.ofDefaults();
   }
 
   /** A bean whose getter throws. */
@@ -94,5 +100,96 @@ class JsonCodecTest {
   void rejectsAnObjectThatIsNoMapper() {
     assertThatThrownBy(() -> JsonCodec.of("mapper"))
         .hasMessage("mapper=java.lang.String, must be an ObjectMapper of Jackson 2 or 3");
+  }
+
+  record Line(int price, @Default("1") int count, @Default List<String> notes, DayOfWeek day) {}
+
+  @Test
+  void absentComponentTakesItsDefaultAndNeverBecomesZero() {
+    Format<Line> format = codec.format(Line.class);
+
+    assertThat(format.decode(json("{\"price\":5}"))).isEqualTo(new Line(5, 1, List.of(), null));
+    assertThatThrownBy(() -> format.decode(json("{\"cents\":5}")))
+        .isInstanceOf(CodecException.class)
+        .hasMessageContaining("Line.price is missing");
+    for (String text : List.of("{\"price\":null}", "{\"price\":2.7}", "{\"price\":1,\"day\":3}")) {
+      assertThatThrownBy(() -> format.decode(json(text)))
+          .as(text)
+          .isInstanceOf(CodecException.class);
+    }
+  }
+
+  @Test
+  void namedParametersAreAnObject() throws NoSuchFieldException {
+    Format<Object[]> format =
+        codec
+            .withNamedParameters()
+            .parameters(
+                List.of(
+                    new NamedType("amount", BigDecimal.class, null),
+                    new NamedType("count", int.class, Line.class.getDeclaredField("count")),
+                    new NamedType("limit", OptionalInt.class, null)));
+
+    assertThat(format.decode(json("{\"new\":[{}],\"amount\":1.10}")))
+        .containsExactly(new BigDecimal("1.10"), 1, OptionalInt.empty());
+    assertThat(format.decode(json("{\"count\":2,\"amount\":null}"))).startsWith(null, 2);
+    assertThat(
+            new String(
+                format.encode(new Object[] {BigDecimal.TEN, 3, null}), StandardCharsets.UTF_8))
+        .isEqualTo("{\"amount\":10,\"count\":3,\"limit\":null}");
+    Map.of(
+            "", "parameter amount is missing",
+            "[1]", "expected an object",
+            "{\"amount\":1,\"amount\":2}", "occurs twice",
+            "{\"amount\":1} 2", "further text",
+            "{\"amount\":1,\"count\":null}", "parameter count",
+            "{\"amount\":1,", "JSON")
+        .forEach((text, problem) ->
+            assertThatThrownBy(() -> format.decode(json(text)))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining(problem));
+  }
+
+  sealed interface Status {}
+
+  record Paid(String id) implements Status {}
+
+  record Open() implements Status {}
+
+  record History(List<Status> steps, Status last) {}
+
+  @Test
+  void sealedTypeNamesItsVariant() {
+    Format<History> format = codec.format(History.class);
+    History history = new History(List.of(new Open(), new Paid("1")), new Paid("2"));
+
+    assertThat(codec.format(Status.class).encode(new Paid("7")))
+        .asString()
+        .isEqualTo("{\"@type\":\"Paid\",\"id\":\"7\"}");
+    assertThat(format.decode(format.encode(history))).isEqualTo(history);
+    assertThatThrownBy(
+            () -> codec.format(Status.class).decode(json("{\"@type\":\"java.lang.Thread\"}")))
+        .isInstanceOf(CodecException.class);
+  }
+
+  @Test
+  void numberThatWouldChangeIsRejected() {
+    Map.<Type, String>of(
+            byte.class,
+            "200",
+            Float.class,
+            "1e60",
+            boolean.class,
+            "7",
+            LocalDate.class,
+            "20240101",
+            Instant.class,
+            "1700000000000")
+        .forEach((type, text) ->
+            assertThatThrownBy(() -> codec.format(type).decode(json(text)))
+                .as(text)
+                .isInstanceOf(CodecException.class));
+    assertThat(codec.format(byte.class).decode(json("-128"))).isEqualTo(Byte.MIN_VALUE);
+    assertThat(codec.format(Float.class).decode(json("0.1"))).isEqualTo(0.1f);
   }
 }

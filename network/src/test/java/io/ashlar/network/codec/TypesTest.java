@@ -5,17 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.bytes.CodecException;
 import java.net.URI;
-import java.time.*;
-import java.util.*;
+import java.time.DayOfWeek;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Currency;
+import java.util.Date;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -204,5 +215,38 @@ class TypesTest {
     cycle.children = List.of(cycle);
     assertThatThrownBy(() -> CODEC.format(Bean.class).encode(cycle))
         .isInstanceOf(CodecException.class);
+  }
+
+  record Limits(OptionalInt count, OptionalLong bytes, OptionalDouble rate) {}
+
+  record NoLimits() {}
+
+  @Test
+  void primitiveOptionalsArriveAndAreEmptyIfTheWriterLacksThem() {
+    Format<Limits> format = CompactCodec.ofDefaults().format(Limits.class);
+    Format<NoLimits> old = CompactCodec.ofDefaults().format(NoLimits.class);
+    Limits all = new Limits(OptionalInt.of(0), OptionalLong.of(-1), OptionalDouble.of(0.5));
+    Limits none = new Limits(OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
+
+    assertThat(format.decode(format.encode(all))).isEqualTo(all);
+    assertThat(format.decode(format.encode(none))).isEqualTo(none);
+    assertThat(format.decoderOf(old.description()).decode(old.encode(new NoLimits())))
+        .isEqualTo(none);
+  }
+
+  record Text(String value) {}
+
+  @Test
+  void bytesOfARecordDoNotDependOnTheSizeOfEarlierOnes() {
+    Format<Text> format = CompactCodec.ofDefaults().format(Text.class);
+    Map<Integer, byte[]> first = new HashMap<>();
+
+    for (int size : new int[] {0, 125, 126, 20_000, 126, 125, 20_000, 0}) {
+      Text text = new Text("x".repeat(size));
+      byte[] bytes = format.encode(text);
+
+      assertThat(format.decode(bytes)).isEqualTo(text);
+      assertThat(bytes).isEqualTo(first.computeIfAbsent(size, key -> bytes));
+    }
   }
 }

@@ -1,0 +1,114 @@
+package io.ashlar.network.codec;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.ashlar.network.bytes.CodecException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.Year;
+import java.time.temporal.TemporalAccessor;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.DoublePredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules of the default mappers, where Jackson alone would change a value silently. */
+final class JsonDefaults {
+  private static final Map<Type, Object> EMPTY =
+      Map.of(
+          Optional.class, Optional.empty(),
+          OptionalInt.class, OptionalInt.empty(),
+          OptionalLong.class, OptionalLong.empty(),
+          OptionalDouble.class, OptionalDouble.empty());
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "@type")
+  private interface Tagged {}
+
+  private JsonDefaults() {}
+
+  /** Returns the variants of a sealed type of the application, and none for other types. */
+  static List<Class<?>> variantsOf(@Nullable AnnotatedElement element) {
+    return element instanceof Class<?> type
+            && type.isSealed()
+            && Modifier.isAbstract(type.getModifiers())
+            && !type.isEnum()
+            && !Compilation.isOfTheJdk(type)
+        ? List.of(type.getPermittedSubclasses())
+        : List.of();
+  }
+
+  /** Returns how a sealed type names its variants, or null for other types. */
+  static JsonTypeInfo.@Nullable Value tagOf(@Nullable AnnotatedElement element) {
+    return variantsOf(element).isEmpty()
+        ? null
+        : JsonTypeInfo.Value.from(Tagged.class.getAnnotation(JsonTypeInfo.class));
+  }
+
+  /** Returns which numbers a type accepts without a change, or null if Jackson checks that. */
+  static @Nullable DoublePredicate numbersOf(Class<?> type) {
+    if (type == byte.class || type == Byte.class) {
+      return number -> number >= Byte.MIN_VALUE && number <= Byte.MAX_VALUE;
+    }
+    if (type == float.class || type == Float.class) {
+      return number -> Float.isFinite((float) number);
+    }
+    boolean isTime = TemporalAccessor.class.isAssignableFrom(type) && type != Year.class;
+    return isTime || type == boolean.class || type == Boolean.class ? number -> false : null;
+  }
+
+  /** Returns the default of a parameter or a field, or null if it has none. */
+  static @Nullable Supplier<@Nullable Object> of(
+      Type type, @Nullable AnnotatedElement declaration) {
+    if (declaration != null && declaration.isAnnotationPresent(Default.class)) {
+      Shape shape = (Shape) CompactCodec.ofDefaults().format(type);
+      return Part.of("", shape, List.of(declaration)).missing();
+    }
+    Object empty =
+        EMPTY.get(type instanceof ParameterizedType generic ? generic.getRawType() : type);
+    if (empty != null) {
+      return () -> empty;
+    }
+    return declaration != null && Part.isNullable(declaration) ? () -> null : null;
+  }
+
+  /**
+   * Returns the value of an absent record component: its default, or else null.
+   *
+   * @throws CodecException if it is primitive and has no default
+   */
+  static @Nullable Object ofComponent(Class<?> record, int index) {
+    Field field = fieldOf(record, record.getRecordComponents()[index].getName());
+    Supplier<@Nullable Object> value = of(field.getGenericType(), field);
+    if (value == null && field.getType().isPrimitive()) {
+      throw new CodecException(record.getSimpleName() + "." + field.getName() + " is missing");
+    }
+    return value == null ? null : value.get();
+  }
+
+  /** Returns whether a constructor of a record takes exactly its components. */
+  static boolean isCanonical(Constructor<?> constructor) {
+    RecordComponent[] components = constructor.getDeclaringClass().getRecordComponents();
+    return Arrays.equals(
+        constructor.getParameterTypes(),
+        Stream.of(components).map(RecordComponent::getType).toArray());
+  }
+
+  private static Field fieldOf(Class<?> record, String name) {
+    try {
+      return record.getDeclaredField(name);
+    } catch (NoSuchFieldException e) {
+      throw new IllegalStateException("each component of a record has a field", e);
+    }
+  }
+}
