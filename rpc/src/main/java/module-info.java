@@ -1,17 +1,27 @@
 /**
  * Remote calls of Java interfaces over a binary protocol.
  *
- * <p>Begin with {@link io.ashlar.rpc.RpcServer} and {@link io.ashlar.rpc.RpcClient}. Micrometer is
- * optional: only {@link io.ashlar.rpc.RpcMetrics} needs it.
+ * <p>Begin with {@link io.ashlar.rpc.RpcServer} and {@link io.ashlar.rpc.RpcClient}. Micrometer and
+ * Nimbus are optional: only {@link io.ashlar.rpc.RpcMetrics}, {@link io.ashlar.rpc.RpcTracing} and
+ * {@link io.ashlar.rpc.auth} need them.
  */
 module io.ashlar.rpc {
   requires transitive io.ashlar.loadbalancer;
   requires transitive io.ashlar.network;
   requires transitive io.ashlar.resilience;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.codec.http;
+  requires io.netty.common;
+  requires io.netty.transport;
   requires org.jctools.core;
   requires org.slf4j;
+  requires static com.nimbusds.jose.jwt;
+  requires static context.propagation;
   requires static micrometer.core;
+  requires static micrometer.observation;
   requires static org.jspecify;
 
   exports io.ashlar.rpc;
+  exports io.ashlar.rpc.auth;
 }

@@ -234,7 +234,9 @@ class FailureTableTest {
       return row.contains("NOT_FOUND")
           ? new RpcException(StatusCode.NOT_FOUND, "no item")
           : new RpcException(
-              failure, new Attempt("Bank.pay", row.contains("Idempotent"), null, 1, 0), false);
+              failure,
+              new Attempt("Bank.pay", row.contains("Idempotent"), false, null, 1, 0, -1),
+              false);
     }
     Class<? extends RuntimeException> type =
         TYPES.stream()

@@ -10,7 +10,7 @@ package io.ashlar.rpc;
 @FunctionalInterface
 public interface ClientInterceptor {
   /**
-   * Called once for each attempt. An exception reaches the caller, and the attempt is not made.
+   * Runs once for each attempt. An exception reaches the caller, and the attempt is not made.
    *
    * <p>The first attempt runs in the thread of the caller. Later ones begin with the metadata of
    * the one before, and run with the caller's MDC and propagated context in a thread of the

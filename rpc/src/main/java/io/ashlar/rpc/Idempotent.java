@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a method that may be executed twice with the same effect as once, as reads may. Its calls
- * are repeated after a lost connection, and may be hedged.
+ * are retried after a lost connection, and may be hedged.
  */
 @Documented
 @Target(ElementType.METHOD)

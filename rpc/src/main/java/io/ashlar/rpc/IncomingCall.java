@@ -4,6 +4,7 @@ import io.ashlar.rpc.call.CallScope;
 import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.security.Principal;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A call as its server sees it. Thread-safe. */
@@ -71,4 +72,22 @@ public interface IncomingCall {
    * @param action runs in a thread of the transport and must not block
    */
   void onCancel(Runnable action);
+
+  /** {@return the identity that an interceptor has authenticated, or null} */
+  @Nullable Principal principal();
+
+  /**
+   * Sets the identity of the caller, for later interceptors and the handler.
+   *
+   * @param principal replaces an earlier one
+   */
+  void setPrincipal(Principal principal);
+
+  /**
+   * Adds a listener for the end of the call, including the handler's future or stream.
+   *
+   * @param listener gets null after a success, otherwise the failure, whose cause is the exception
+   *     of the handler; must not block
+   */
+  void onEnd(Consumer<? super @Nullable RpcException> listener);
 }

@@ -51,7 +51,8 @@ public final class Metadata {
    *
    * @param entries keys and values as for {@link #with(String, String)}; copied
    * @return new metadata
-   * @throws IllegalArgumentException if a character is not allowed, or if the whole exceeds 8 KiB
+   * @throws IllegalArgumentException if a character is not allowed, or if the whole exceeds {@link
+   *     #MAX_BYTES}
    */
   public static Metadata of(Map<String, String> entries) {
     Map<String, String> copy = new LinkedHashMap<>(entries);
@@ -80,7 +81,8 @@ public final class Metadata {
    *     the same key
    * @param value text without control characters
    * @return new metadata
-   * @throws IllegalArgumentException if a character is not allowed, or if the whole exceeds 8 KiB
+   * @throws IllegalArgumentException if a character is not allowed, or if the whole exceeds {@link
+   *     #MAX_BYTES}
    */
   public Metadata with(String key, String value) {
     Map<String, String> all = new LinkedHashMap<>(entries);
@@ -95,7 +97,7 @@ public final class Metadata {
    *
    * @param criticality replaces an earlier one
    * @return new metadata
-   * @throws IllegalArgumentException if the whole exceeds 8 KiB
+   * @throws IllegalArgumentException if the whole exceeds {@link #MAX_BYTES}
    */
   public Metadata with(Criticality criticality) {
     return with(CRITICALITY, criticality.name().toLowerCase(Locale.ROOT));

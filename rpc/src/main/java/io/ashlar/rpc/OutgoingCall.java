@@ -1,6 +1,8 @@
 package io.ashlar.rpc;
 
 import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,4 +47,12 @@ public interface OutgoingCall {
 
   /** {@return what the server has sent with its response} It is empty before {@link #onEnd}. */
   Metadata responseMetadata();
+
+  /**
+   * {@return a thread-safe map for the state of interceptors, which all attempts of the call share}
+   */
+  Map<Object, Object> attributes();
+
+  /** {@return the time until the call's deadline, which an interceptor must not wait beyond} */
+  Duration timeLeft();
 }

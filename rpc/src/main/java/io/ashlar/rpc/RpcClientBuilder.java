@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class RpcClientBuilder {
   private @Nullable Transport transport;
   private Codec codec = CompactCodec.ofDefaults();
   private Duration timeout = Duration.ofSeconds(10);
+  private Duration streamIdleTimeout = Duration.ofMinutes(5);
   private Duration keepAlive = Duration.ofSeconds(15);
   private Duration maxAge = Duration.ofMinutes(30);
   private int maxMessageBytes = 4 << 20;
@@ -98,13 +100,13 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets how often and when failed calls are repeated. Default: up to three attempts within the
+   * Sets how often and when failed calls are retried. Default: up to three attempts within the
    * deadline, after random waits of up to 10 milliseconds and more, paid by a budget that all calls
    * of this client share.
    *
-   * <p>What may be repeated is not an option: calls of {@link Idempotent} methods whose server was
-   * unavailable or overloaded, and calls that have certainly not reached a handler. Each attempt
-   * goes to another server if there is one.
+   * <p>Which calls are retryable is not an option: calls of {@link Idempotent} methods whose server
+   * was unavailable or overloaded, and calls that have certainly not reached a handler. Each
+   * attempt goes to another server if there is one.
    *
    * @param options changes a builder that has the defaults; its condition is replaced
    * @return this builder
@@ -115,7 +117,7 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Repeats slow calls of {@link Idempotent} methods at another server, without waiting for the
+   * Also sends slow calls of {@link Idempotent} methods to another server, without waiting for the
    * first response. Default: off.
    *
    * @param options changes a builder with the defaults of {@link Hedge}
@@ -161,10 +163,24 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the time-outs of single methods, which may be longer than {@link #timeout}.
+   * Sets how long a stream may be idle, with no message sent or consumed in either direction. It
+   * then fails with {@link StatusCode#DEADLINE_EXCEEDED}. Default: 5 minutes. For streams, {@link
+   * #timeout} bounds only the wait for a connection.
    *
-   * @param timeouts returns the time-out of a method, or null for the general one. It is called
-   *     once for each method, by {@link RpcClient#service}
+   * @param timeout from 1 millisecond to 366 days
+   * @return this builder
+   */
+  public RpcClientBuilder streamIdleTimeout(Duration timeout) {
+    this.streamIdleTimeout = checked("streamIdleTimeout", timeout);
+    return this;
+  }
+
+  /**
+   * Sets the time-outs of single methods, which may be longer than {@link #timeout}. For a method
+   * with a stream, it is also the {@linkplain #streamIdleTimeout idle time-out}.
+   *
+   * @param timeouts returns the time-out of a method, or null for the general one. It is called by
+   *     {@link RpcClient#service}
    * @return this builder
    */
   public RpcClientBuilder timeoutOf(Function<? super Method, @Nullable Duration> timeouts) {
@@ -264,8 +280,8 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets where the futures of asynchronous calls are completed. Default: threads of the client's
-   * own, up to 64 that work at a time, as {@linkplain RpcServerBuilder#executor those} of a server.
+   * Sets where futures are completed and the code of streams runs. Default: threads of the client's
+   * own, like {@linkplain RpcServerBuilder#executor those} of a server.
    *
    * @param executor is never shut down here
    * @return this builder
@@ -276,9 +292,9 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Completes the futures of asynchronous calls in the connection's thread, which saves a change of
-   * threads for each call. Use it only if no code that depends on them blocks or computes for long:
-   * it would stop all other calls.
+   * Completes the futures of asynchronous calls in the connection's thread, which saves a thread
+   * hand-off for each call. Use it only if no code that depends on them blocks or computes for
+   * long: it would stop all other calls.
    *
    * @return this builder
    */
@@ -323,17 +339,14 @@ public final class RpcClientBuilder {
       throw new IllegalStateException(
           "tls and transport are both set; give the Tls to the transport");
     }
-    Duration general = timeout;
-    Function<? super Method, @Nullable Duration> special = timeouts;
     return new RpcClient(
         new ClientSettings(
             name,
             source,
             transport,
             codec,
-            method ->
-                checked("timeout", Objects.requireNonNullElse(special.apply(method), general))
-                    .toNanos(),
+            nanosOr(timeout),
+            nanosOr(streamIdleTimeout),
             failFast,
             tls,
             keepAlive.toNanos(),
@@ -348,5 +361,11 @@ public final class RpcClientBuilder {
             balancing,
             retrying,
             hedging));
+  }
+
+  private ToLongFunction<Method> nanosOr(Duration general) {
+    Function<? super Method, @Nullable Duration> special = timeouts;
+    return method ->
+        checked("timeout", Objects.requireNonNullElse(special.apply(method), general)).toNanos();
   }
 }

@@ -46,8 +46,14 @@ public final class RpcException extends ResilienceException {
   /** The time since the beginning of the first attempt. */
   private final long elapsedNanos;
 
+  /** The number of messages of a stream that were delivered. */
+  private final long messages;
+
   /** Whether the method may be executed twice. */
   private final boolean idempotent;
+
+  /** Whether an argument is a stream. */
+  private final boolean hasSource;
 
   /**
    * Creates the exception of a handler.
@@ -75,7 +81,9 @@ public final class RpcException extends ResilienceException {
     this.server = null;
     this.attempts = 0;
     this.elapsedNanos = 0;
+    this.messages = 0;
     this.idempotent = false;
+    this.hasSource = false;
   }
 
   /**
@@ -95,7 +103,9 @@ public final class RpcException extends ResilienceException {
     this.server = attempt.server();
     this.attempts = attempt.number();
     this.elapsedNanos = attempt.elapsedNanos();
+    this.messages = Math.max(attempt.messages(), 0);
     this.idempotent = attempt.idempotent();
+    this.hasSource = attempt.hasSource();
   }
 
   private static String describe(Failure failure, Attempt attempt) {
@@ -108,6 +118,9 @@ public final class RpcException extends ResilienceException {
     }
     text.append(", attempt ").append(attempt.number());
     text.append(", after ").append(attempt.elapsedNanos() / 1_000_000).append(" ms");
+    if (attempt.messages() >= 0) {
+      text.append(" and ").append(attempt.messages()).append(" messages");
+    }
     if (failure.maybeExecuted() && failure.code() == StatusCode.UNAVAILABLE) {
       text.append(", maybe executed");
     }
@@ -179,6 +192,16 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
+   * Returns how many messages a stream had delivered when it broke, so that the receiver can resume
+   * after them.
+   *
+   * @return 0 for a call that receives no stream
+   */
+  public long messagesReceived() {
+    return messages;
+  }
+
+  /**
    * Returns whether the handler may have run.
    *
    * @return false only if it certainly has not
@@ -192,22 +215,24 @@ public final class RpcException extends ResilienceException {
    * Returns whether another attempt may succeed and can do no harm: the server was unavailable or
    * overloaded, and the call has not reached its handler or is {@linkplain Idempotent idempotent}.
    *
-   * @return whether the client repeats such a call itself, while it has attempts left
+   * @return whether the client retries such a unary call itself, while it has attempts left
    */
   public boolean isRepeatable() {
     return received != null
+        && !hasSource
         && (code == StatusCode.UNAVAILABLE || code == StatusCode.RESOURCE_EXHAUSTED)
         && (idempotent || !received.maybeExecuted());
   }
 
   /**
-   * Returns whether a retry around the client may repeat the call: it {@linkplain #isRepeatable is
-   * repeatable}, or it timed out and is idempotent or was never sent.
+   * Returns whether a retry around the client may send the call again: it {@linkplain #isRepeatable
+   * is repeatable}, or it timed out and is idempotent or was never sent. A call that sends a stream
+   * is never retryable, because its source may have been consumed.
    */
   @Override
   public boolean isRetryable() {
     return isRepeatable()
-        || (code == StatusCode.DEADLINE_EXCEEDED && (idempotent || !maybeExecuted()));
+        || (code == StatusCode.DEADLINE_EXCEEDED && !hasSource && (idempotent || !maybeExecuted()));
   }
 
   /**

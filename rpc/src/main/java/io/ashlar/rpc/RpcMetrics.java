@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   than {@code le} seconds, for quantiles</td></tr>
  * </table>
  *
- * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a repeated
- * call counts twice. All meters read at the time of the scrape what is counted anyway. Closing the
+ * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a retried call
+ * counts twice. All meters read at the time of the scrape what is counted anyway. Closing the
  * client or server removes them, and a successor with the same name replaces them. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
  */

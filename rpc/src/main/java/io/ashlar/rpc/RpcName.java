@@ -7,11 +7,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Sets the name of a service or a method on the wire. Without it, a service has the full name of
- * its interface, and a method its Java name. Overloaded methods need names of their own.
+ * Sets the name of a service, a method or a parameter on the wire. Without it, a service has the
+ * full name of its interface, and a method its Java name. Overloaded methods need names of their
+ * own, and so do parameters over HTTP unless the interface is compiled with {@code -parameters}.
  */
 @Documented
-@Target({ElementType.TYPE, ElementType.METHOD})
+@Target({ElementType.TYPE, ElementType.METHOD, ElementType.PARAMETER})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface RpcName {
   /**

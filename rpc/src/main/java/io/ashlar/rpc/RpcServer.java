@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
  * IncomingCall#current} has the metadata. An exception that is no {@link RpcException} is logged
  * here, and the caller learns only that the method has failed.
  *
- * <p><b>Life.</b> The process does not end before the server is closed, unless the server uses a
- * {@linkplain RpcServerBuilder#transport transport} of the application.
+ * <p><b>Lifecycle.</b> The process does not end before the server is closed.
  *
- * <p><b>Health.</b> {@code GET /health} on the same port is answered with 200 or 503.
+ * <p><b>HTTP.</b> {@code GET /health} on the same port returns 200 or 503. With {@link
+ * RpcServerBuilder#http()}, methods can also be called as JSON.
  *
  * <p>Thread-safe.
  */

@@ -5,8 +5,11 @@ import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.rpc.http.Cors;
+import io.ashlar.rpc.server.Routes;
 import io.ashlar.rpc.server.ServedMethod;
 import io.ashlar.rpc.server.ServerSettings;
 import java.net.InetSocketAddress;
@@ -17,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -42,6 +46,8 @@ public final class RpcServerBuilder {
   private LongSupplier ticker = System::nanoTime;
   private int maxMessageBytes = 4 << 20;
   private @Nullable Tls tls;
+  private @Nullable JsonCodec http;
+  private Cors cors = new Cors(Set.of());
   private int maxMetadataBytes = 8 << 10;
   private long maxRequestBytes = Runtime.getRuntime().maxMemory() / 8;
   private int maxCalls = 1_000;
@@ -108,13 +114,53 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Accepts another codec beside {@link CompactCodec}. The client chooses among the accepted ones.
+   * Accepts another codec in addition to {@link CompactCodec}. The client chooses among the
+   * accepted ones.
    *
    * @param codec the codec
    * @return this builder
    */
   public RpcServerBuilder codec(Codec codec) {
     codecs.add(Objects.requireNonNull(codec, "codec"));
+    return this;
+  }
+
+  /**
+   * Also accepts calls as JSON over HTTP on the same port: {@code POST /Service/method}, following
+   * the unary calls of the Connect protocol. They pass the same interceptors and limits. Default:
+   * only {@code GET /health} is served.
+   *
+   * <p>The interfaces must be compiled with {@code -parameters}, or name their parameters with
+   * {@link RpcName}.
+   *
+   * @return this builder
+   * @throws IllegalStateException if Jackson is missing
+   */
+  public RpcServerBuilder http() {
+    return http(JsonCodec.ofDefaults());
+  }
+
+  /**
+   * Also accepts calls {@linkplain #http() as JSON over HTTP}, with the application's own mapper.
+   *
+   * @param json for example {@code JsonCodec.of(mapper)}
+   * @return this builder
+   */
+  public RpcServerBuilder http(JsonCodec json) {
+    this.http = Objects.requireNonNull(json, "json");
+    return this;
+  }
+
+  /**
+   * Allows scripts of other origins to make {@linkplain #http() HTTP calls} from a browser (CORS).
+   * They can send an {@code Authorization} header, but no cookies. Default: none.
+   *
+   * @param origins such as {@code https://shop.example}, or {@code *} for all; replace earlier ones
+   * @return this builder
+   * @throws IllegalArgumentException if one has a path, a wildcard or no scheme
+   */
+  public RpcServerBuilder allowedOrigins(String... origins) {
+    this.cors = new Cors(Set.copyOf(List.of(origins)));
     return this;
   }
 
@@ -130,8 +176,8 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets where handlers run. Default: a virtual thread for each call on JDK 21 and later, and
-   * otherwise a pool that grows while its threads block.
+   * Sets where handlers run. Default: a pool that grows while its threads block, with virtual
+   * threads on JDK 21 and later.
    *
    * @param executor is never shut down here; a call that it rejects fails with {@link
    *     StatusCode#RESOURCE_EXHAUSTED}
@@ -157,7 +203,7 @@ public final class RpcServerBuilder {
    * Limits the running calls while the server is overloaded. Further ones wait for a short time,
    * the {@linkplain Metadata#with(io.ashlar.resilience.shedding.Criticality) critical} ones first.
    * A rejected call fails with {@link StatusCode#RESOURCE_EXHAUSTED} before it reaches its handler,
-   * so that its client can repeat it at another server. Default: no limit apart from {@link
+   * so that its client can retry it at another server. Default: no limit apart from {@link
    * #maxCalls}.
    *
    * @param shedder may be shared with other work of the process
@@ -194,8 +240,8 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets how many calls of one connection may run at a time. Default: 1,000. Clients keep further
-   * ones back.
+   * Sets how many calls of one connection may run at a time. Default: 1,000. Clients hold further
+   * ones back. An open stream counts as a call.
    *
    * @param calls at least 1
    * @return this builder
@@ -283,6 +329,11 @@ public final class RpcServerBuilder {
     for (Service service : services) {
       for (MethodSignature signature : MethodSignature.of(service.type)) {
         ServedMethod method = new ServedMethod(signature, service.handler, codecs);
+        if (method.needsPrincipal() && interceptors.isEmpty()) {
+          throw new IllegalArgumentException(
+              method.name()
+                  + " has @Allow, but the server has no interceptor; add JwtAuthentication");
+        }
         if (methods.put(method.name(), method) != null) {
           throw new IllegalArgumentException(method.name() + " is offered by two services");
         }
@@ -296,6 +347,7 @@ public final class RpcServerBuilder {
    *
    * @return a new server
    * @throws IllegalStateException if it has no service
+   * @throws IllegalArgumentException if a method cannot be offered; names it and the reason
    * @throws java.io.UncheckedIOException if the address cannot be used
    */
   public RpcServer build() {
@@ -306,10 +358,16 @@ public final class RpcServerBuilder {
       throw new IllegalStateException(
           "tls and transport are both set; give the Tls to the transport");
     }
+    if (http == null && !cors.origins().isEmpty()) {
+      throw new IllegalStateException("allowedOrigins is set, but http() is not");
+    }
+    Map<String, ServedMethod> methods = methods();
     return new RpcServer(
         new ServerSettings(
             name,
-            methods(),
+            methods,
+            http == null ? null : new Routes(methods.values(), http),
+            cors,
             address,
             transport,
             executor,

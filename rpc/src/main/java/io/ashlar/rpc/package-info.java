@@ -9,7 +9,7 @@
  *   <li>The proxy encodes the parameters in the caller's thread ({@code RemoteMethod}) and asks the
  *       load balancer for a server ({@code Dispatcher}).
  *   <li>The call enters the queue of that server's connection. The connection's thread takes all
- *       queued calls in one turn, writes them and flushes once ({@code FramedConnection}).
+ *       queued calls in one iteration, writes them and flushes once ({@code FramedConnection}).
  *   <li>The server parses the frames in place. Handlers run in threads of their own ({@code
  *       ServedCall}), and their responses return through the same kind of queue.
  *   <li>The response ends the call, unless its deadline, its caller or the end of the connection
@@ -17,7 +17,7 @@
  * </ol>
  *
  * The queue is the reason for the speed: waking a thread and a system call cost more than all other
- * work on a small message, and both are shared by the messages of a turn.
+ * work on a small message, and both are shared by the messages of an iteration.
  */
 @NullMarked
 package io.ashlar.rpc;

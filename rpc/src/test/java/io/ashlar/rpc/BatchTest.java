@@ -20,7 +20,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A turn of a connection's thread costs the same for one call and for a hundred. */
+/** An iteration of a connection's thread costs the same for one call and for a hundred. */
 class BatchTest {
   private static final int CALLS = 100;
 
@@ -139,7 +139,7 @@ class BatchTest {
   }
 
   /** Makes a hundred calls within one task of the thread. */
-  private void callInOneTurn() {
+  private void callInOneIteration() {
     Echo echo = client.service(Echo.class);
     echo.echo(0).join();
     clientSide.flushes.set(0);
@@ -162,15 +162,15 @@ class BatchTest {
 
   @Test
   void responsesOfOneBatchAreFlushedOnce() {
-    callInOneTurn();
+    callInOneIteration();
 
     assertThat(clientSide.flushes).hasValue(1);
     assertThat(serverSide.flushes).hasValue(1);
   }
 
   @Test
-  void callsOfOneTurnCostOneTask() {
-    callInOneTurn();
+  void callsOfOneIterationCostOneTask() {
+    callInOneIteration();
 
     assertThat(clientSide.tasks).hasValue(1);
     assertThat(serverSide.tasks).hasValue(0);

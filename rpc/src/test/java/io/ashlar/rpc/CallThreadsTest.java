@@ -1,17 +1,21 @@
 package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.rpc.call.CallThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The threads in which handlers and callbacks run. */
 class CallThreadsTest {
@@ -32,9 +36,9 @@ class CallThreadsTest {
             .toList();
     Awaitility.await().until(() -> begun.get() == 400);
 
-    response.complete("answer");
+    response.complete("response");
 
-    assertThat(tasks).allSatisfy(task -> assertThat(task.join()).isEqualTo("answer"));
+    assertThat(tasks).allSatisfy(task -> assertThat(task.join()).isEqualTo("response"));
   }
 
   @RpcName("race")
@@ -86,5 +90,34 @@ class CallThreadsTest {
 
       assertThat(calls).allSatisfy(call -> assertThat(call.join()).isEqualTo("go"));
     }
+  }
+
+  @RegisterExtension final Resources resources = new Resources();
+
+  interface Gate {
+    CompletableFuture<Integer> pass();
+  }
+
+  @Test
+  @Tag("jdk")
+  void handlersOfOneBatchBlockIndependentlyAndObeyMaxCalls() {
+    Semaphore open = new Semaphore(0);
+    AtomicInteger running = new AtomicInteger();
+    Gate handler =
+        () -> {
+          int count = running.incrementAndGet();
+          open.acquireUninterruptibly();
+          running.decrementAndGet();
+          return CompletableFuture.completedFuture(count);
+        };
+    RpcServer server =
+        resources.closing(RpcServer.builder().maxCalls(20).service(Gate.class, handler).build());
+    Gate gate = resources.closing(Resources.clientOf(server).build()).service(Gate.class);
+
+    List<CompletableFuture<Integer>> calls = Stream.generate(gate::pass).limit(200).toList();
+    await().until(() -> running.get() == 20);
+    open.release(200);
+
+    assertThat(calls.stream().mapToInt(CompletableFuture::join).max()).hasValue(20);
   }
 }

@@ -90,7 +90,7 @@ class ClientProtocolTest {
       return frame;
     }
 
-    /** Answers a call with the text "ok". */
+    /** Responds to a call with the text "ok". */
     void respond(Frame request) throws IOException {
       send("000003 02 00 01", HexFormat.of().toHexDigits(request.stream), "03 6F 6B");
     }
@@ -113,9 +113,9 @@ class ClientProtocolTest {
     }
   }
 
-  /** The call reached no handler, so it is repeated although it is not idempotent. */
+  /** The call reached no handler, so it is retried although it is not idempotent. */
   @Test
-  void callBehindTheLastStreamOfAGoawayIsRepeated() throws IOException {
+  void callBehindTheLastStreamOfAGoawayIsRetried() throws IOException {
     CompletableFuture<String> call = mail.send("a");
     try (Accepted connection = new Accepted()) {
       connection.readRequest();

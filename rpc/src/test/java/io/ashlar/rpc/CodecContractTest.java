@@ -14,13 +14,22 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.*;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.*;
 import java.util.ArrayList;
+import java.util.Currency;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -99,6 +108,8 @@ class CodecContractTest {
 
     Optional<String> optional(Optional<String> value);
 
+    OptionalInt optionalInt(OptionalInt value);
+
     SortedSet<String> sorted(SortedSet<String> value);
 
     Map<Long, List<String>> map(Map<Long, List<String>> value);
@@ -117,6 +128,7 @@ class CodecContractTest {
         Map.entry("integer", BigInteger.TWO.pow(100)),
         Map.entry("number", Long.MIN_VALUE),
         Map.entry("real", 0.1),
+        Map.entry("optionalInt", OptionalInt.of(7)),
         Map.entry("text", "\"é\n✓"),
         Map.entry("bytes", new byte[] {0, -1}),
         Map.entry("uuid", new UUID(1, 2)),

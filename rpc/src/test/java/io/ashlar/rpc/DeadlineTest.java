@@ -292,7 +292,7 @@ class DeadlineTest {
         .service(Work.class);
   }
 
-  /** The server accepts one call at a time. Such a call can be repeated safely. */
+  /** The server accepts one call at a time. Such a call can be retried safely. */
   @Test
   void callThatWasNeverSentSaysSo() {
     Worker worker = new Worker();

@@ -51,7 +51,7 @@ final class FuzzMain {
 
   private final SeededRandom random;
   private int rejected;
-  private int answered;
+  private int responded;
 
   private FuzzMain(long seed) {
     random = SeededRandom.of(seed);
@@ -63,8 +63,8 @@ final class FuzzMain {
     fuzz.damageMessages(count);
     fuzz.damageSessions(count);
     System.out.printf(
-        "%d messages and %d sessions: %d rejected, %d answered%n",
-        count, count, fuzz.rejected, fuzz.answered);
+        "%d messages and %d sessions: %d rejected, %d responded%n",
+        count, count, fuzz.rejected, fuzz.responded);
   }
 
   private Node node(int depth) {
@@ -89,7 +89,7 @@ final class FuzzMain {
           if (format.decode(bytes).length != 3) {
             throw new AssertionError("lost a parameter");
           }
-          answered++;
+          responded++;
         } catch (CodecException e) {
           rejected++;
         }
@@ -139,7 +139,7 @@ final class FuzzMain {
       }
       connection.reset();
       simulation.runFor(Duration.ofMillis(1));
-      answered += connection.answered ? 1 : 0;
+      responded += connection.responded ? 1 : 0;
       rejected += connection.open ? 0 : 1;
     }
     if (!server.describe().contains("calls")) {
@@ -238,7 +238,7 @@ final class FuzzMain {
     private final UnreadBytes unread = new UnreadBytes();
     ConnectionHandler handler;
     boolean open = true;
-    boolean answered;
+    boolean responded;
 
     LocalConnection(ScheduledExecutorService executor) {
       this.executor = executor;
@@ -268,7 +268,7 @@ final class FuzzMain {
 
     @Override
     public void write(byte[] bytes, int offset, int length) {
-      answered |= length > 3 && bytes[offset + 3] == 2;
+      responded |= length > 3 && bytes[offset + 3] == 2;
     }
 
     @Override

@@ -138,7 +138,7 @@ class ProtocolTest {
   @Test
   void breachesOfTheProtocolAreNamed() throws IOException {
     assertEnds("stream=1, must be above 1", PREFACE, METHOD, REQUEST, REQUEST);
-    assertEnds("16777215 bytes", PREFACE, "FFFFFF 01 00 01 00000001");
+    assertEnds("frame length 16777215", PREFACE, "FFFFFF 01 00 01 00000001");
     assertEnds("must be below 4096", PREFACE, "000004 06 00 00 00000000 FF FF 03 01");
     assertEnds("stream=7 continues", PREFACE, "000001 04 00 01 00000007 00");
     assertEnds("ends after", PREFACE, METHOD, "000001 01 00 01 00000001 00");
@@ -227,7 +227,9 @@ class ProtocolTest {
     }
   }
 
-  /** It never becomes load. A balancer that asks for the load would avoid the server for ever. */
+  /**
+   * It never becomes load. A balancer that asks for the load would avoid the server indefinitely.
+   */
   @Test
   void requestThatIsNeverCompletedIsNotCountedAsLoad() throws IOException {
     String ping = "000008 07 00 00 00000000 0102030405060708";

@@ -1,5 +1,6 @@
 package io.ashlar.rpc;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -12,6 +13,13 @@ final class Resources implements AfterEachCallback {
   <T extends AutoCloseable> T closing(T resource) {
     open.push(resource);
     return resource;
+  }
+
+  /**
+   * Returns a builder of a client of a server, with a time-out that a busy machine does not reach.
+   */
+  static RpcClientBuilder clientOf(RpcServer server) {
+    return RpcClient.builder().address("localhost", server.port()).timeout(Duration.ofMinutes(1));
   }
 
   @Override

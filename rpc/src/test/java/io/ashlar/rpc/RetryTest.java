@@ -16,7 +16,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Which calls are repeated, and which are not. */
+/** Which calls are retried, and which are not. */
 class RetryTest {
   interface Store {
     @Idempotent
@@ -76,7 +76,7 @@ class RetryTest {
   }
 
   @Test
-  void callThatHasNotReachedItsHandlerIsRepeated() {
+  void callThatHasNotReachedItsHandlerIsRetried() {
     assertThat(client(busyServer(2)).write()).isEqualTo("value");
     assertThat(client(busyServer(2)).writeLater().join()).isEqualTo("value");
     assertThat(handler.executions).hasValue(2);
@@ -174,7 +174,7 @@ class RetryTest {
   }
 
   @Test
-  void failureOfTheHandlerIsNotRepeated() {
+  void failureOfTheHandlerIsNotRetried() {
     AtomicInteger reads = new AtomicInteger();
     Handler failing =
         new Handler() {
@@ -193,7 +193,7 @@ class RetryTest {
 
   /** Three attempts in each of three layers would be twenty-seven. */
   @Test
-  void failureOfANestedCallIsNotRepeatedByTheCallersCaller() {
+  void failureOfANestedCallIsNotRetriedByTheCallersCaller() {
     RpcServer gone = RpcServer.builder().service(Store.class, handler).build();
     gone.close();
     Store behind = client(gone);

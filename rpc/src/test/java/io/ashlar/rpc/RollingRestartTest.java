@@ -53,7 +53,7 @@ class RollingRestartTest {
       endpoints.add(Endpoint.of("server-" + i, "localhost", servers.get(i).port()));
     }
     AtomicInteger next = new AtomicInteger();
-    AtomicInteger answered = new AtomicInteger();
+    AtomicInteger responded = new AtomicInteger();
     AtomicBoolean running = new AtomicBoolean(true);
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     try (RpcClient client =
@@ -70,7 +70,7 @@ class RollingRestartTest {
                 int id = next.getAndIncrement();
                 try {
                   assertThat(orders.place(id)).isEqualTo(id);
-                  answered.incrementAndGet();
+                  responded.incrementAndGet();
                 } catch (Throwable e) {
                   failures.add(e);
                 }
@@ -83,12 +83,12 @@ class RollingRestartTest {
         for (int i = 0; i < SERVERS; i++) {
           servers.get(i).close();
           servers.set(i, start(endpoints.get(i).address().getPort()));
-          int before = answered.get();
+          int before = responded.get();
           RpcServer restarted = servers.get(i);
           Awaitility.await()
               .until(() ->
                   !failures.isEmpty()
-                      || answered.get() > before + 1_000 && callsOf(restarted) > 100);
+                      || responded.get() > before + 1_000 && callsOf(restarted) > 100);
         }
       }
       running.set(false);
@@ -107,7 +107,7 @@ class RollingRestartTest {
         ROUNDS * SERVERS, next.get(), failures.size(), repeated);
     assertThat(failures).isEmpty();
     assertThat(repeated).isZero();
-    assertThat(answered.get()).isEqualTo(next.get());
+    assertThat(responded.get()).isEqualTo(next.get());
   }
 
   private static long callsOf(RpcServer server) {

@@ -115,9 +115,9 @@ class RpcExampleTest {
                   // end
                   .interceptor(call -> call.setMetadata(call.metadata().with("user", "ada")))
                   .build();
-          RpcClient stranger = RpcClient.builder().address("localhost", server.port()).build()) {
+          RpcClient anonymous = RpcClient.builder().address("localhost", server.port()).build()) {
         assertThat(client.service(Slow.class).respond("")).isEqualTo("ada?");
-        assertThatThrownBy(() -> stranger.service(Slow.class).respond(""))
+        assertThatThrownBy(() -> anonymous.service(Slow.class).respond(""))
             .isInstanceOfSatisfying(
                 RpcException.class,
                 e -> {

@@ -32,7 +32,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0xf7181c634afdbf57L);
+    assertThat(result.traceHash()).isEqualTo(0xbf52cc10e4cef7e7L);
   }
 
   @Test

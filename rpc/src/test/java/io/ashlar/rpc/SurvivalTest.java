@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Servers that vanish, come, or answer slowly, in virtual time. */
+/** Servers that vanish, come, or respond slowly, in virtual time. */
 class SurvivalTest {
   private static final int PORT = 7000;
 
@@ -156,7 +156,7 @@ class SurvivalTest {
 
   /** A machine without power resets no connection: only the keep-alive notices its end. */
   @Test
-  void callsSucceedWithFewFurtherAttemptsWhileOneOfThreeServersIsGone() {
+  void callsSucceedWithFewRetriesWhileOneOfThreeServersIsGone() {
     startThree(options -> options.keepAlive(Duration.ofMillis(300)));
     simulation
         .executor()
@@ -236,7 +236,7 @@ class SurvivalTest {
   }
 
   @Test
-  void hedgedCallsAreAlsoRepeated() {
+  void hedgedCallsAreAlsoRetried() {
     startThree(options -> options.hedge(hedge -> hedge.after(Duration.ofSeconds(1))));
     delayMillis.putAll(Map.of("a", 50, "b", 50, "c", 50));
     simulation
@@ -250,7 +250,7 @@ class SurvivalTest {
   }
 
   @Test
-  void callsThatMayHaveBeenExecutedAreNotRepeated() {
+  void callsThatMayHaveBeenExecutedAreNotRetried() {
     startThree(options -> options);
     delayMillis.putAll(Map.of("a", 500, "b", 500, "c", 500));
     Store store = client.service(Store.class);
@@ -296,7 +296,7 @@ class SurvivalTest {
 
   /** So the first call after a quiet time need not spend its deadline on a check. */
   @Test
-  void deadConnectionIsReplacedWhileNobodyCalls() {
+  void deadConnectionIsReplacedWhileNoCallIsMade() {
     startServer("a");
     startClient(options -> options.keepAlive(Duration.ofSeconds(1)));
     simulation.runFor(Duration.ofSeconds(1));
@@ -358,7 +358,7 @@ class SurvivalTest {
   }
 
   /** Returns the beginning of a connection, with the only method. */
-  private static ByteOutput greeting(String method) {
+  private static ByteOutput handshake(String method) {
     ByteOutput frames = new ByteOutput(100);
     byte[] preface = Preface.of(1 << 22, 10).encode();
     frames.writeBytes(preface, 0, preface.length);
@@ -402,7 +402,7 @@ class SurvivalTest {
               @Override
               public void onOpen() {
                 connection.pauseReading();
-                send(greeting(Archive.class.getName() + "/page"));
+                send(handshake(Archive.class.getName() + "/page"));
                 for (int i = 1; i <= 5; i++) {
                   ByteOutput request = request(i);
                   connection.executor().schedule(() -> send(request), i, TimeUnit.SECONDS);
@@ -422,7 +422,10 @@ class SurvivalTest {
     assertThat(archive.get().engine().connections()).isEmpty();
   }
 
-  /** It accepts connections, greets, and ends them: only responses to calls are a success. */
+  /**
+   * It accepts connections, sends its preface, and ends them: only responses to calls are a
+   * success.
+   */
   @Test
   void brokenServerDoesNotGetANewConnectionEveryFewMilliseconds() {
     simulation.addNode(

@@ -3,10 +3,10 @@ package io.ashlar.rpc;
 import io.ashlar.conventions.TestedTraps;
 import org.junit.jupiter.api.Test;
 
-/** Each trap of the documentation has a test. */
+/** Each pitfall of the documentation has a test. */
 class TrapsTest {
   @Test
-  void eachTrapHasATest() {
+  void eachPitfallHasATest() {
     TestedTraps.assertTested("docs/traps.md", "src/test/java");
   }
 }

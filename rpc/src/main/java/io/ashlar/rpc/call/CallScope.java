@@ -47,6 +47,9 @@ public abstract class CallScope implements IncomingCall {
         : own;
   }
 
+  /** Returns false if the handler runs in a thread of the transport. */
+  public abstract boolean mayBlock();
+
   /** Adds a call that the handler makes, to end it with this one. */
   public abstract void addChild(Child child);
 

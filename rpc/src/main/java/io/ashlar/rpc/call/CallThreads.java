@@ -1,45 +1,63 @@
 package io.ashlar.rpc.call;
 
-import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /**
- * The default threads for handlers and callbacks, which may block: a virtual thread for each task
- * on JDK 21 and later, and otherwise a pool that grows on demand.
+ * The default threads for handlers and callbacks, which may block: virtual threads on JDK 21 and
+ * later, and otherwise a pool that grows on demand.
  *
- * <p>No task waits for another one. While tasks are queued, one thread of the pool is always on its
- * way to them, and before that thread runs a task, it calls the next one. So short tasks share a
- * few threads, and each task that blocks gets its own. The server's limits on calls bound their
- * number.
+ * <p><b>Batches.</b> Waking a thread costs more than a short handler. So a connection {@linkplain
+ * #add adds} all calls that it has read and {@linkplain #dispatch dispatches} them once, and a
+ * thread runs one task after the other until the queue is empty.
  *
- * <p>A task sees nothing of other tasks: threads inherit no thread-locals, and each task begins
- * without an interrupt and with the context class loader of the thread that created the pool.
+ * <p><b>No task waits for another one.</b> While tasks are queued, one thread is always on its way
+ * to them: a thread summons the next one before it runs a task. So short tasks share a few threads,
+ * and each task that blocks gets its own. The server's limits on calls bound their number.
+ *
+ * <p><b>Isolation.</b> Threads inherit no thread-locals. Each task begins without an interrupt,
+ * with an empty MDC, and with the context class loader of the thread that created the pool.
  *
  * <p>Thread-safe.
  */
 public final class CallThreads implements Executor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CallThreads.class);
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** Virtual threads are not preempted, so one that always finds work must yield its carrier. */
+  private static final int TASKS_PER_YIELD = 256;
+
+  /** An idle platform thread. */
+  private static final class Sleeper {
+    final Thread thread = Thread.currentThread();
+    volatile boolean summoned;
+  }
 
   private final String name;
   private final @Nullable ClassLoader application = Thread.currentThread().getContextClassLoader();
   private final @Nullable ThreadFactory virtualThreads;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-  // Guarded by the lock.
-  private final Deque<Runnable> tasks = new ArrayDeque<>();
+  /** Set by the thread that summons another one, and cleared by that one before it polls. */
+  private final AtomicBoolean isThreadComing = new AtomicBoolean();
 
-  /** The latest first, so that threads that are not needed time out. */
-  private final Deque<Condition> idle = new ArrayDeque<>();
+  /** Platform threads, the latest first, so that those that are not needed time out. */
+  private final Deque<Sleeper> idle = new ConcurrentLinkedDeque<>();
 
-  private boolean isThreadComing;
-  private int started;
+  private final AtomicInteger started = new AtomicInteger();
   private volatile boolean closed;
 
   CallThreads(String name, @Nullable ThreadFactory virtualThreads) {
@@ -66,96 +84,99 @@ public final class CallThreads implements Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable task) {
+    add(task);
+    if (!dispatch() && tasks.remove(task)) {
+      throw new RejectedExecutionException("the JVM cannot start another thread");
+    }
+  }
+
+  /** Queues a task, which may not run before the next {@link #dispatch}. */
+  void add(Runnable task) {
     if (closed) {
       throw new RejectedExecutionException(name + " is closed");
     }
-    if (virtualThreads != null) {
-      Thread thread = virtualThreads.newThread(task);
-      thread.setContextClassLoader(application);
-      thread.start();
-      return;
+    tasks.add(task);
+  }
+
+  /**
+   * Ensures that a thread is on its way to the queued tasks. Returns false if none can be started;
+   * the tasks then wait for the running threads or the next dispatch.
+   */
+  boolean dispatch() {
+    if (isThreadComing.get() || tasks.isEmpty() || !isThreadComing.compareAndSet(false, true)) {
+      return true;
     }
-    lock.lock();
+    Sleeper sleeper = idle.poll();
+    if (sleeper != null) {
+      sleeper.summoned = true;
+      LockSupport.unpark(sleeper.thread);
+      return true;
+    }
     try {
-      if (!callThread()) {
-        throw new RejectedExecutionException("the JVM cannot start another thread");
-      }
-      tasks.add(task);
-    } finally {
-      lock.unlock();
+      newThread().start();
+      return true;
+    } catch (OutOfMemoryError noThread) {
+      isThreadComing.set(false);
+      return false;
     }
   }
 
-  /** Ensures that a thread is on its way. Returns false if none can be started. */
-  private boolean callThread() {
-    if (!isThreadComing && !idle.isEmpty()) {
-      idle.pop().signal();
-    } else if (!isThreadComing) {
-      Thread thread = new Thread(null, this::work, name + "-" + ++started, 0, false);
-      thread.setDaemon(true);
-      try {
-        thread.start();
-      } catch (OutOfMemoryError noThread) {
-        return false;
-      }
+  private Thread newThread() {
+    if (virtualThreads != null) {
+      return virtualThreads.newThread(this::runTasks);
     }
-    isThreadComing = true;
-    return true;
+    Thread thread = new Thread(null, this::work, name + "-" + started.incrementAndGet(), 0, false);
+    thread.setDaemon(true);
+    return thread;
   }
 
   private void work() {
+    do {
+      runTasks();
+    } while (awaitSummons());
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // see TASKS_PER_YIELD
+  private void runTasks() {
     Thread thread = Thread.currentThread();
-    Condition called = lock.newCondition();
-    for (Runnable task = take(called, true); task != null; task = take(called, false)) {
-      boolean unused = Thread.interrupted();
+    isThreadComing.set(false);
+    int count = 0;
+    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+      boolean unused = dispatch();
+      boolean unusedToo = Thread.interrupted();
       thread.setContextClassLoader(application);
-      task.run();
-    }
-  }
-
-  /** Returns the next task, or null if the thread should end. */
-  private @Nullable Runnable take(Condition called, boolean isNew) {
-    lock.lock();
-    try {
-      isThreadComing &= !isNew;
-      while (tasks.isEmpty()) {
-        if (closed || !awaitCall(called)) {
-          return null;
-        }
-        isThreadComing = false;
-      }
-      Runnable task = tasks.remove();
-      if (!tasks.isEmpty()) {
-        boolean unused = callThread(); // Without one, the tasks wait for this thread.
-      }
-      return task;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Returns whether the thread was called, as opposed to being idle for too long. */
-  private boolean awaitCall(Condition called) {
-    idle.push(called);
-    for (long left = IDLE_NANOS; left > 0 && !closed && idle.contains(called); ) {
       try {
-        left = called.awaitNanos(left);
-      } catch (InterruptedException e) {
-        // An earlier task has left it behind.
+        task.run();
+      } catch (Throwable e) {
+        LOG.error("a task of {} failed", name, e);
+      }
+      MDC.clear();
+      if (virtualThreads != null && ++count % TASKS_PER_YIELD == 0) {
+        Thread.yield();
       }
     }
-    return !idle.remove(called);
+  }
+
+  /** Returns whether the thread was summoned, as opposed to being idle for too long. */
+  private boolean awaitSummons() {
+    Sleeper sleeper = new Sleeper();
+    idle.push(sleeper);
+    long end = System.nanoTime() + IDLE_NANOS;
+    while (!sleeper.summoned) {
+      long left = end - System.nanoTime();
+      if (closed || left <= 0) {
+        return !idle.remove(sleeper);
+      }
+      boolean unused = Thread.interrupted(); // An earlier task may have left it behind.
+      LockSupport.parkNanos(this, left);
+    }
+    return true;
   }
 
   /** Rejects further tasks. The threads end when the accepted ones have run. */
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      idle.forEach(Condition::signal);
-    } finally {
-      lock.unlock();
-    }
+    closed = true;
+    idle.forEach(sleeper -> LockSupport.unpark(sleeper.thread));
   }
 }

@@ -15,6 +15,7 @@ import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.wire.StatusCodes;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,11 +50,11 @@ public record Failure(
   public static final Failure NO_RESPONSE =
       new Failure(StatusCode.DEADLINE_EXCEEDED, "no response in time", true, null, null, null);
 
-  /** The deadline has passed before the connection had room for the request. */
+  /** The deadline has passed before the connection had capacity for the request. */
   public static final Failure NEVER_SENT =
       rejected(
           StatusCode.DEADLINE_EXCEEDED,
-          "never sent, because the connection had no room for the call in time");
+          "never sent, because the connection had no capacity for the call in time");
 
   /** The deadline has passed while a connection that had been silent was checked. */
   public static final Failure UNCHECKED =
@@ -72,6 +73,16 @@ public record Failure(
   /** The thread of a blocking call was interrupted. */
   public static final Failure INTERRUPTED =
       new Failure(StatusCode.CANCELLED, "interrupted", true, null, null, null);
+
+  /** Returns the end of a stream on which nothing has moved for its idle time-out. */
+  public static Failure idle(long nanos) {
+    return of(
+        StatusCode.DEADLINE_EXCEEDED,
+        "no message was sent or consumed for "
+            + Duration.ofNanos(nanos)
+            + "; see streamIdleTimeout of the client",
+        null);
+  }
 
   /** The handler has not run. */
   public static Failure rejected(StatusCode code, String message) {
@@ -96,10 +107,10 @@ public record Failure(
         return exception.attempts() > 0 ? nested(exception, method) : ofHandler(exception, cause);
       }
       if (cause instanceof CallAbandonedException || cause instanceof InterruptedException) {
-        return failed(StatusCode.CANCELLED, method + " was interrupted", thrown);
+        return of(StatusCode.CANCELLED, method + " was interrupted", thrown);
       }
       if (cause instanceof DeadlineExceededException) {
-        return failed(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
+        return of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
       }
       if (cause instanceof ResilienceException) {
         break;
@@ -108,19 +119,20 @@ public record Failure(
     }
     FailureKind kind = FailureKind.of(thrown);
     if (kind.outcome() == Outcome.TIMEOUT) {
-      return failed(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
+      return of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
     }
     // Other exceptions of Ashlar have the same kind if the request itself was wrong.
     boolean isLackOfCapacity = cause == null || cause instanceof CallRejectedException;
     if (kind.equals(FailureKind.REJECTED) && isLackOfCapacity) {
-      return failed(StatusCode.RESOURCE_EXHAUSTED, method + " rejected the call", thrown);
+      return of(StatusCode.RESOURCE_EXHAUSTED, method + " rejected the call", thrown);
     }
     return kind.equals(FailureKind.UNAVAILABLE)
-        ? failed(StatusCode.UNAVAILABLE, method + " is unavailable; try again later", thrown)
-        : failed(StatusCode.UNKNOWN, method + " failed; the server's log has the cause", thrown);
+        ? of(StatusCode.UNAVAILABLE, method + " is unavailable; try again later", thrown)
+        : of(StatusCode.UNKNOWN, method + " failed; the server's log has the cause", thrown);
   }
 
-  private static Failure failed(StatusCode code, String message, Throwable cause) {
+  /** The handler may have run. */
+  public static Failure of(StatusCode code, String message, @Nullable Throwable cause) {
     return new Failure(code, message, true, null, null, cause);
   }
 
@@ -160,7 +172,7 @@ public record Failure(
 
   /**
    * The handler has called another service, which failed. Its own caller must not take the failure
-   * for one of this service, and must not repeat what was repeated here already.
+   * for one of this service, and must not retry what was retried here already.
    */
   private static Failure nested(RpcException exception, String method) {
     StatusCode code =
@@ -168,14 +180,17 @@ public record Failure(
           case CANCELLED, DEADLINE_EXCEEDED -> exception.code();
           default -> StatusCode.INTERNAL;
         };
-    return failed(code, method + " failed, because a call that it made failed", exception);
+    return of(code, method + " failed, because a call that it made failed", exception);
   }
 
   /** Returns what the caller learns instead if the request was never sent. */
   public Failure neverSent() {
-    return code == StatusCode.DEADLINE_EXCEEDED
-        ? NEVER_SENT
-        : new Failure(code, message, false, detailType, detail, cause);
+    return code == StatusCode.DEADLINE_EXCEEDED ? NEVER_SENT : notExecuted();
+  }
+
+  /** Returns the same failure for a call that has not reached its handler. */
+  public Failure notExecuted() {
+    return new Failure(code, message, false, detailType, detail, cause);
   }
 
   public boolean isUnexpected() {

@@ -19,6 +19,7 @@ public final class MethodFormats {
   private final int codec;
   private final Format<@Nullable Object[]> parameters;
   private final @Nullable Format<Object> result;
+  private final @Nullable Format<Object> streamed;
   private final byte[] parametersDescription;
   private final byte @Nullable [] resultDescription;
   private final List<DeclaredException> exceptions;
@@ -27,6 +28,8 @@ public final class MethodFormats {
     this.codec = codec.id();
     parameters = codec.parameters(signature.parameters());
     result = signature.hasResult() ? codec.format(signature.result()) : null;
+    StreamType stream = signature.parameterStream();
+    streamed = stream == null ? null : codec.format(stream.element());
     parametersDescription = parameters.description();
     resultDescription = result == null ? null : result.description();
     exceptions = DeclaredException.of(signature.method(), codec);
@@ -55,9 +58,14 @@ public final class MethodFormats {
     return parameters;
   }
 
-  /** Returns the format of the result, or null if there is none. */
+  /** Returns the format of the result or of its messages, or null if there is none. */
   public @Nullable Format<Object> result() {
     return result;
+  }
+
+  /** Returns the format of the messages of a parameter that is a stream, or null. */
+  public @Nullable Format<Object> streamed() {
+    return streamed;
   }
 
   public byte[] parametersDescription() {

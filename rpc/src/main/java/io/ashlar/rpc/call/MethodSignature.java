@@ -1,10 +1,12 @@
 package io.ashlar.rpc.call;
 
 import io.ashlar.network.codec.NamedType;
+import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.Idempotent;
 import io.ashlar.rpc.RpcName;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -23,11 +25,25 @@ import org.jspecify.annotations.Nullable;
  * @param name the names of the service and the method with a slash between them
  * @param method the Java method
  * @param isAsync whether the caller gets a stage instead of waiting
- * @param parameters the parameters
- * @param result the type of the result, without the stage around it
+ * @param parameters the parameters, without a stream
+ * @param result the type of the result, without the stage or the stream around it
+ * @param parameterStream the stream from the client, or null
+ * @param resultStream the stream from the server, or null
  */
 public record MethodSignature(
-    String name, Method method, boolean isAsync, List<NamedType> parameters, Type result) {
+    String name,
+    Method method,
+    boolean isAsync,
+    List<NamedType> parameters,
+    Type result,
+    @Nullable StreamType parameterStream,
+    @Nullable StreamType resultStream) {
+  /** The bit of a {@link #shape} for a stream from the server. */
+  public static final int RESULT_STREAM = 1;
+
+  /** The bit of a {@link #shape} for a stream from the client. */
+  public static final int PARAMETER_STREAM = 2;
+
   /**
    * Returns the remote methods of an interface. Default and static methods are not among them: they
    * run where they are called.
@@ -83,31 +99,74 @@ public record MethodSignature(
 
   private static MethodSignature of(String service, Method method, TypeArguments types) {
     String name = service + "/" + nameOf(method.getAnnotation(RpcName.class), method.getName());
-    List<NamedType> parameters =
-        Arrays.stream(method.getParameters())
-            .map(each ->
-                new NamedType(
-                    each.isNamePresent() ? each.getName() : null,
-                    types.resolve(each.getParameterizedType()),
-                    each))
-            .toList();
+    List<NamedType> parameters = new ArrayList<>();
+    StreamType in = null;
+    for (Parameter each : method.getParameters()) {
+      Type type = types.resolve(each.getParameterizedType());
+      StreamType stream = StreamType.of(name, each.getType(), type, parameters.size());
+      if (stream == null) {
+        parameters.add(new NamedType(nameOf(each), type, each));
+      } else if (in == null) {
+        in = stream;
+      } else {
+        throw new IllegalArgumentException(
+            name + " cannot be remote: only one parameter can be a stream");
+      }
+    }
     Class<?> returned = method.getReturnType();
     Type result = types.resolve(method.getGenericReturnType());
-    if (returned == CompletionStage.class || returned == CompletableFuture.class) {
-      Type value =
+    StreamType out = StreamType.of(name, returned, result, -1);
+    boolean isAsync = returned == CompletionStage.class || returned == CompletableFuture.class;
+    if (isAsync) {
+      result =
           result instanceof ParameterizedType stage
               ? stage.getActualTypeArguments()[0]
               : void.class;
-      return new MethodSignature(name, method, true, parameters, value);
     }
-    return new MethodSignature(name, method, false, parameters, result);
+    return new MethodSignature(
+        name,
+        method,
+        isAsync,
+        List.copyOf(parameters),
+        out == null ? result : out.element(),
+        in,
+        out);
+  }
+
+  private static @Nullable String nameOf(Parameter parameter) {
+    RpcName annotation = parameter.getAnnotation(RpcName.class);
+    return annotation != null || parameter.isNamePresent()
+        ? nameOf(annotation, parameter.getName())
+        : null;
+  }
+
+  /** Returns a bit for each stream, and 0 for a unary method. */
+  public int shape() {
+    return (resultStream == null ? 0 : RESULT_STREAM)
+        | (parameterStream == null ? 0 : PARAMETER_STREAM);
+  }
+
+  /** Describes a {@link #shape} in a message. */
+  public static String describe(int shape) {
+    return switch (shape) {
+      case 0 -> "no stream";
+      case RESULT_STREAM -> "a stream as its result";
+      case PARAMETER_STREAM -> "a stream as a parameter";
+      default -> "streams in both directions";
+    };
+  }
+
+  /** Returns the {@link Allow} of a method, or else that of its interface, or null. */
+  public static @Nullable Allow allowOf(Method method) {
+    Allow own = method.getAnnotation(Allow.class);
+    return own != null ? own : method.getDeclaringClass().getAnnotation(Allow.class);
   }
 
   public boolean isIdempotent() {
     return method.isAnnotationPresent(Idempotent.class);
   }
 
-  boolean hasResult() {
+  public boolean hasResult() {
     return result != void.class && result != Void.class;
   }
 }

@@ -4,8 +4,9 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
-import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlocker {
   private final Thread caller = Thread.currentThread();
-  private byte @Nullable [] result;
+  private @Nullable ByteInput result;
   private @Nullable Failure failure;
 
   /** Set after the result or the failure. */
@@ -30,13 +31,12 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
       Metadata metadata,
       long startNanos,
       long deadlineNanos) {
-    super(router, method, message, metadata, startNanos, deadlineNanos);
+    super(router, method, message, metadata, startNanos, deadlineNanos, CallScope.current());
   }
 
   @Override
   void succeed(ByteInput bytes) {
-    int start = bytes.position();
-    result = Arrays.copyOfRange(bytes.array(), start, start + bytes.remaining());
+    result = bytes;
     wake();
   }
 
@@ -69,15 +69,18 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
         abandon(Failure.INTERRUPTED);
       }
     }
-    byte[] bytes = result;
-    Failure reason = failure;
-    if (bytes != null) {
-      return readResult(new ByteInput(bytes, 0, bytes.length));
+    Object value;
+    try {
+      if (result == null) {
+        throw thrown(Objects.requireNonNull(failure), true);
+      }
+      value = readResult(result);
+    } catch (Throwable e) {
+      notifyInterceptors(e);
+      throw e;
     }
-    if (reason == null) {
-      throw new IllegalStateException("the call has ended without a result and without a failure");
-    }
-    throw thrown(reason, true);
+    notifyInterceptors(null);
+    return value;
   }
 
   /**

@@ -6,13 +6,14 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
-import io.ashlar.rpc.OutgoingCall;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.stream.Duplex;
 import io.ashlar.rpc.wire.StatusCodes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Until it is sent, an attempt may move from one connection to another. It is in at most one
  * place at a time, whose thread owns the fields that are not final: the thread that looks for a
- * connection, the room of those that wait for one, or the connection.
+ * connection, the queue of those that wait for one, or the connection.
  */
 abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child {
   private static final VarHandle ENDED;
@@ -67,7 +68,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   private final RemoteMethod method;
   private final byte[] message;
   private final int length;
-  private final Metadata metadata;
+  private Metadata metadata;
   private final long startNanos;
   private final long deadlineNanos;
   private final int attempt;
@@ -77,6 +78,9 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** The handler that makes the call and with which it ends, or null. */
   private final @Nullable CallScope parent;
+
+  /** This attempt as its interceptors have seen it, or null. */
+  private @Nullable InterceptedCall intercepted;
 
   private volatile boolean ended;
 
@@ -107,7 +111,8 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
       ByteOutput message,
       Metadata metadata,
       long startNanos,
-      long deadlineNanos) {
+      long deadlineNanos,
+      @Nullable CallScope parent) {
     this.router = router;
     this.method = method;
     this.message = message.array();
@@ -117,11 +122,11 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     this.deadlineNanos = deadlineNanos;
     this.attempt = 1;
     this.tried = null;
-    this.parent = CallScope.current();
+    this.parent = parent;
   }
 
   /** Creates another attempt of a call, with the same deadline. */
-  ClientCall(ClientCall first, OutgoingCall intercepted, TriedEndpoints tried, long startNanos) {
+  ClientCall(ClientCall first, InterceptedCall intercepted, TriedEndpoints tried, long startNanos) {
     this.router = first.router;
     this.method = first.method;
     this.message = first.message;
@@ -132,9 +137,41 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     this.attempt = intercepted.attempt();
     this.tried = tried;
     this.parent = first.parent;
+    this.intercepted = intercepted;
   }
 
-  /** Receives the result, in the connection's thread; the bytes are valid during this call. */
+  /** Runs the interceptors for a first attempt, in the caller's thread. */
+  final void intercept(ClientInterceptor[] interceptors) {
+    if (interceptors.length > 0) {
+      InterceptedCall seen = new InterceptedCall(this, attempt, metadata, null);
+      seen.pass(interceptors);
+      metadata = seen.metadata();
+      intercepted = seen;
+    }
+  }
+
+  final @Nullable InterceptedCall intercepted() {
+    return intercepted;
+  }
+
+  /** Tells the interceptors how this attempt has ended. */
+  final void notifyInterceptors(@Nullable Throwable failure) {
+    if (intercepted != null) {
+      intercepted.end(failure, responseMetadata);
+    }
+  }
+
+  /** Returns whether {@link #succeed} is finished with the bytes when it returns. */
+  boolean readsInPlace() {
+    return false;
+  }
+
+  /** Returns the streams of the call, or null if it is unary. */
+  @Nullable Duplex duplex() {
+    return null;
+  }
+
+  /** Receives the result, in the connection's thread and within a read batch. */
   abstract void succeed(ByteInput result);
 
   /** Receives the failure, in any thread. */
@@ -182,8 +219,20 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** Returns the exception that the caller gets for a failure of this attempt. */
   final RpcException exception(Failure failure, boolean stackTrace) {
+    return exception(failure, stackTrace, -1);
+  }
+
+  final RpcException exception(Failure failure, boolean stackTrace, long messages) {
     long elapsed = router.now() - (tried == null ? startNanos : tried.startNanos());
-    Attempt last = new Attempt(method.name(), method.isIdempotent(), server(), attempt, elapsed);
+    Attempt last =
+        new Attempt(
+            method.name(),
+            method.isIdempotent(),
+            method.signature().parameterStream() != null,
+            server(),
+            attempt,
+            elapsed,
+            messages);
     return new RpcException(failure, last, stackTrace);
   }
 
@@ -198,7 +247,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
       return Objects.requireNonNull(decoder).read(bytes);
     } catch (Throwable e) { // also an error thrown by the code of a type
       String reason = "the result cannot be decoded: " + e.getMessage();
-      throw exception(new Failure(StatusCode.INTERNAL, reason, true, null, null, e), false);
+      throw exception(Failure.of(StatusCode.INTERNAL, reason, e), false);
     }
   }
 
@@ -228,7 +277,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     moves++;
   }
 
-  /** Called when a connection has no room for the call. */
+  /** Called when a connection has no capacity for the call. */
   final void hold() {
     held = true;
   }

@@ -4,11 +4,15 @@ import io.ashlar.network.Connection;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Decoder;
+import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.stream.Duplex;
+import io.ashlar.rpc.stream.Windows;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.FramedConnection;
+import io.ashlar.rpc.wire.LongMessage;
 import io.ashlar.rpc.wire.MetadataFormat;
 import io.ashlar.rpc.wire.Preface;
 import io.ashlar.rpc.wire.ProtocolException;
@@ -35,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>A connection after a quiet night.</b> Firewalls and suspended machines forget connections
  * silently. So idle connections are pinged. One from which nothing has come for a while all the
  * same is not trusted with a call: it gets a ping first, and the call waits for the response.
- * Without a response within a second, the connection is given up and the call goes elsewhere.
+ * Without a response within a second, the connection is reset and the call goes elsewhere.
  *
  * <p>All fields are confined to the connection's thread.
  */
@@ -58,9 +62,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   private final ClientSettings settings;
   private final StreamTable<ClientCall> streams = new StreamTable<>();
 
-  /** The beginnings of long responses. */
-  private final StreamTable<ByteOutput> partials = new StreamTable<>();
-
+  private final Windows windows = new Windows();
   private final DeadlineWheel wheel;
   private final ArrayDeque<ClientCall> waiting = new ArrayDeque<>();
 
@@ -81,7 +83,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   private boolean useful;
   private long lastReadNanos;
 
-  /** When a ping was sent that is not answered, or 0. */
+  /** When a ping was sent that has no response, or 0. */
   private long pingNanos;
 
   /** Whether calls wait for the response to the ping. */
@@ -138,7 +140,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   }
 
   @Override
-  protected void greet() {}
+  protected void replyToPreface() {}
 
   @Override
   protected int lastReceivedStream() {
@@ -149,6 +151,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   protected void onPreface() {
     lastReadNanos = now;
     scheduleHeartbeat();
+    dispatcher.add(this);
     link.onReady(this);
   }
 
@@ -162,7 +165,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
             .schedule(this::beat, settings.keepAliveNanos() / 2, TimeUnit.NANOSECONDS);
   }
 
-  /** Resets a connection that no longer answers, and asks for the replacement of an old one. */
+  /** Resets a connection that no longer responds, and asks for the replacement of an old one. */
   private void beat() {
     if (hasEnded() || !connection.isOpen()) {
       return;
@@ -194,7 +197,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   void drain() {
     runInThread(() -> {
       draining = true;
-      turn();
+      iterate();
     });
   }
 
@@ -252,7 +255,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private void endCheck(long sent) {
     if (checking && pingNanos == sent && !hasEnded()) {
-      LOG.info("gives up the connection with {}, which was idle", connection.remoteAddress());
+      LOG.info("resets the connection with {}, which was idle", connection.remoteAddress());
       reset("no response to a ping after a quiet time");
     }
   }
@@ -287,6 +290,14 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       call.onFailure(Failure.rejected(StatusCode.OUT_OF_RANGE, reason), now);
       return;
     }
+    Duplex duplex = call.duplex();
+    if (duplex != null && Objects.requireNonNull(server).streamWindow() == 0) {
+      wheel.remove(call);
+      call.onFailure(
+          Failure.rejected(StatusCode.UNIMPLEMENTED, "the release of the server has no streams"),
+          now);
+      return;
+    }
     if (isPostponed(call, call.length())) {
       call.hold();
       return;
@@ -297,7 +308,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     int flags = 0;
     ByteOutput out = beginFrame();
     out.writeVarint(method.number());
-    out.writeVarint(Math.max(left / 1_000, 1));
+    out.writeVarint(Math.max((duplex == null ? left : method.idleNanos()) / 1_000, 1));
     if (!call.metadata().asMap().isEmpty()) {
       flags = FrameLayout.METADATA;
       metadataFormat.write(call.metadata(), out);
@@ -305,9 +316,32 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     call.stream = stream;
     streams.put(stream, call);
     endFrame(FrameLayout.REQUEST, flags, method.codecId(), stream, call.message(), call.length());
+    if (duplex != null) {
+      open(call, duplex);
+    }
     if (stream == Integer.MAX_VALUE) {
       draining = true; // the numbers are used up
       link.retire(this, true);
+    }
+  }
+
+  private void open(ClientCall call, Duplex duplex) {
+    wheel.remove(call);
+    call.closeLease(Outcome.NONE); // The duration of a stream is no latency of its server.
+    long idleNanos = call.method().idleNanos();
+    duplex.open(
+        new Duplex.Route(this, call.stream, windows),
+        Objects.requireNonNull(peer).streamWindow(),
+        idleNanos,
+        () -> call.abandon(Failure.idle(idleNanos)));
+  }
+
+  /** Releases what the connection holds for a call that has left the table of streams. */
+  private void release(ClientCall call) {
+    wheel.remove(call);
+    Duplex duplex = call.duplex();
+    if (duplex != null) {
+      duplex.close();
     }
   }
 
@@ -323,6 +357,12 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       out.writeVarint(number);
       out.writeText(method.name());
       out.writeArray(method.formats().parametersDescription());
+      int shape = method.signature().shape();
+      if (shape != 0) {
+        Format<Object> streamed = method.formats().streamed();
+        out.writeByte(shape);
+        out.writeArray(streamed == null ? null : streamed.description());
+      }
       endFrame(FrameLayout.METHOD, 0, method.codecId(), 0);
     }
   }
@@ -345,6 +385,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     lastReadNanos = now;
     if (type == FrameLayout.RESPONSE || type == FrameLayout.FAILURE || type == FrameLayout.DATA) {
       onResult(type, flags, stream, body);
+    } else if (type == FrameLayout.MESSAGES || type == FrameLayout.CREDIT) {
+      onStreamFrame(type, stream, body);
     } else if (type == FrameLayout.RESULT_TYPE) {
       onResultType(body);
     } else if (type == FrameLayout.PONG) {
@@ -356,42 +398,75 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
   }
 
-  private void onResult(int type, int flags, int stream, ByteInput body) throws ProtocolException {
+  @Override
+  protected void afterRead() {
+    dispatcher.flushCallbacks();
+  }
+
+  /** Returns the call that a frame belongs to, or null if it was cancelled meanwhile. */
+  private @Nullable ClientCall callOf(int stream) throws ProtocolException {
     ClientCall call = streams.get(stream);
-    if (call == null) {
-      if (stream <= 0 || stream > lastStream) {
-        throw new ProtocolException("a response to call " + stream + " of " + lastStream);
-      }
-      return; // the caller has given up meanwhile
+    if (call == null && (stream <= 0 || stream > lastStream)) {
+      throw new ProtocolException("a response to call " + stream + " of " + lastStream);
     }
-    useful = true;
+    useful |= call != null;
+    return call;
+  }
+
+  private Decoder<Object> resultsOf(ClientCall call) {
+    return Objects.requireNonNull(announced.get(call.method().number())).results;
+  }
+
+  private void onStreamFrame(int type, int stream, ByteInput body) throws ProtocolException {
+    ClientCall call = callOf(stream);
+    if (call == null) {
+      return;
+    }
+    Duplex duplex = call.duplex();
+    if (duplex == null) {
+      throw new ProtocolException("type=" + type + ", not allowed for a unary call");
+    } else if (type == FrameLayout.MESSAGES) {
+      duplex.onMessages(keep(body), resultsOf(call));
+    } else {
+      duplex.onCredit(body);
+    }
+  }
+
+  private void onResult(int type, int flags, int stream, ByteInput body) throws ProtocolException {
+    ClientCall call = callOf(stream);
+    if (call == null) {
+      return;
+    }
     if ((flags & FrameLayout.METADATA) != 0) {
       call.responseMetadata = responseMetadataFormat.read(body);
     }
-    if ((flags & FrameLayout.MORE) != 0 || type == FrameLayout.DATA) {
-      ByteOutput partial = partials.get(stream);
+    LongMessage partial = partials.size() == 0 ? null : partials.get(stream);
+    if ((partial != null) != (type == FrameLayout.DATA)) {
+      throw new ProtocolException("the response to call " + stream + " has no beginning, or two");
+    }
+    if (partial != null) {
+      partial.append(body);
+    }
+    if ((flags & FrameLayout.MORE) != 0) {
       if (partial == null) {
-        if (type == FrameLayout.DATA) {
-          throw new ProtocolException("the response to call " + stream + " has no beginning");
-        }
-        partial = new ByteOutput(2 * body.remaining());
-        partials.put(stream, partial);
+        beginLong(stream, body);
       }
-      append(partial, body);
-      if ((flags & FrameLayout.MORE) != 0) {
-        return;
-      }
-      ByteOutput unused = partials.remove(stream);
-      body.reset(partial.array(), 0, partial.size());
+      return;
+    }
+    if (type == FrameLayout.FAILURE) {
+      Failure reason = Failure.read(body, (flags & FrameLayout.NOT_EXECUTED) == 0);
+      streams.remove(stream);
+      release(call);
+      call.onFailure(reason, now);
+      return;
     }
     streams.remove(stream);
-    wheel.remove(call);
-    if (type == FrameLayout.FAILURE) {
-      boolean maybeExecuted = (flags & FrameLayout.NOT_EXECUTED) == 0;
-      call.onFailure(Failure.read(body, maybeExecuted), now);
+    release(call);
+    if (partial == null) {
+      call.onResult(resultsOf(call), call.readsInPlace() ? body : keep(body), now);
     } else {
-      call.onResult(
-          Objects.requireNonNull(announced.get(call.method().number())).results, body, now);
+      partials.remove(stream);
+      call.onResult(resultsOf(call), partial.content(), now);
     }
   }
 
@@ -434,19 +509,19 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   public void forget(ClientCall call) {
     runInThread(() -> {
       cancel(call);
-      turn();
+      iterate();
     });
   }
 
-  /** Cancels a call at the server, if it was sent. Otherwise it is dropped when its turn comes. */
+  /** Cancels a call at the server, if it was sent. Otherwise it is dropped when it is dequeued. */
   @SuppressWarnings("ReferenceEquality") // the stream may belong to another call
   private boolean cancel(ClientCall call) {
     if (call.stream == 0 || streams.get(call.stream) != call) {
       return false;
     }
     streams.remove(call.stream);
-    ByteOutput unused = partials.remove(call.stream);
-    wheel.remove(call);
+    partials.remove(call.stream);
+    release(call);
     dropFragments(call.stream);
     beginFrame();
     endFrame(FrameLayout.CANCEL, 0, call.stream);
@@ -458,11 +533,11 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     runInThread(() -> {
       now = ticker.getAsLong();
       for (ClientCall call = streams.removeAny(); call != null; call = streams.removeAny()) {
-        wheel.remove(call);
+        release(call);
         call.onFailure(Failure.CLOSED, now);
       }
       draining = true;
-      turn();
+      iterate();
     });
   }
 
@@ -473,14 +548,17 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       if (heartbeat != null) {
         heartbeat.cancel(false);
       }
+      dispatcher.remove(this);
       link.onClosed(this, failure != null ? failure : failureOf(cause), useful);
     }
     String reason = "the connection was lost" + (goAwayReason == null ? "" : ", " + goAwayReason);
     // A client that is closed by a callback may end its connections before it ends their calls.
     Failure lost = dispatcher.isClosed() ? Failure.CLOSED : Failure.lost(true, reason, cause);
     for (ClientCall call = streams.removeAny(); call != null; call = streams.removeAny()) {
-      wheel.remove(call);
-      if (call.stream > lastExecuted) {
+      release(call);
+      if (call.stream > lastExecuted && call.duplex() != null) {
+        call.onFailure(lost.neverSent(), now); // Its source cannot be replayed.
+      } else if (call.stream > lastExecuted) {
         call.stream = 0;
         move(call);
       } else {

@@ -11,16 +11,22 @@ import io.ashlar.resilience.hedge.HedgeBuilder;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBuilder;
+import io.ashlar.rpc.ClientInterceptor;
+import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.call.CallThreads;
+import io.ashlar.rpc.call.CallerContext;
 import io.ashlar.rpc.call.MetadataScope;
 import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.rpc.call.StreamType;
+import io.ashlar.rpc.stream.FailedPublisher;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +35,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the invocations of a client's proxies into calls. Thread-safe. */
 public final class ClientEngine {
+  /** A connection uses one thread, and a client rarely has many busy connections. */
+  private static final int MAX_IO_THREADS = 4;
+
   private final ClientSettings settings;
   private final Transport transport;
 
@@ -42,7 +52,8 @@ public final class ClientEngine {
   private final @Nullable Executor callbacks;
 
   private final Dispatcher dispatcher;
-  private final FurtherAttempts attempts;
+  private final Attempts attempts;
+  private final ClientInterceptor[] interceptors;
   private final Map<Class<?>, Object> proxies = new ConcurrentHashMap<>();
 
   /** Guarded by itself. The index of a method is its number on every connection. */
@@ -55,7 +66,9 @@ public final class ClientEngine {
   public ClientEngine(ClientSettings settings) {
     this.settings = settings;
     String name = "rpc-" + settings.name();
-    TcpTransportBuilder own = TcpTransport.builder().name(name);
+    this.interceptors = settings.interceptors().toArray(ClientInterceptor[]::new);
+    int threads = Math.min(MAX_IO_THREADS, (Runtime.getRuntime().availableProcessors() + 1) / 2);
+    TcpTransportBuilder own = TcpTransport.builder().name(name).threads(threads);
     Optional.ofNullable(settings.tls()).ifPresent(own::tls);
     this.transport = Objects.requireNonNullElseGet(settings.transport(), own::build);
     this.callbacks =
@@ -65,8 +78,8 @@ public final class ClientEngine {
     try {
       Retry retry = newRetry(name);
       Hedge hedge = newHedge(name);
-      this.dispatcher = new Dispatcher(transport, settings);
-      this.attempts = new FurtherAttempts(dispatcher, retry, hedge, settings.interceptors());
+      this.dispatcher = new Dispatcher(transport, settings, callbacks);
+      this.attempts = new Attempts(dispatcher, retry, hedge, interceptors);
     } catch (Throwable e) {
       closeOwned();
       throw e;
@@ -81,7 +94,7 @@ public final class ClientEngine {
             .ticker(settings.ticker())
             .random(settings.random())
             .scheduler(transport.executor());
-    return settings.retrying().apply(defaults).retryIf(FurtherAttempts::isRepeatable).build();
+    return settings.retrying().apply(defaults).retryIf(Attempts::isRepeatable).build();
   }
 
   private @Nullable Hedge newHedge(String name) {
@@ -132,7 +145,7 @@ public final class ClientEngine {
     }
     try {
       return call(method, arguments);
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
       return CompletableFuture.failedFuture(e);
     }
   }
@@ -143,26 +156,38 @@ public final class ClientEngine {
     CallScope parent = CallScope.current();
     Metadata metadata =
         parent == null ? MetadataScope.current() : parent.inherit(MetadataScope.current());
+    if (method.idleNanos() > 0) {
+      return stream(method, arguments == null ? new Object[0] : arguments, metadata, parent);
+    }
     ByteOutput message = method.encode(arguments);
     long start = dispatcher.now();
-    Deadline outer = Deadline.current();
-    long deadline =
-        start + Math.min(method.timeoutNanos(), outer == null ? Long.MAX_VALUE : outer.leftNanos());
+    long deadline = deadlineOf(method, start);
     return method.isAsync()
         ? start(new FutureCall(dispatcher, attempts, method, message, metadata, start, deadline))
         : await(new BlockingCall(dispatcher, method, message, metadata, start, deadline));
   }
 
-  /** Makes a call and waits for its result. */
-  private @Nullable Object await(BlockingCall call) throws Throwable {
+  private static long deadlineOf(RemoteMethod method, long start) {
+    Deadline outer = Deadline.current();
+    return start
+        + Math.min(method.timeoutNanos(), outer == null ? Long.MAX_VALUE : outer.leftNanos());
+  }
+
+  private void requireBlockingThread(RemoteMethod method) {
     if (transport.isTransportThread()) {
       throw new IllegalStateException(
-          call.method().name()
+          method.name()
               + " would block a transport's thread; use a method that returns a CompletionStage");
     }
-    if (attempts.makesFirstAttempt(call.method())) {
+  }
+
+  /** Makes a call and waits for its result. */
+  private @Nullable Object await(BlockingCall call) throws Throwable {
+    requireBlockingThread(call.method());
+    if (attempts.isHedged(call.method())) {
       return attempts.await(call, null);
     }
+    call.intercept(interceptors);
     dispatcher.begin(call);
     try {
       Object result = call.await();
@@ -178,11 +203,101 @@ public final class ClientEngine {
 
   /** Starts an asynchronous call. */
   private CompletableFuture<@Nullable Object> start(FutureCall call) {
-    if (attempts.makesFirstAttempt(call.method())) {
+    if (attempts.isHedged(call.method())) {
       return attempts.run(call, null);
     }
+    call.intercept(interceptors);
     dispatcher.begin(call);
     return call.future();
+  }
+
+  /** Makes a call with streams, or returns a publisher that makes one for each subscriber. */
+  @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the caller
+  private @Nullable Object stream(
+      RemoteMethod method,
+      @Nullable Object[] arguments,
+      Metadata metadata,
+      @Nullable CallScope parent)
+      throws Throwable {
+    StreamType parameter = method.signature().parameterStream();
+    StreamType result = method.signature().resultStream();
+    List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
+    Object source = parameter == null ? null : values.remove(parameter.index());
+    boolean isPublisher = result != null && !result.isIterator();
+    StreamCall.Invocation invocation;
+    StreamCall call;
+    try {
+      if (result == null && !method.isAsync()) {
+        requireBlockingThread(method);
+      }
+      invocation =
+          new StreamCall.Invocation(
+              method,
+              method.encode(values.toArray()),
+              source,
+              metadata,
+              parent,
+              CallerContext.capture());
+      if (isPublisher) {
+        return publisherOf(invocation);
+      }
+      call = intercepted(invocation);
+    } catch (Exception e) {
+      release(source);
+      if (isPublisher) {
+        return new FailedPublisher(e);
+      }
+      throw e;
+    }
+    Object iterator = result == null ? null : call.iterator();
+    call.startSource(source);
+    dispatcher.begin(call);
+    return result != null ? iterator : method.isAsync() ? call.future() : call.await();
+  }
+
+  private Flow.Publisher<Object> publisherOf(StreamCall.Invocation invocation) {
+    return subscriber -> {
+      Objects.requireNonNull(subscriber, "subscriber");
+      invocation.context().run(() -> subscribe(invocation, subscriber));
+    };
+  }
+
+  private void subscribe(
+      StreamCall.Invocation invocation, Flow.Subscriber<? super Object> subscriber) {
+    StreamCall call;
+    try {
+      call = intercepted(invocation);
+    } catch (Exception e) {
+      release(invocation.source());
+      new FailedPublisher(e).subscribe(subscriber);
+      return;
+    }
+    call.startSource(invocation.source());
+    call.subscribe(subscriber);
+    dispatcher.begin(call);
+  }
+
+  private StreamCall intercepted(StreamCall.Invocation invocation) {
+    long start = dispatcher.now();
+    Executor executor = callbacks == null ? transport.executor() : callbacks;
+    StreamCall call =
+        new StreamCall(
+            dispatcher,
+            transport,
+            executor,
+            invocation,
+            settings.maxMessageBytes(),
+            start,
+            deadlineOf(invocation.method(), start));
+    call.intercept(interceptors);
+    return call;
+  }
+
+  /** Closes the iterator of a call that is not made. */
+  private static void release(@Nullable Object source) {
+    if (source instanceof CloseableIterator<?> iterator) {
+      iterator.close();
+    }
   }
 
   /** Returns the load balancer. */

@@ -30,6 +30,7 @@ public record ClientSettings(
     @Nullable Transport transport,
     Codec codec,
     ToLongFunction<Method> timeoutNanos,
+    ToLongFunction<Method> idleNanos,
     boolean failFast,
     @Nullable Tls tls,
     long keepAliveNanos,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * object.
  *
  * <p>Time is divided into ticks of {@value #TICK_NANOS} nanoseconds, about 8 milliseconds. A
- * deadline lies in the slot of the tick in which it has passed for certain, beside those of other
+ * deadline lies in the slot of the tick in which it has passed for certain, with those of other
  * revolutions (Varghese and Lauck, "Hashed and Hierarchical Timing Wheels", SOSP 1987, scheme 6).
  *
  * <p>Nearly all calls end before their deadline, so most ticks have nothing to do. The wheel does

@@ -11,12 +11,14 @@ import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.call.HandOff;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
@@ -39,13 +41,19 @@ final class Dispatcher implements ClientCall.Router {
   private final LongSupplier ticker;
   private final Map<String, EndpointLink> links = new ConcurrentHashMap<>();
   private final LoadBalancer balancer;
+
+  /** Also those that are draining, whose streams may last indefinitely. */
+  private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
+
+  private final @Nullable HandOff handOff;
   private volatile boolean closed;
 
   // The calls that wait for a connection are confined to the control thread.
   private final ArrayDeque<ClientCall> waiting = new ArrayDeque<>();
   private final DeadlineWheel wheel;
 
-  Dispatcher(Transport transport, ClientSettings settings) {
+  Dispatcher(Transport transport, ClientSettings settings, @Nullable Executor callbacks) {
+    this.handOff = callbacks == null ? null : new HandOff(callbacks);
     this.transport = transport;
     this.control = transport.executor();
     this.settings = settings;
@@ -73,6 +81,25 @@ final class Dispatcher implements ClientCall.Router {
     return balancer;
   }
 
+  /** Starts the callbacks of the responses that a connection has read. */
+  void flushCallbacks() {
+    if (handOff != null) {
+      handOff.flush();
+    }
+  }
+
+  /** Ensures that a connection ends with the client. */
+  void add(ClientConnection connection) {
+    connections.add(connection);
+    if (closed) {
+      connection.shutDown();
+    }
+  }
+
+  void remove(ClientConnection connection) {
+    connections.remove(connection);
+  }
+
   /** Starts an attempt. Within a handler, it ends when the handler's own call is cancelled. */
   void begin(ClientCall call) {
     CallScope parent = call.parent();
@@ -95,7 +122,7 @@ final class Dispatcher implements ClientCall.Router {
       if (connection != null) {
         connection.enqueue(call);
       } else if (tried != null && tried.allowsOnlyOthers() && tried.isBegun()) {
-        call.abandon(Failure.lost(false, "there is no other server for a further attempt", null));
+        call.abandon(Failure.lost(false, "there is no other server for a hedged attempt", null));
       } else {
         park(call);
       }
@@ -258,6 +285,7 @@ final class Dispatcher implements ClientCall.Router {
     boolean unused =
         execute(() -> {
           links.values().forEach(EndpointLink::shutDown);
+          connections.forEach(ClientConnection::shutDown);
           admitWaiting();
         });
     balancer.close();

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * The way to one endpoint: opens connections, and opens them again.
  *
  * <p>While an endpoint is listed, the link has a connection or tries to get one, with a back-off
- * that grows with each failure. Only a response to a call ends the row of failures. A server that
+ * that grows with each failure. Only a response to a call resets the failure count. A server that
  * accepts connections and fails immediately would otherwise see a new one every few milliseconds.
  *
  * <p>Apart from the current connection, the state is confined to the client's control thread.
@@ -123,7 +123,7 @@ final class EndpointLink {
     }
   }
 
-  /** A connection has been greeted by its server. */
+  /** A connection has completed its handshake. */
   void onReady(ClientConnection connection) {
     boolean unused =
         dispatcher.execute(() -> {
@@ -231,10 +231,7 @@ final class EndpointLink {
   /** The client is being closed. Called by the control thread. */
   void shutDown() {
     removed = true;
-    ClientConnection last = ready.getAndSet(null);
-    if (last != null) {
-      last.shutDown();
-    }
+    ready.set(null);
     if (candidate != null) {
       candidate.shutDown();
     }

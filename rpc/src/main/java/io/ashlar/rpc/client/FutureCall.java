@@ -5,53 +5,53 @@ import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.CallScope;
+import io.ashlar.rpc.call.CallerContext;
 import io.ashlar.rpc.call.Failure;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A call whose caller gets a future. The future is completed by the client's executor, because code
- * that depends on it may block.
+ * that depends on it may block, and in the context of the caller.
  *
  * <p>For a blocking method, the future's value is a {@link Supplier}, so that the waiting thread
  * decodes the result.
  */
 final class FutureCall extends ClientCall implements Runnable {
-  private final FurtherAttempts attempts;
-  private final Future future = new Future(this);
+  private final Attempts attempts;
+  private final CallFuture future = new CallFuture(this);
+  private final CallerContext context;
 
-  /** Null for a first attempt that is made without the guards. */
-  private final @Nullable InterceptedCall intercepted;
-
-  private byte @Nullable [] result;
+  private @Nullable ByteInput result;
   private @Nullable Failure failure;
 
   FutureCall(
       Router router,
-      FurtherAttempts attempts,
+      Attempts attempts,
       RemoteMethod method,
       ByteOutput message,
       Metadata metadata,
       long startNanos,
       long deadlineNanos) {
-    super(router, method, message, metadata, startNanos, deadlineNanos);
+    super(router, method, message, metadata, startNanos, deadlineNanos, CallScope.current());
     this.attempts = attempts;
-    this.intercepted = null;
+    this.context = CallerContext.capture();
   }
 
+  /** Creates an attempt for a retry or a hedge. */
   FutureCall(
-      FurtherAttempts attempts,
+      Attempts attempts,
       ClientCall first,
       InterceptedCall intercepted,
       TriedEndpoints tried,
       long startNanos) {
     super(first, intercepted, tried, startNanos);
-    this.intercepted = intercepted;
     this.attempts = attempts;
+    this.context = first instanceof FutureCall call ? call.context : CallerContext.NONE;
   }
 
   CompletableFuture<@Nullable Object> future() {
@@ -59,34 +59,29 @@ final class FutureCall extends ClientCall implements Runnable {
   }
 
   @Override
+  boolean readsInPlace() {
+    return method().isAsync() && method().callbacks() == null;
+  }
+
+  @Override
   void succeed(ByteInput bytes) {
-    CallScope handler = parent();
-    if (method().callbacks() == null) {
-      if (handler == null) {
-        complete(bytes);
-      } else {
-        handler.resume(() -> complete(bytes));
-      }
-    } else {
-      int start = bytes.position();
-      result = Arrays.copyOfRange(bytes.array(), start, start + bytes.remaining());
-      runElsewhere();
-    }
+    result = bytes;
+    runIn(method().handOff());
   }
 
   @Override
   void fail(Failure reason) {
     failure = reason;
-    if (method().callbacks() == null) {
-      run();
-    } else {
-      runElsewhere();
-    }
+    runIn(method().callbacks());
   }
 
-  private void runElsewhere() {
+  private void runIn(@Nullable Executor executor) {
+    if (executor == null) {
+      run();
+      return;
+    }
     try {
-      Objects.requireNonNull(method().callbacks()).execute(this);
+      executor.execute(this);
     } catch (RejectedExecutionException e) {
       run(); // late is worse than in the wrong thread
     }
@@ -96,93 +91,40 @@ final class FutureCall extends ClientCall implements Runnable {
   @Override
   public void run() {
     CallScope handler = parent();
-    if (handler == null) {
-      conclude();
-    } else {
-      handler.resume(this::conclude);
-    }
+    context.run(handler == null ? this::conclude : () -> handler.resume(this::conclude));
   }
 
   private void conclude() {
-    byte[] bytes = result;
-    Failure reason = failure;
-    if (bytes != null) {
-      complete(new ByteInput(bytes, 0, bytes.length));
-    } else if (reason != null) {
-      failOrRetry(thrown(reason, !method().isAsync()));
+    ByteInput bytes = result;
+    result = null;
+    if (bytes == null) {
+      failOrRetry(thrown(Objects.requireNonNull(failure), !method().isAsync()));
+      return;
     }
-  }
-
-  private void complete(ByteInput bytes) {
     @Nullable Object value;
     try {
-      value = method().isAsync() ? readResult(bytes) : readLater(bytes);
+      value =
+          method().isAsync()
+              ? readResult(bytes)
+              : (Supplier<@Nullable Object>) () -> readResult(bytes);
     } catch (RpcException e) {
       failOrRetry(e);
       return;
     }
-    if (intercepted == null) {
+    notifyInterceptors(null);
+    if (tried() == null) {
       attempts.onSuccess();
-    } else {
-      intercepted.end(null, responseMetadata);
     }
     future.complete(value);
   }
 
-  private Supplier<@Nullable Object> readLater(ByteInput bytes) {
-    int start = bytes.position();
-    byte[] copy = Arrays.copyOfRange(bytes.array(), start, start + bytes.remaining());
-    return () -> readResult(new ByteInput(copy, 0, copy.length));
-  }
-
   /** Retries a first attempt. Later ones report to the retry that has made them. */
   private void failOrRetry(Throwable exception) {
-    if (intercepted == null) {
+    notifyInterceptors(exception);
+    if (tried() == null) {
       attempts.retry(this, exception, future);
     } else {
-      intercepted.end(exception, responseMetadata);
       future.completeExceptionally(exception);
-    }
-  }
-
-  /**
-   * The caller's future. If the caller completes it before the response, for example by {@code
-   * cancel} or {@code orTimeout}, the call is cancelled, also at the server.
-   */
-  private static final class Future extends CompletableFuture<@Nullable Object> {
-    private final FutureCall call;
-
-    Future(FutureCall call) {
-      this.call = call;
-    }
-
-    /** Cancels the call, which has ended already if its response has completed the future. */
-    private boolean abandon(boolean completed) {
-      if (completed) {
-        call.abandon(Failure.ABANDONED);
-      }
-      return completed;
-    }
-
-    @Override
-    public boolean complete(@Nullable Object value) {
-      return abandon(super.complete(value));
-    }
-
-    @Override
-    public boolean completeExceptionally(Throwable failure) {
-      return abandon(super.completeExceptionally(failure));
-    }
-
-    @Override
-    public boolean cancel(boolean mayInterruptIfRunning) {
-      return abandon(super.cancel(mayInterruptIfRunning));
-    }
-
-    /** Futures that depend on this one are ordinary. */
-    @Override
-    public <U> CompletableFuture<U> newIncompleteFuture() {
-      return new CompletableFuture<>();
     }
   }
 }

@@ -1,11 +1,15 @@
 package io.ashlar.rpc.client;
 
+import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.OutgoingCall;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,26 +19,60 @@ import org.slf4j.LoggerFactory;
 final class InterceptedCall implements OutgoingCall {
   private static final Logger LOG = LoggerFactory.getLogger(InterceptedCall.class);
 
-  private final RemoteMethod method;
+  private final ClientCall call;
   private final int attempt;
-  private final List<Consumer<? super @Nullable Throwable>> listeners = new ArrayList<>(0);
+
+  /** The attempt before this one, whose attributes it shares, or null. */
+  private final @Nullable InterceptedCall previous;
+
+  private List<Consumer<? super @Nullable Throwable>> listeners = List.of();
   private Metadata metadata;
   private volatile Metadata responseMetadata = Metadata.empty();
 
-  InterceptedCall(RemoteMethod method, int attempt, Metadata metadata) {
-    this.method = method;
+  /** Guarded by this object. */
+  private @Nullable Map<Object, Object> attributes;
+
+  InterceptedCall(
+      ClientCall call, int attempt, Metadata metadata, @Nullable InterceptedCall previous) {
+    this.call = call;
     this.attempt = attempt;
     this.metadata = metadata;
+    this.previous = previous;
+  }
+
+  /** Runs the interceptors. If one throws, the listeners of the earlier ones learn of it. */
+  void pass(ClientInterceptor[] interceptors) {
+    try {
+      for (ClientInterceptor interceptor : interceptors) {
+        interceptor.beforeCall(this);
+      }
+    } catch (Throwable e) {
+      end(e, Metadata.empty());
+      throw e;
+    }
+  }
+
+  @Override
+  public synchronized Map<Object, Object> attributes() {
+    if (attributes == null) {
+      attributes = previous == null ? new ConcurrentHashMap<>() : previous.attributes();
+    }
+    return attributes;
   }
 
   @Override
   public String method() {
-    return method.name();
+    return call.method().name();
   }
 
   @Override
   public Method javaMethod() {
-    return method.javaMethod();
+    return call.method().javaMethod();
+  }
+
+  @Override
+  public Duration timeLeft() {
+    return Duration.ofNanos(Math.max(call.nanosLeft(), 0));
   }
 
   @Override
@@ -59,11 +97,17 @@ final class InterceptedCall implements OutgoingCall {
 
   @Override
   public void onEnd(Consumer<? super @Nullable Throwable> listener) {
+    if (listeners.isEmpty()) {
+      listeners = new ArrayList<>(2);
+    }
     listeners.add(Objects.requireNonNull(listener, "listener"));
   }
 
   /** Notifies the listeners. Their own failures must not become that of the call. */
   void end(@Nullable Throwable failure, Metadata received) {
+    if (listeners.isEmpty()) {
+      return;
+    }
     responseMetadata = received;
     for (Consumer<? super @Nullable Throwable> listener : listeners) {
       try {

@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that carries nothing but pings. The server answers them in their order. */
+/** A connection that carries nothing but pings. The server responds to them in their order. */
 public final class ProbeConnection extends FramedConnection<ProbeConnection.Question> {
   private static final int SMALLEST = 1_024;
 
@@ -50,7 +50,7 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ques
   }
 
   @Override
-  protected void greet() {}
+  protected void replyToPreface() {}
 
   @Override
   protected void onPreface() {}

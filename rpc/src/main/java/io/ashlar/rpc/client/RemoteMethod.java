@@ -2,6 +2,7 @@ package io.ashlar.rpc.client;
 
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.rpc.call.CallStats;
+import io.ashlar.rpc.call.HandOff;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
 import java.lang.reflect.Method;
@@ -12,11 +13,16 @@ import org.jspecify.annotations.Nullable;
 final class RemoteMethod {
   private static final @Nullable Object[] NO_ARGUMENTS = {};
 
+  /** Encoders reserve a few bytes more than they write, which must not double the array. */
+  private static final int SLACK = 8;
+
   private final @Nullable Executor callbacks;
+  private final @Nullable HandOff handOff;
   private final MethodSignature signature;
   private final boolean idempotent;
   private final int number;
   private final long timeoutNanos;
+  private final long idleNanos;
   private final MethodFormats formats;
   private final CallStats stats = new CallStats();
 
@@ -30,6 +36,9 @@ final class RemoteMethod {
       @Nullable Executor callbacks) {
     this.timeoutNanos = settings.timeoutNanos().applyAsLong(signature.method());
     this.callbacks = signature.isAsync() ? callbacks : null;
+    this.handOff = this.callbacks == null ? null : new HandOff(this.callbacks);
+    this.idleNanos =
+        signature.shape() == 0 ? 0 : settings.idleNanos().applyAsLong(signature.method());
     this.signature = signature;
     this.idempotent = signature.isIdempotent();
     this.number = number;
@@ -46,6 +55,15 @@ final class RemoteMethod {
 
   boolean isAsync() {
     return signature.isAsync();
+  }
+
+  MethodSignature signature() {
+    return signature;
+  }
+
+  /** Returns the idle time-out of a method with streams, and otherwise 0. */
+  long idleNanos() {
+    return idleNanos;
   }
 
   long timeoutNanos() {
@@ -78,8 +96,13 @@ final class RemoteMethod {
     return callbacks;
   }
 
+  /** Returns the {@link #callbacks} for the results of a read batch. */
+  @Nullable HandOff handOff() {
+    return handOff;
+  }
+
   ByteOutput encode(@Nullable Object @Nullable [] arguments) {
-    ByteOutput message = new ByteOutput(expectedSize);
+    ByteOutput message = new ByteOutput(expectedSize + SLACK);
     formats.parameters().write(arguments == null ? NO_ARGUMENTS : arguments, message);
     expectedSize = message.size();
     return message;

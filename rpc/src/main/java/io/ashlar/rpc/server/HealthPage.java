@@ -5,20 +5,14 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to orchestrators that ask in HTTP, on the port of the service: {@code GET /health}.
+ * The response to orchestrators that ask in plain HTTP on a port with TLS: {@code GET /health}.
  *
- * <p>One request is read and answered, and the connection is closed.
+ * <p>The connection is closed after one response.
  */
 final class HealthPage {
   private static final int MAX_REQUEST = 8_192;
 
   private HealthPage() {}
-
-  /** Returns whether the first bytes are those of a GET or HEAD request. */
-  static boolean isHttp(ByteBuffer bytes) {
-    return bytes.hasRemaining()
-        && (bytes.get(bytes.position()) == 'G' || bytes.get(bytes.position()) == 'H');
-  }
 
   /**
    * Returns the response to a request.
@@ -44,7 +38,7 @@ final class HealthPage {
       return response("405 Method Not Allowed", "", true);
     }
     if (!words[1].equals("/health")) {
-      return response("404 Not Found", "see /health\n", withBody);
+      return response("404 Not Found", "without TLS, only /health is served\n", withBody);
     }
     return healthy
         ? response("200 OK", "serving\n", withBody)

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.server;
 
+import io.ashlar.network.Addresses;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
@@ -10,13 +11,14 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.ServerInterceptor;
 import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.Unfinished;
-import io.ashlar.rpc.wire.FrameLayout;
 import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.security.Principal;
@@ -26,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,29 +41,38 @@ import org.slf4j.LoggerFactory;
  * throw: without a response, the caller would wait until its deadline, and the call would count
  * against the limit of the connection indefinitely.
  */
-public final class ServedCall extends CallScope
-    implements Runnable, Call<@Nullable Object, Exception> {
+public class ServedCall extends CallScope implements Runnable, Call<@Nullable Object, Exception> {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
   private static final int ALWAYS_LOGGED = 16;
-  private static final Response NOTHING = new Response(FrameLayout.RESPONSE, 0, new byte[0], 0);
+  private static final ByteOutput NOTHING = new ByteOutput(0);
 
-  /** The bytes for the caller. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Response(int type, int flags, byte[] bytes, int length) {}
+  /** Smaller requests are bounded by their number, and are not counted in bytes. */
+  private static final int SMALL_REQUEST = 256;
 
-  private final ServerConnection connection;
-  private final ServerEngine server;
-  private final LongSupplier ticker;
-  private final ServedMethod method;
-  private final MethodFormats formats;
+  /** A larger result is not written into the connection's buffer, which it may not fit. */
+  private static final int SMALL_RESULT = 8 << 10;
+
+  /** Encoders reserve a few bytes more than they write, which must not double the array. */
+  private static final int SLACK = 8;
+
+  /**
+   * A method as the calls of one connection use it.
+   *
+   * @param parameters reads the arguments of the caller's version
+   */
+  record Target(
+      ServedMethod method, MethodFormats formats, Decoder<@Nullable Object[]> parameters) {}
+
+  private final Origin origin;
+  private final Handlers handlers;
+  private final Target target;
   private final Metadata metadata;
   private final long startNanos;
 
   private final long deadlineNanos;
-  private final Decoder<@Nullable Object[]> parameters;
 
   /** The call's number on the connection. */
-  public final int stream;
+  final int stream;
 
   /** The calls that were running when this one began, or -1 if they are not counted. */
   private int loadBefore = -1;
@@ -79,13 +90,17 @@ public final class ServedCall extends CallScope
 
   private @Nullable Object @Nullable [] arguments;
 
+  private volatile @Nullable Principal principal;
   private volatile boolean cancelled;
+
+  /** Whether the handler was called, as opposed to the interceptors alone. */
+  private volatile boolean invoked;
 
   /** Whether the handler has ended, with its future if it has returned one. */
   private volatile boolean ended;
 
   /** Whether the connection's thread has written the response while the handler returned. */
-  private boolean answered;
+  private boolean responded;
 
   /** Follows the handler's stage, if that is not done. Cancelling it ends only this call. */
   private volatile @Nullable CompletableFuture<@Nullable Object> pending;
@@ -94,62 +109,90 @@ public final class ServedCall extends CallScope
   private @Nullable Unfinished<Child> children;
 
   /** Completed at the end, if a load shedder waits for that. */
-  private @Nullable CompletableFuture<@Nullable Void> end;
+  private @Nullable CompletableFuture<@Nullable Void> permit;
 
-  /** Written before the call is added to the connection's queue. */
-  private Response response = NOTHING;
+  /** Completed at the end, if there are listeners. */
+  private volatile @Nullable CompletableFuture<@Nullable Failure> outcome;
+
+  // Written before the call ends.
+  private ByteOutput response = NOTHING;
+  private @Nullable Failure failure;
 
   ServedCall(
-      ServerConnection connection,
-      ServedMethod method,
-      MethodFormats formats,
-      Decoder<@Nullable Object[]> parameters,
+      Origin origin,
+      Handlers handlers,
+      Target target,
       int stream,
       Metadata metadata,
       long startNanos,
       long deadlineNanos) {
-    this.connection = connection;
-    this.server = connection.server();
-    this.ticker = server.ticker();
-    this.method = method;
-    this.formats = formats;
+    this.origin = origin;
+    this.handlers = handlers;
+    this.target = target;
     this.stream = stream;
     this.metadata = metadata;
     this.startNanos = startNanos;
     this.deadlineNanos = deadlineNanos;
-    this.parameters = parameters;
   }
 
-  /** The request is complete: from now on, the call is a part of the server's load. */
-  public void begin() {
-    loadBefore = server.begin();
+  /** Returns whether the call has streams, and so no deadline once its handler has begun. */
+  boolean isStreaming() {
+    return false;
   }
 
   /**
-   * Counts the request's bytes. Returns false if the server has too many; the call has ended then.
+   * Counts further bytes of the request. Returns false if the server has too many; the call has
+   * ended then.
    */
-  boolean tryHold(int bytes) {
-    if (!server.tryHold(bytes)) {
+  final boolean tryHold(int bytes) {
+    if (bytes <= SMALL_REQUEST && heldBytes == 0) {
+      return true;
+    }
+    if (!handlers.tryHold(bytes, heldBytes)) {
       rejectOverload("the running calls have reached maxRequestBytes of the server");
       return false;
     }
-    heldBytes = bytes;
+    heldBytes += bytes;
     return true;
   }
 
-  /** Keeps the arguments, which are decoded after the interceptors have admitted the call. */
-  void setRequest(ByteInput bytes) {
-    request = bytes;
+  /** Stops counting the bytes of the request. */
+  final void releaseRequest() {
+    request = null;
+    arguments = null;
+    if (heldBytes > 0) {
+      handlers.release(heldBytes);
+      heldBytes = 0;
+    }
   }
 
-  /** Executes the call in another thread. */
-  void runIn(Executor executor) {
-    server.beginHandler();
+  /**
+   * Executes the call, within a read batch of its connection. The arguments are decoded after the
+   * interceptors have admitted it.
+   *
+   * @param thread the connection's thread
+   */
+  final void start(ByteInput bytes, Executor thread, long now) {
+    request = bytes;
+    loadBefore = isStreaming() ? -1 : handlers.beginLoad();
+    LoadShedder shedder = handlers.shedder();
+    Executor batch = handlers.batch();
+    if (shedder != null) {
+      runIn(handlers.executorOr(thread), shedder);
+    } else if (batch != null) {
+      runIn(batch);
+    } else {
+      run(now);
+    }
+  }
+
+  private void runIn(Executor executor) {
+    handlers.beginTask();
     try {
       executor.execute(this);
     } catch (RejectedExecutionException e) {
       rejectOverload("the server has no thread for the call");
-      server.endHandler();
+      handlers.endTask();
     }
   }
 
@@ -157,9 +200,9 @@ public final class ServedCall extends CallScope
    * Executes the call in another thread as soon as a load shedder admits it. The call waits without
    * a thread and keeps its permit until the handler has ended.
    */
-  void runIn(Executor executor, LoadShedder shedder) {
+  private void runIn(Executor executor, LoadShedder shedder) {
     CompletableFuture<@Nullable Void> ending = new CompletableFuture<>();
-    end = ending;
+    permit = ending;
     Guard guard = shedder.forCriticality(metadata.criticality());
     Call<CompletableFuture<@Nullable Void>, RuntimeException> admitted =
         () -> {
@@ -167,7 +210,7 @@ public final class ServedCall extends CallScope
           return ending;
         };
     CompletableFuture<?> unused =
-        Deadline.at(deadlineNanos, ticker)
+        deadline()
             .callAsync(() -> guard.callAsync(admitted))
             .whenComplete((nothing, rejection) -> {
               if (rejection != null) {
@@ -176,37 +219,60 @@ public final class ServedCall extends CallScope
             });
   }
 
+  /** Returns the permit of a load shedder. */
+  final void releasePermit() {
+    if (permit != null) {
+      permit.complete(null);
+    }
+  }
+
+  final long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  private Deadline deadline() {
+    return Deadline.at(deadlineNanos, handlers.ticker());
+  }
+
+  private long now() {
+    return handlers.ticker().getAsLong();
+  }
+
   private void rejectOverload(String reason) {
-    reject(Failure.rejected(StatusCode.RESOURCE_EXHAUSTED, reason));
+    end(Failure.rejected(StatusCode.RESOURCE_EXHAUSTED, reason));
   }
 
   @Override
   public void run() {
     try {
-      run(ticker.getAsLong());
+      run(now());
     } finally {
-      server.endHandler();
+      handlers.endTask();
     }
   }
 
   /** Executes the call in the calling thread, which knows the time. */
-  void run(long now) {
+  private void run(long now) {
     if (cancelled || deadlineNanos - now <= 0) {
-      reject(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, "the deadline passed before the call"));
+      end(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, "the deadline passed before the call"));
       return;
     }
     CallScope outer = enter();
     try {
-      Object result = Deadline.at(deadlineNanos, ticker).call(this);
-      if (method.isAsync()) {
-        await(result);
-      } else {
-        succeed(result);
-      }
-    } catch (Throwable failure) {
-      fail(failure);
+      onReturn(isStreaming() ? call() : deadline().call(this));
+    } catch (Throwable thrown) {
+      fail(thrown);
     } finally {
       leave(outer);
+    }
+  }
+
+  /** Takes what the outermost interceptor or the handler has returned. */
+  void onReturn(@Nullable Object result) {
+    if (target.method.isAsync()) {
+      await(result);
+    } else {
+      succeed(result);
     }
   }
 
@@ -214,7 +280,7 @@ public final class ServedCall extends CallScope
   @Override
   @SuppressWarnings("NullAway") // the result may be null, as the type argument says
   public @Nullable Object call() throws Exception {
-    ServerInterceptor[] interceptors = server.interceptors();
+    ServerInterceptor[] interceptors = handlers.interceptors();
     return interceptors.length == 0 ? execute() : intercepted(interceptors, 0);
   }
 
@@ -226,17 +292,31 @@ public final class ServedCall extends CallScope
   }
 
   private @Nullable Object execute() throws Exception {
+    if (target.method.needsPrincipal() && principal == null) {
+      throw new RpcException(
+          StatusCode.PERMISSION_DENIED,
+          method() + " has @Allow, but no interceptor has set a principal; add JwtAuthentication");
+    }
+    invoked = true;
+    if (ended) {
+      throw new IllegalStateException("an interceptor has continued a call that has ended");
+    }
     ByteInput bytes = request;
     if (bytes != null) {
       request = null;
       try {
-        arguments = parameters.read(bytes);
+        arguments = target.parameters.read(bytes);
       } catch (CodecException e) {
         malformed = e;
         throw e;
       }
     }
-    return method.invoke(Objects.requireNonNull(arguments, "the arguments are malformed"));
+    return invoke(Objects.requireNonNull(arguments, "the arguments are malformed"));
+  }
+
+  /** Calls the handler. */
+  @Nullable Object invoke(@Nullable Object[] values) throws Exception {
+    return target.method.invoke(values);
   }
 
   private void await(@Nullable Object result) {
@@ -248,133 +328,134 @@ public final class ServedCall extends CallScope
       CompletableFuture<@Nullable Object> own = new CompletableFuture<>();
       pending = own;
       CompletionStage<?> unusedToo =
-          stage.handle((value, failure) ->
-              failure == null ? own.complete(value) : own.completeExceptionally(failure));
+          stage.handle((value, thrown) ->
+              thrown == null ? own.complete(value) : own.completeExceptionally(thrown));
       CompletionStage<?> unused =
-          own.whenComplete((value, failure) -> {
-            if (failure == null) {
+          own.whenComplete((value, thrown) -> {
+            if (thrown == null) {
               succeed(value);
             } else {
-              fail(failure);
+              fail(thrown);
             }
           });
       if (cancelled) {
         cancelPending();
       }
     } else {
-      fail(new IllegalStateException(method.name() + " has returned no stage: " + result));
+      fail(new IllegalStateException(method() + " has returned no stage: " + result));
     }
   }
 
   private void succeed(@Nullable Object value) {
-    Format<Object> format = formats.result();
+    Format<Object> format = target.formats.result();
+    ServedMethod method = target.method;
+    int expected = method.expectedSize;
     if (format != null) {
       try {
-        if (!cancelled
-            && responseMetadata.asMap().isEmpty()
-            && connection.respondNow(this, formats.codec(), format, value)) {
-          answered = true;
-          record(null);
-          return;
+        responded =
+            expected <= SMALL_RESULT
+                && !cancelled
+                && !isStreaming()
+                && responseMetadata.asMap().isEmpty()
+                && origin.respondNow(this, target.formats.codec(), format, value);
+        if (!responded) {
+          ByteOutput out = new ByteOutput(expected + SLACK);
+          format.write(value, out);
+          response = out;
+          if (out.size() != expected) {
+            method.expectedSize = out.size();
+          }
         }
-        ByteOutput out = new ByteOutput(method.expectedSize);
-        format.write(value, out);
-        method.expectedSize = out.size();
-        response = new Response(FrameLayout.RESPONSE, 0, out.array(), out.size());
-      } catch (Throwable failure) { // a type that cannot be encoded, or thrown by its code
-        fail(failure);
+      } catch (Throwable thrown) { // a type that cannot be encoded, or thrown by its code
+        fail(thrown);
         return;
       }
     }
     end(null);
   }
 
-  boolean isAnswered() {
-    return answered;
+  final boolean hasResponded() {
+    return responded;
   }
 
-  private void fail(Throwable thrown) {
+  /** Ends the call with an exception of its handler or of an interceptor. */
+  final void fail(Throwable thrown) {
     CodecException problem = malformed;
     if (problem != null) {
-      reject(
+      end(
           Failure.rejected(
               StatusCode.INVALID_ARGUMENT, "the arguments are malformed: " + problem.getMessage()));
       return;
     }
-    Failure failure = formats.failureOf(thrown, method.name());
-    if (failure.isUnexpected() && !cancelled) {
-      LOG.error("{} failed", method.name(), thrown);
-    } else if (failure.hidesItsCause() && !isCancelled()) {
+    Failure reason = target.formats.failureOf(thrown, method());
+    if (reason.isUnexpected() && !cancelled) {
+      LOG.error("{} failed", method(), thrown);
+    } else if (reason.hidesItsCause() && !isCancelled()) {
       // Under overload, these come in large numbers.
-      long count = method.stats().count(failure.code()) + 1;
+      long count = target.method.stats().count(reason.code()) + 1;
       if (count <= ALWAYS_LOGGED || Long.bitCount(count) == 1) {
-        LOG.warn(
-            "{} failed with {}, {} times so far", method.name(), failure.code(), count, thrown);
+        LOG.warn("{} failed with {}, {} times so far", method(), reason.code(), count, thrown);
       }
     }
-    setFailure(failure, 0);
-    end(failure.code());
+    failure = reason;
+    ended = true; // From now on, no interceptor can invoke the handler in another thread.
+    end(invoked ? reason : reason.notExecuted());
   }
 
-  /** Ends a call whose handler has not run. */
-  void reject(Failure failure) {
-    setFailure(failure, FrameLayout.NOT_EXECUTED);
-    end(failure.code());
-  }
-
-  private void setFailure(Failure failure, int flags) {
-    ByteOutput out = new ByteOutput(64);
-    failure.write(out);
-    response = new Response(FrameLayout.FAILURE, flags, out.array(), out.size());
-  }
-
-  private void end(@Nullable StatusCode code) {
-    record(code);
-    connection.enqueue(this);
-  }
-
-  private void record(@Nullable StatusCode code) {
+  /** Ends the call; null is a success. */
+  final void end(@Nullable Failure reason) {
+    if (reason != null) {
+      setFailure(reason);
+    }
     ended = true;
-    long nanos = ticker.getAsLong() - startNanos;
-    method.stats().add(code, nanos);
-    server.end(loadBefore, nanos);
-    if (end != null) {
-      end.complete(null);
+    long nanos = now() - startNanos;
+    target.method.stats().add(reason == null ? null : reason.code(), nanos);
+    handlers.endLoad(loadBefore, nanos);
+    releasePermit();
+    releaseRequest();
+    CompletableFuture<@Nullable Failure> listeners = outcome;
+    if (listeners != null) {
+      listeners.complete(reason);
     }
-    request = null;
-    arguments = null;
-    if (heldBytes > 0) {
-      server.release(heldBytes);
-    }
-  }
-
-  /** Writes the response, unless the caller has left. Called by the connection's thread. */
-  void transmit() {
-    if (!cancelled) {
-      int codec = response.type == FrameLayout.RESPONSE ? formats.codec() : 0;
-      connection.respond(
-          response.type,
-          response.flags,
-          codec,
-          stream,
-          responseMetadata,
-          response.bytes,
-          response.length);
+    if (!responded) {
+      origin.enqueue(this);
     }
   }
 
-  /** Replaces a response that is too long for the caller. */
-  void truncate(int most) {
-    String reason = "the result has " + response.length + " bytes, the caller accepts " + most;
-    setFailure(new Failure(StatusCode.OUT_OF_RANGE, reason, true, null, null, null), 0);
+  /** Replaces the response. */
+  final void setFailure(Failure reason) {
+    response = new ByteOutput(64);
+    reason.write(response);
+    failure = reason;
   }
 
-  int responseLength() {
-    return response.length;
+  /** Returns the encoded result or failure of a call that has ended. */
+  final ByteOutput response() {
+    return response;
   }
+
+  final @Nullable Failure failure() {
+    return failure;
+  }
+
+  final Metadata responseMetadata() {
+    return responseMetadata;
+  }
+
+  final MethodFormats formats() {
+    return target.formats;
+  }
+
+  /** Returns whether the caller has left, so that it needs no response. */
+  final boolean isAbandoned() {
+    return cancelled;
+  }
+
+  /** Releases what the call holds in its connection. Called by the connection's thread. */
+  void detach() {}
 
   /** The caller no longer waits: neither need the calls that the handler has made. */
-  public void cancel() {
+  void cancel() {
     Unfinished<Child> abandoned;
     synchronized (this) {
       cancelled = true;
@@ -406,12 +487,16 @@ public final class ServedCall extends CallScope
     }
     CallScope outer = enter();
     try {
-      Object unused =
-          Deadline.at(deadlineNanos, ticker)
-              .call(() -> {
-                continuation.run();
-                return "";
-              });
+      if (isStreaming()) {
+        continuation.run();
+      } else {
+        Object unused =
+            deadline()
+                .call(() -> {
+                  continuation.run();
+                  return "";
+                });
+      }
     } finally {
       leave(outer);
     }
@@ -443,12 +528,12 @@ public final class ServedCall extends CallScope
 
   @Override
   public String method() {
-    return method.name();
+    return target.method.name();
   }
 
   @Override
   public Method javaMethod() {
-    return method.javaMethod();
+    return target.method.javaMethod();
   }
 
   @Override
@@ -471,7 +556,7 @@ public final class ServedCall extends CallScope
             try {
               action.run();
             } catch (Throwable e) {
-              LOG.error("an action of {} failed after its cancellation", method.name(), e);
+              LOG.error("an action of {} failed after its cancellation", method(), e);
             }
           }
         });
@@ -484,16 +569,63 @@ public final class ServedCall extends CallScope
 
   @Override
   public InetSocketAddress remoteAddress() {
-    return connection.remoteAddress();
+    return origin.remoteAddress();
   }
 
   @Override
   public @Nullable Principal peer() {
-    return connection.principal();
+    return origin.peerPrincipal();
   }
 
   @Override
   public boolean isCancelled() {
-    return cancelled || deadlineNanos - ticker.getAsLong() <= 0;
+    return cancelled || (!isStreaming() && deadlineNanos - now() <= 0);
+  }
+
+  @Override
+  public @Nullable Principal principal() {
+    return principal;
+  }
+
+  @Override
+  public void setPrincipal(Principal newPrincipal) {
+    principal = Objects.requireNonNull(newPrincipal, "principal");
+  }
+
+  @Override
+  public boolean mayBlock() {
+    return handlers.mayBlock();
+  }
+
+  @Override
+  public void onEnd(Consumer<? super @Nullable RpcException> listener) {
+    Objects.requireNonNull(listener, "listener");
+    CompletableFuture<@Nullable Failure> ending;
+    synchronized (this) {
+      ending = Objects.requireNonNullElseGet(outcome, CompletableFuture::new);
+      outcome = ending;
+    }
+    CompletableFuture<?> unused =
+        ending.thenAccept(reason -> {
+          try {
+            listener.accept(reason == null ? null : exceptionOf(reason, -1));
+          } catch (Throwable e) {
+            LOG.error("a listener failed at the end of {}", method(), e);
+          }
+        });
+    if (ended) {
+      ending.complete(failure);
+    }
+  }
+
+  /** Returns a failure of this call as its own side sees it. */
+  public final RpcException exceptionOf(Failure reason, long messages) {
+    return new RpcException(
+        reason, new Attempt(method(), false, false, null, 1, now() - startNanos, messages), false);
+  }
+
+  @Override
+  public String toString() {
+    return "IncomingCall[" + method() + " from " + Addresses.format(remoteAddress()) + "]";
   }
 }

@@ -1,9 +1,11 @@
 package io.ashlar.rpc.server;
 
 import io.ashlar.network.codec.Codec;
+import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -12,14 +14,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A method of a service as its server executes it. Thread-safe. */
 public final class ServedMethod {
   private final String name;
+  private final MethodSignature signature;
   private final boolean isAsync;
   private final Method method;
   private final Object handler;
+  private final boolean needsPrincipal;
+
+  /** The calls with streams that are open. */
+  final AtomicInteger openStreams = new AtomicInteger();
 
   /** By the number of the codec. */
   private final @Nullable MethodFormats[] formats;
@@ -29,16 +38,20 @@ public final class ServedMethod {
 
   private final CallStats stats = new CallStats();
 
-  /** The size of a recent result. */
+  /** The size of a recent result. Any thread may change it: a wrong one only costs a copy. */
   int expectedSize = 32;
 
   public ServedMethod(MethodSignature signature, Object handler, List<Codec> codecs) {
     this.name = signature.name();
+    this.signature = signature;
     this.isAsync = signature.isAsync();
     this.method = signature.method();
     this.handler = handler;
-    int most = codecs.stream().mapToInt(Codec::id).max().orElse(0);
-    this.formats = new @Nullable MethodFormats[most + 1];
+    Allow allow = MethodSignature.allowOf(method);
+    this.needsPrincipal = allow != null && !allow.anonymous() && !(handler instanceof Listing);
+    requireNoOtherAllow(allow);
+    int maxId = codecs.stream().mapToInt(Codec::id).max().orElse(0);
+    this.formats = new @Nullable MethodFormats[maxId + 1];
     for (Codec codec : codecs) {
       try {
         formats[codec.id()] = MethodFormats.of(signature, codec);
@@ -58,8 +71,38 @@ public final class ServedMethod {
     }
   }
 
+  /** An annotation on the implementation would be ignored, and its author would not notice. */
+  private void requireNoOtherAllow(@Nullable Allow declared) {
+    for (Class<?> type = handler.getClass(); type != null; type = type.getSuperclass()) {
+      Stream<AnnotatedElement> methods =
+          Stream.of(type.getDeclaredMethods())
+              .filter(own ->
+                  own.getName().equals(method.getName())
+                      && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()))
+              .map(AnnotatedElement.class::cast);
+      if (Stream.concat(Stream.of(type), methods)
+          .map(each -> each.getAnnotation(Allow.class))
+          .anyMatch(other -> other != null && !other.equals(declared))) {
+        throw new IllegalArgumentException(
+            name
+                + " has an @Allow in "
+                + type.getName()
+                + ", where it has no effect; move it to the interface");
+      }
+    }
+  }
+
+  /** Returns whether the method runs only for a caller that an interceptor has authenticated. */
+  public boolean needsPrincipal() {
+    return needsPrincipal;
+  }
+
   public String name() {
     return name;
+  }
+
+  MethodSignature signature() {
+    return signature;
   }
 
   boolean isAsync() {

@@ -6,22 +6,25 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
-import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
+import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.rpc.stream.Duplex;
+import io.ashlar.rpc.stream.Windows;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.FramedConnection;
+import io.ashlar.rpc.wire.LongMessage;
 import io.ashlar.rpc.wire.MetadataFormat;
 import io.ashlar.rpc.wire.Preface;
 import io.ashlar.rpc.wire.ProtocolException;
 import io.ashlar.rpc.wire.StreamTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.security.Principal;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,22 +36,19 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A call counts against the limit of the connection until its handler has ended, also if the
  * caller has cancelled it long before. Otherwise a client could start handlers without limit by
- * cancelling each call at once (CVE-2023-44487, "rapid reset").
+ * cancelling each call immediately (CVE-2023-44487, "rapid reset").
  *
  * <p>While the responses are not taken, no further requests are read. After a minute without any
  * progress, the connection is reset: up to a thousand long responses would otherwise wait in memory
  * for a client that is suspended, or that wants exactly this.
  */
-final class ServerConnection extends FramedConnection<ServedCall> {
+final class ServerConnection extends FramedConnection<ServedCall> implements Origin, Drainable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
   private static final long HANDSHAKE_SECONDS = 5;
   private static final int MAX_METHODS = 1 << 12;
 
   /** Bounds the memory for the decoders of other versions. */
   private static final int MAX_FOREIGN_BYTES = 1 << 20;
-
-  /** Smaller requests are bounded by their number, and are not counted in bytes. */
-  private static final int SMALL_REQUEST = 256;
 
   /** So much of an unknown name is kept for the response to its calls. */
   private static final int MAX_NAME = 256;
@@ -62,22 +62,27 @@ final class ServerConnection extends FramedConnection<ServedCall> {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final ServerEngine server;
+  private final Handlers handlers;
+  private final Windows windows = new Windows();
   private final StreamTable<ServedCall> calls = new StreamTable<>();
   private @Nullable Announced[] methods = new @Nullable Announced[16];
 
   /**
    * A method as the client has announced it.
    *
-   * @param codec that of its description, or 0 if it has sent none and so claims the same types
+   * @param target for the codec of its description, or null if the client has sent none and so
+   *     claims the same types
+   * @param shape the streams of the client's version
+   * @param messages reads the stream from the client, if there is one
    */
   private record Announced(
-      ServedMethod method, int codec, @Nullable Decoder<@Nullable Object[]> parameters) {}
+      ServedMethod method,
+      ServedCall.@Nullable Target target,
+      int shape,
+      Decoder<Object> messages) {}
 
   /** The names that were announced and that no service has. */
   private final StreamTable<String> unknown = new StreamTable<>();
-
-  /** The requests whose end has not arrived. */
-  private final StreamTable<ByteOutput> partials = new StreamTable<>();
 
   private @Nullable ScheduledFuture<?> handshake;
   private @Nullable Principal principal;
@@ -100,8 +105,9 @@ final class ServerConnection extends FramedConnection<ServedCall> {
   private @Nullable Thread thread;
 
   ServerConnection(ServerEngine server, Connection connection) {
-    super(connection, server.ticker(), server.preface(), false);
+    super(connection, server.settings().ticker(), server.preface(), false);
     this.server = server;
+    this.handlers = server.handlers();
   }
 
   @Override
@@ -119,33 +125,23 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     }
   }
 
-  ServerEngine server() {
-    return server;
-  }
-
-  InetSocketAddress remoteAddress() {
+  @Override
+  public InetSocketAddress remoteAddress() {
     return connection.remoteAddress();
   }
 
-  @Nullable Principal principal() {
+  @Override
+  public @Nullable Principal peerPrincipal() {
     return principal;
   }
 
   @Override
-  protected boolean isOther(ByteBuffer bytes) {
-    if (!HealthPage.isHttp(bytes)) {
-      return false;
-    }
-    byte[] page = HealthPage.respond(bytes, server.isHealthy());
-    if (page != null) {
-      connection.write(page, 0, page.length);
-      connection.close();
-    }
-    return true;
+  protected void afterRead() {
+    handlers.flush();
   }
 
   @Override
-  protected void greet() {
+  protected void replyToPreface() {
     sendPreface();
   }
 
@@ -173,6 +169,8 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       case FrameLayout.DATA -> onData(flags, stream, body);
       case FrameLayout.METHOD -> onMethod(codec, body);
       case FrameLayout.CANCEL -> onCancel(stream);
+      case FrameLayout.MESSAGES, FrameLayout.END, FrameLayout.CREDIT ->
+          onStreamFrame(type, stream, body);
       default -> onCommonFrame(type, flags, body);
     }
   }
@@ -188,8 +186,8 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       methods = Arrays.copyOf(methods, Math.max(2 * methods.length, index + 1));
     }
     ServedMethod method = server.method(name);
-    byte[] description = body.remaining() > 0 ? body.readArray() : null;
-    methods[index] = method == null ? null : announce(index, method, codec, description);
+
+    methods[index] = method == null ? null : announce(index, method, codec, body);
     if (method == null) {
       unknown.remove(index);
       unknown.put(index, name.length() > MAX_NAME ? name.substring(0, MAX_NAME) : name);
@@ -197,24 +195,36 @@ final class ServerConnection extends FramedConnection<ServedCall> {
   }
 
   /** Resolves the client's parameters, and describes the result in return. */
-  private Announced announce(
-      int number, ServedMethod method, int codec, byte @Nullable [] description)
+  private Announced announce(int number, ServedMethod method, int codec, ByteInput body)
       throws ProtocolException {
+    byte[] description = body.remaining() > 0 ? body.readArray() : null;
+    int shape = body.remaining() > 0 ? body.readByte() : 0;
+    byte[] ofMessages = body.remaining() > 0 ? body.readArray() : null;
     MethodFormats formats = method.formats(codec);
     if (description == null || formats == null) {
-      return new Announced(method, 0, null);
+      return new Announced(method, null, 0, in -> null);
     }
-    foreignBytes +=
-        Arrays.equals(description, formats.parametersDescription()) ? 0 : description.length;
-    if (foreignBytes > MAX_FOREIGN_BYTES) {
-      throw new ProtocolException("more than " + MAX_FOREIGN_BYTES + " bytes describe other types");
+    countIfForeign(description, formats.parametersDescription());
+    Format<Object> streamed = formats.streamed();
+    Decoder<Object> messages = streamed == null ? in -> null : streamed;
+    if (streamed != null && ofMessages != null) {
+      countIfForeign(ofMessages, streamed.description());
+      messages = streamed.decoderOf(ofMessages);
     }
-    Announced announced = new Announced(method, codec, formats.parametersOf(description));
+    ServedCall.Target target =
+        new ServedCall.Target(method, formats, formats.parametersOf(description));
     ByteOutput out = beginFrame();
     out.writeVarint(number);
     out.writeArray(formats.resultDescription());
     endFrame(FrameLayout.RESULT_TYPE, FrameLayout.IGNORABLE, codec, 0);
-    return announced;
+    return new Announced(method, target, shape, messages);
+  }
+
+  private void countIfForeign(byte[] description, byte[] ours) throws ProtocolException {
+    foreignBytes += Arrays.equals(description, ours) ? 0 : description.length;
+    if (foreignBytes > MAX_FOREIGN_BYTES) {
+      throw new ProtocolException("more than " + MAX_FOREIGN_BYTES + " bytes describe other types");
+    }
   }
 
   private void onRequest(int flags, int codec, int stream, ByteInput body)
@@ -225,7 +235,7 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     lastStream = stream;
     int number = (int) Math.min(body.readVarint(), MAX_METHODS);
     long micros = body.readVarint();
-    long left = micros <= 0 ? 0 : Math.min(micros, Long.MAX_VALUE / 4_000) * 1_000;
+    long left = micros <= 0 ? 0 : Math.min(micros, Long.MAX_VALUE / 8_000) * 1_000;
     Metadata metadata =
         (flags & FrameLayout.METADATA) != 0 ? metadataFormat.read(body) : Metadata.empty();
     Announced announced = number >= 0 && number < methods.length ? methods[number] : null;
@@ -235,112 +245,160 @@ final class ServerConnection extends FramedConnection<ServedCall> {
           announced == null
               ? "no service has method " + number + ", " + unknown.get(number)
               : announced.method.problemOf(codec);
-      reject(stream, StatusCode.UNIMPLEMENTED, reason);
+      writeFailure(Failure.rejected(StatusCode.UNIMPLEMENTED, reason), stream);
       return;
     }
-    if ((flags & FrameLayout.METADATA) != 0
-        && metadataFormat.lastSize() > server.maxMetadataBytes()) {
-      reject(
-          stream,
-          StatusCode.OUT_OF_RANGE,
-          "the metadata have "
-              + metadataFormat.lastSize()
-              + " bytes, maxMetadataBytes of the server is "
-              + server.maxMetadataBytes());
+    Failure rejection =
+        rejectionOf(
+            announced, codec, (flags & FrameLayout.METADATA) != 0 ? metadataFormat.lastSize() : 0);
+    if (rejection != null) {
+      writeFailure(rejection, stream);
       return;
     }
-    if (running >= own.maxCalls()) {
-      reject(
-          stream,
-          StatusCode.RESOURCE_EXHAUSTED,
-          running + " calls of this connection are running already");
-      return;
-    }
-    Decoder<@Nullable Object[]> parameters =
-        announced.parameters != null && announced.codec == codec
-            ? announced.parameters
-            : formats.parameters();
+    ServedCall.Target target =
+        announced.target != null && announced.target.formats().codec() == codec
+            ? announced.target
+            : new ServedCall.Target(announced.method, formats, formats.parameters());
     ServedCall call =
-        new ServedCall(
-            this, announced.method, formats, parameters, stream, metadata, now, now + left);
+        announced.shape == 0
+            ? new ServedCall(this, handlers, target, stream, metadata, now, now + left)
+            : openStream(target, announced.messages, stream, metadata, left);
     running++;
-    if ((flags & FrameLayout.MORE) != 0) {
-      if (partials.size() >= MAX_LONG) {
-        throw new ProtocolException("more than " + MAX_LONG + " long messages at a time");
-      }
-      ByteOutput partial = new ByteOutput(2 * body.remaining());
-      append(partial, body);
-      partials.put(stream, partial);
+    if (!call.tryHold(body.remaining())) {
+      return;
+    }
+    if ((flags & FrameLayout.MORE) == 0) {
+      // An interceptor may keep the call after the buffer was reused.
+      boolean runsNow =
+          handlers.batch() == null
+              && handlers.shedder() == null
+              && handlers.interceptors().length == 0;
+      execute(call, runsNow ? body : keep(body));
+    } else if (partials.size() < MAX_LONG) {
       calls.put(stream, call);
+      beginLong(stream, body);
     } else {
-      execute(call, body);
+      call.detach();
+      call.releaseRequest();
+      throw new ProtocolException("more than " + MAX_LONG + " long messages at a time");
     }
   }
 
+  /** Returns why a call of a known method is not accepted, or null. */
+  private @Nullable Failure rejectionOf(Announced announced, int codec, int metadataBytes) {
+    int shape = announced.method.signature().shape();
+    int maxMetadataBytes = server.settings().maxMetadataBytes();
+    if (announced.shape != shape) {
+      return Failure.rejected(
+          StatusCode.UNIMPLEMENTED,
+          "the method has "
+              + MethodSignature.describe(shape)
+              + " in the server's version, and "
+              + MethodSignature.describe(announced.shape)
+              + " in the client's");
+    }
+    if (shape != 0 && (announced.target == null || announced.target.formats().codec() != codec)) {
+      return Failure.rejected(
+          StatusCode.UNIMPLEMENTED, "the method was announced in another codec");
+    }
+    if (metadataBytes > maxMetadataBytes) {
+      return Failure.rejected(
+          StatusCode.OUT_OF_RANGE,
+          "the metadata have "
+              + metadataBytes
+              + " bytes, maxMetadataBytes of the server is "
+              + maxMetadataBytes);
+    }
+    return running < own.maxCalls()
+        ? null
+        : Failure.rejected(
+            StatusCode.RESOURCE_EXHAUSTED,
+            running + " calls of this connection are running already");
+  }
+
+  private ServedStream openStream(
+      ServedCall.Target target,
+      Decoder<Object> messages,
+      int stream,
+      Metadata metadata,
+      long idleNanos) {
+    Duplex.Route route = new Duplex.Route(this, stream, windows);
+    ServedStream.Link link =
+        new ServedStream.Link(route, messages, own.maxMessageBytes(), this::abort);
+    ServedStream call =
+        new ServedStream(this, handlers, target, link, metadata, now, now + idleNanos);
+    call.open(route, Objects.requireNonNull(peer).streamWindow(), idleNanos);
+    return call;
+  }
+
+  /** Ends a call for its client, outside of a read batch. */
+  private void abort(Failure failure, int stream) {
+    writeFailure(failure, stream);
+    connection.flush();
+  }
+
   private void onData(int flags, int stream, ByteInput body) throws ProtocolException {
-    ByteOutput partial = partials.get(stream);
-    if (partial == null) {
-      if (stream > lastStream) {
-        throw new ProtocolException("stream=" + stream + " continues and has not begun");
-      }
+    LongMessage partial = partials.get(stream);
+    ServedCall call = calls.get(stream);
+    if (partial == null || call == null) {
+      requireBegun(stream);
       return; // rejected or cancelled meanwhile
     }
-    append(partial, body);
-    if ((flags & FrameLayout.MORE) == 0) {
+    int length = body.remaining();
+    partial.append(body);
+    boolean isHeld = call.tryHold(length);
+    if (!isHeld || (flags & FrameLayout.MORE) == 0) {
       partials.remove(stream);
-      ServedCall call = calls.remove(stream);
-      if (call != null) {
-        body.reset(partial.array(), 0, partial.size());
-        execute(call, body);
+      calls.remove(stream);
+      if (isHeld) {
+        execute(call, partial.content());
       }
+    }
+  }
+
+  private void requireBegun(int stream) throws ProtocolException {
+    if (stream > lastStream) {
+      throw new ProtocolException("stream=" + stream + " continues and has not begun");
+    }
+  }
+
+  private void onStreamFrame(int type, int stream, ByteInput body) throws ProtocolException {
+    ServedCall call = calls.get(stream);
+    if (call instanceof ServedStream streaming) {
+      streaming.onFrame(type, type == FrameLayout.MESSAGES ? keep(body) : body);
+    } else if (call == null) {
+      requireBegun(stream);
+    } else {
+      throw new ProtocolException("type=" + type + ", not allowed for a unary call");
     }
   }
 
   private void execute(ServedCall call, ByteInput body) {
-    call.begin();
-    if (body.remaining() > SMALL_REQUEST && !call.tryHold(body.remaining())) {
-      return;
-    }
-    LoadShedder shedder = server.shedder();
-    if (server.isNonBlocking() && shedder == null) {
-      // An interceptor may keep the call beyond the life of the buffer.
-      call.setRequest(server.interceptors().length == 0 ? body : copyOf(body));
-      call.run(now);
-      if (!call.isAnswered()) {
-        calls.put(call.stream, call); // until then it can be cancelled
-      }
-      return;
-    }
-    call.setRequest(copyOf(body));
-    calls.put(call.stream, call);
-    if (shedder == null) {
-      call.runIn(server.executor());
-    } else {
-      call.runIn(server.isNonBlocking() ? connection.executor() : server.executor(), shedder);
+    call.start(body, connection.executor(), now);
+    if (!call.hasResponded()) {
+      calls.put(call.stream, call); // until then it can be cancelled
     }
   }
 
-  private static ByteInput copyOf(ByteInput body) {
-    int start = body.position();
-    return new ByteInput(
-        Arrays.copyOfRange(body.array(), start, start + body.remaining()), 0, body.remaining());
-  }
-
-  private void reject(int stream, StatusCode code, String reason) {
-    Failure.rejected(code, reason).write(beginFrame());
-    endFrame(FrameLayout.FAILURE, FrameLayout.NOT_EXECUTED, stream);
+  private void writeFailure(Failure failure, int stream) {
+    failure.write(beginFrame());
+    endFrame(FrameLayout.FAILURE, failure.maybeExecuted() ? 0 : FrameLayout.NOT_EXECUTED, stream);
   }
 
   private void onCancel(int stream) {
-    boolean unfinished = partials.remove(stream) != null;
     dropFragments(stream);
     ServedCall call = calls.get(stream);
     if (call != null) {
-      call.cancel();
-      if (unfinished) {
-        calls.remove(stream);
-        running--;
-      }
+      cancel(call);
+    }
+  }
+
+  private void cancel(ServedCall call) {
+    call.cancel();
+    if (partials.remove(call.stream) != null) { // so its handler will never begin
+      call.releaseRequest();
+      calls.remove(call.stream);
+      running--;
     }
   }
 
@@ -354,7 +412,7 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       throw new ProtocolException("more than " + MAX_PINGS + " pings within a second");
     }
     long id = body.readLong();
-    LoadReport load = server.measuredLoad();
+    LoadReport load = handlers.measuredLoad();
     ByteOutput out = beginFrame();
     out.writeLong(id);
     out.writeByte(server.isHealthy() ? 1 : 0);
@@ -372,14 +430,15 @@ final class ServerConnection extends FramedConnection<ServedCall> {
       }
       running--;
       calls.remove(call.stream);
+      call.detach();
       transmit(call);
     }
   }
 
   /** Reads no further requests while the responses are not taken. */
   @Override
-  protected void afterTurn() {
-    boolean full = !connection.isWritable();
+  protected void afterIteration() {
+    boolean full = isBackedUp();
     if (full != paused) {
       paused = full;
       if (full) {
@@ -403,7 +462,8 @@ final class ServerConnection extends FramedConnection<ServedCall> {
   private void endLongPause() {
     watched = false;
     if (paused && !hasEnded()) {
-      long left = pausedSince + MAX_PAUSE - ticker.getAsLong();
+      long since = lastWritableNanos - pausedSince > 0 ? lastWritableNanos : pausedSince;
+      long left = since + MAX_PAUSE - ticker.getAsLong();
       if (left > 0) {
         watchPause(left);
       } else {
@@ -416,12 +476,17 @@ final class ServerConnection extends FramedConnection<ServedCall> {
 
   @Override
   protected void transmit(ServedCall call) {
-    Preface client = peer;
-    if (client != null && call.responseLength() > client.maxMessageBytes()) {
-      call.truncate(client.maxMessageBytes());
+    int length = call.response().size();
+    int max = Objects.requireNonNull(peer).maxMessageBytes();
+    if (length > max && call.failure() == null) {
+      call.setFailure(
+          Failure.of(
+              StatusCode.OUT_OF_RANGE,
+              "the result has " + length + " bytes, the caller accepts " + max,
+              null));
     }
-    if (!isPostponed(call, call.responseLength())) {
-      call.transmit();
+    if (!call.isAbandoned() && (call.failure() != null || !isPostponed(call, length))) {
+      respond(call);
     }
   }
 
@@ -431,7 +496,9 @@ final class ServerConnection extends FramedConnection<ServedCall> {
    *
    * @return false if the response has to be queued
    */
-  boolean respondNow(ServedCall call, int codec, Format<Object> format, @Nullable Object value) {
+  @Override
+  public boolean respondNow(
+      ServedCall call, int codec, Format<Object> format, @Nullable Object value) {
     if (Thread.currentThread() != thread || !isInBatch() || !connection.isWritable()) {
       return false;
     }
@@ -439,8 +506,8 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     int start = out.size();
     format.write(value, out);
     Preface client = peer;
-    int most = client == null ? 0 : Math.min(FrameLayout.FRAGMENT, client.maxMessageBytes());
-    if (out.size() - start > most) {
+    int max = client == null ? 0 : Math.min(FrameLayout.FRAGMENT, client.maxMessageBytes());
+    if (out.size() - start > max) {
       return false;
     }
     running--;
@@ -449,29 +516,43 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     return true;
   }
 
-  void respond(
-      int type, int flags, int codec, int stream, Metadata metadata, byte[] message, int length) {
+  private void respond(ServedCall call) {
     ByteOutput out = beginFrame();
-    boolean hasMetadata = !metadata.asMap().isEmpty();
-    if (hasMetadata) {
+    Metadata metadata = call.responseMetadata();
+    int flags = 0;
+    if (!metadata.asMap().isEmpty()) {
+      flags = FrameLayout.METADATA;
       responseMetadataFormat.write(metadata, out);
     }
-    endFrame(
-        type, flags | (hasMetadata ? FrameLayout.METADATA : 0), codec, stream, message, length);
+    Failure failure = call.failure();
+    ByteOutput message = call.response();
+    if (failure == null) {
+      endFrame(
+          FrameLayout.RESPONSE,
+          flags,
+          call.formats().codec(),
+          call.stream,
+          message.array(),
+          message.size());
+    } else {
+      flags |= failure.maybeExecuted() ? 0 : FrameLayout.NOT_EXECUTED;
+      endFrame(FrameLayout.FAILURE, flags, 0, call.stream, message.array(), message.size());
+    }
   }
 
   /** Asks the client to make its further calls elsewhere. It closes the connection at the end. */
-  void announceEnd() {
+  private void announceEnd() {
     writeGoAway(Integer.MAX_VALUE, StatusCode.UNAVAILABLE, "the server shuts down");
     connection.flush();
   }
 
   /** Announces the end from another thread. */
-  void beginShutdown() {
+  @Override
+  public void beginShutdown() {
     runInThread(() -> {
       if (peer != null) {
         announceEnd();
-      } else {
+      } else if (!hasEnded()) {
         connection.close();
       }
     });
@@ -480,7 +561,8 @@ final class ServerConnection extends FramedConnection<ServedCall> {
   /**
    * Ends the connection, although the client still has calls. They learn whether they were read.
    */
-  void endShutdown() {
+  @Override
+  public void endShutdown() {
     runInThread(() -> goAway(StatusCode.UNAVAILABLE, "the server has shut down"));
   }
 
@@ -489,13 +571,15 @@ final class ServerConnection extends FramedConnection<ServedCall> {
     if (handshake != null) {
       handshake.cancel(false);
     }
-    server.remove(this);
+
     for (ServedCall call = calls.removeAny(); call != null; call = calls.removeAny()) {
-      call.cancel();
+      cancel(call);
     }
     for (ServedCall call = poll(); call != null; call = poll()) {
+      call.detach();
       running--;
     }
+    server.remove(this); // last, because it may end the threads that cancel the streams
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.ashlar.rpc.server;
 
-import io.ashlar.loadbalancer.policy.LoadMeter;
-import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Connection;
 import io.ashlar.network.ConnectionHandler;
@@ -10,11 +8,8 @@ import io.ashlar.network.Listener;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.TcpTransportBuilder;
 import io.ashlar.network.Transport;
-import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.rpc.ServerInterceptor;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
-import io.ashlar.rpc.call.CallThreads;
 import io.ashlar.rpc.wire.Preface;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
@@ -25,16 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,64 +34,42 @@ import org.slf4j.LoggerFactory;
 public final class ServerEngine {
   private static final Logger LOG = LoggerFactory.getLogger(ServerEngine.class);
 
+  /** Threads start with their first connection, but each has a selector from the beginning. */
+  private static final int MAX_IO_THREADS = 64;
+
   /** How long the last bytes of a connection that is ended may take. */
   private static final long LAST_BYTES_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Transport transport;
   private final boolean ownsTransport;
-  private final Executor executor;
-  private final boolean ownsExecutor;
-  private final boolean nonBlocking;
-  private final @Nullable LoadShedder shedder;
-  private final ServerInterceptor[] interceptors;
+  private final ServerSettings settings;
+  private final Handlers handlers;
   private final Map<String, ServedMethod> methods;
-  private final BooleanSupplier health;
-  private final LongSupplier ticker;
-  private final LoadMeter meter;
-  private volatile boolean measuring;
   private final Preface preface;
   private final long drainNanos;
 
   /** In the order in which they came; guarded by itself. */
-  private final Set<ServerConnection> connections = new LinkedHashSet<>();
-
-  /** The handlers that have a thread of the executor, or wait for one. */
-  private final AtomicInteger handlers = new AtomicInteger();
-
-  /** The size of the requests whose calls have not ended. */
-  private final AtomicLong requestBytes = new AtomicLong();
-
-  private final long maxRequestBytes;
-  private final int maxMetadataBytes;
+  private final Set<Drainable> connections = new LinkedHashSet<>();
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** Whether the drain time has passed, so that the server waits for one-way calls no longer. */
+  /** Whether the drain time has passed, so that the server waits for handlers no longer. */
   private volatile boolean overdue;
 
   private final CountDownLatch drained = new CountDownLatch(1);
   private final Listener listener;
 
   public ServerEngine(ServerSettings settings) {
+    this.settings = settings;
     this.methods = settings.methods();
     this.ownsTransport = settings.transport() == null;
-    TcpTransportBuilder own = TcpTransport.builder().name("rpc-server");
+    TcpTransportBuilder own =
+        TcpTransport.builder()
+            .name("rpc-server")
+            .threads(Math.min(Runtime.getRuntime().availableProcessors(), MAX_IO_THREADS));
     Optional.ofNullable(settings.tls()).ifPresent(own::tls);
     this.transport = Objects.requireNonNullElseGet(settings.transport(), own::build);
-    this.maxRequestBytes = settings.maxRequestBytes();
-    this.maxMetadataBytes = settings.maxMetadataBytes();
-    this.nonBlocking = settings.nonBlocking();
-    this.shedder = settings.shedder();
-    this.ownsExecutor = settings.executor() == null && !nonBlocking;
-    this.executor =
-        nonBlocking
-            ? Runnable::run
-            : Objects.requireNonNullElseGet(
-                settings.executor(), () -> CallThreads.create("rpc-handler"));
-    this.interceptors = settings.interceptors().toArray(ServerInterceptor[]::new);
-    this.health = settings.health();
-    this.ticker = settings.ticker();
-    this.meter = new LoadMeter(ticker);
+    this.handlers = new Handlers(settings, transport, this::endIfDrained);
     this.preface = Preface.of(settings.maxMessageBytes(), settings.maxCalls());
     this.drainNanos = settings.drainTime().toNanos();
     try {
@@ -121,7 +89,9 @@ public final class ServerEngine {
   private final class Connections implements HandlerFactory {
     @Override
     public ConnectionHandler create(Connection connection) {
-      return new ServerConnection(ServerEngine.this, connection);
+      return new ProtocolSwitch(
+          new ServerConnection(ServerEngine.this, connection),
+          () -> new HttpConnection(ServerEngine.this, connection));
     }
 
     @Override
@@ -154,7 +124,10 @@ public final class ServerEngine {
                     + method.stats().total()
                     + " calls, "
                     + method.stats().failures()
-                    + " failed")
+                    + " failed"
+                    + (method.signature().shape() == 0
+                        ? ""
+                        : ", " + method.openStreams.get() + " open"))
             .collect(Collectors.joining("\n"));
   }
 
@@ -170,7 +143,7 @@ public final class ServerEngine {
   /** Returns whether the server takes calls. An exception of the check must end no connection. */
   boolean isHealthy() {
     try {
-      return !closed.get() && health.getAsBoolean();
+      return !closed.get() && settings.health().getAsBoolean();
     } catch (Throwable e) {
       LOG.error("the health check of {} failed", this, e);
       return false;
@@ -181,80 +154,19 @@ public final class ServerEngine {
     return closed.get();
   }
 
-  /**
-   * Returns the load for a client that asks. From then on it is measured, which costs each call.
-   */
-  LoadReport measuredLoad() {
-    measuring = true;
-    return meter.report();
+  ServerSettings settings() {
+    return settings;
   }
 
-  /**
-   * Counts a call that begins; returns the argument of {@link #end}, or -1 without measurements.
-   */
-  int begin() {
-    return measuring ? meter.begin() : -1;
-  }
-
-  void end(int before, long latencyNanos) {
-    if (before >= 0) {
-      meter.end(before, latencyNanos);
-    }
-  }
-
-  void beginHandler() {
-    handlers.incrementAndGet();
-  }
-
-  void endHandler() {
-    if (handlers.decrementAndGet() == 0) {
-      endIfDrained();
-    }
-  }
-
-  /** Counts the bytes of a request, unless there are too many. One request always fits. */
-  boolean tryHold(int bytes) {
-    long before = requestBytes.getAndAdd(bytes);
-    if (before > 0 && before + bytes > maxRequestBytes) {
-      release(bytes);
-      return false;
-    }
-    return true;
-  }
-
-  void release(int bytes) {
-    requestBytes.addAndGet(-bytes);
-  }
-
-  int maxMetadataBytes() {
-    return maxMetadataBytes;
-  }
-
-  boolean isNonBlocking() {
-    return nonBlocking;
-  }
-
-  Executor executor() {
-    return executor;
-  }
-
-  @Nullable LoadShedder shedder() {
-    return shedder;
-  }
-
-  ServerInterceptor[] interceptors() {
-    return interceptors;
-  }
-
-  LongSupplier ticker() {
-    return ticker;
+  Handlers handlers() {
+    return handlers;
   }
 
   Preface preface() {
     return preface;
   }
 
-  void add(ServerConnection connection) {
+  void add(Drainable connection) {
     synchronized (connections) {
       connections.add(connection);
     }
@@ -263,14 +175,14 @@ public final class ServerEngine {
     }
   }
 
-  void remove(ServerConnection connection) {
+  void remove(Drainable connection) {
     synchronized (connections) {
       connections.remove(connection);
     }
     endIfDrained();
   }
 
-  public List<ServerConnection> connections() {
+  public List<Drainable> connections() {
     synchronized (connections) {
       return List.copyOf(connections);
     }
@@ -280,7 +192,7 @@ public final class ServerEngine {
   private void endIfDrained() {
     if (closed.get()
         && connections().isEmpty()
-        && (overdue || handlers.get() == 0)
+        && (overdue || handlers.isIdle())
         && drained.getCount() > 0) {
       drained.countDown();
       closeOwned();
@@ -291,7 +203,7 @@ public final class ServerEngine {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       listener.close();
-      connections().forEach(ServerConnection::beginShutdown);
+      connections().forEach(Drainable::beginShutdown);
       endIfDrained();
       if (drained.getCount() > 0) {
         endAfterDrainTime();
@@ -314,7 +226,7 @@ public final class ServerEngine {
               .schedule(
                   () -> {
                     overdue = true;
-                    connections().forEach(ServerConnection::endShutdown);
+                    connections().forEach(Drainable::endShutdown);
                     endIfDrained();
                   },
                   drainNanos,
@@ -339,9 +251,7 @@ public final class ServerEngine {
     if (ownsTransport) {
       transport.close();
     }
-    if (ownsExecutor && executor instanceof CallThreads threads) {
-      threads.close();
-    }
+    handlers.close();
   }
 
   @Override

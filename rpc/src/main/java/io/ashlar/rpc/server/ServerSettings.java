@@ -4,6 +4,7 @@ import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.ServerInterceptor;
+import io.ashlar.rpc.http.Cors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -17,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  * The settings of a server. Its builder documents them.
  *
  * @param methods by their names
+ * @param http null unless calls are accepted as JSON over HTTP
  * @param transport null for one that the server owns
  * @param executor null for threads that the server owns
  */
 public record ServerSettings(
     String name,
     Map<String, ServedMethod> methods,
+    @Nullable Routes http,
+    Cors cors,
     InetSocketAddress listenAddress,
     @Nullable Transport transport,
     @Nullable Executor executor,

@@ -46,7 +46,7 @@ public final class FrameLayout {
   /** Asks for a heartbeat. */
   public static final int PING = 7;
 
-  /** Answers a ping. */
+  /** The response to a ping. */
   public static final int PONG = 8;
 
   /** Announces the end of the connection. */
@@ -54,6 +54,15 @@ public final class FrameLayout {
 
   /** Describes the result of a method. */
   public static final int RESULT_TYPE = 10;
+
+  /** The next bytes of a stream of messages. */
+  public static final int MESSAGES = 11;
+
+  /** The end of the client's stream of messages. */
+  public static final int END = 12;
+
+  /** Allows the other side to send further bytes of a stream of messages. */
+  public static final int CREDIT = 13;
 
   /** Further pieces of the message follow. */
   public static final int MORE = 0x01;
@@ -64,6 +73,9 @@ public final class FrameLayout {
   /** The request, response or failure has metadata. */
   public static final int METADATA = 0x04;
 
+  /** The body begins with four bytes: the size of the pieces that follow in further frames. */
+  public static final int SIZED = 0x08;
+
   /** The failed call did not reach its handler. */
   public static final int NOT_EXECUTED = 0x10;
 
@@ -71,7 +83,7 @@ public final class FrameLayout {
   public static final int IGNORABLE = 0x80;
 
   /** All flags of this version. */
-  static final int KNOWN_FLAGS = MORE | CHECKSUM | METADATA | NOT_EXECUTED | IGNORABLE;
+  static final int KNOWN_FLAGS = MORE | CHECKSUM | METADATA | SIZED | NOT_EXECUTED | IGNORABLE;
 
   private FrameLayout() {}
 

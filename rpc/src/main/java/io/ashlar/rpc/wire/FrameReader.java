@@ -2,7 +2,9 @@ package io.ashlar.rpc.wire;
 
 import io.ashlar.network.bytes.ByteInput;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the frames in the bytes of a connection, without copying them. Not thread-safe.
@@ -10,12 +12,34 @@ import java.util.zip.CRC32C;
  * <p>A frame is handed over when all its bytes have arrived. Its length is checked as soon as the
  * header has, so that no peer can make the transport keep more than {@link FrameLayout#MAX_BODY}
  * bytes.
+ *
+ * <p><b>Small frames</b> are parsed in the transport's buffer. <b>A large frame</b> gets an array
+ * of its own as soon as its header has arrived, and the transport fills that directly. The array
+ * also has capacity for the later pieces of its message, so the body is copied once on its way from
+ * the socket to the decoder. A peer cannot reserve much more memory in this way than it has sent.
  */
+@SuppressWarnings("ByteBufferBackingArray") // All buffers wrap whole arrays or add their offset.
 public final class FrameReader {
+  /** Below this length, an array for each frame costs more than the copies that it saves. */
+  private static final int LARGE = 8 << 10;
+
   private static final byte[] NONE = {};
 
   private final ByteInput body = new ByteInput(NONE, 0, 0);
   private final CRC32C checksum = new CRC32C();
+  private final int maxMessageBytes;
+
+  /** The large frame whose body is arriving, or null. */
+  private @Nullable LargeFrame large;
+
+  /** The array of the large frame that is being handed over. */
+  private byte[] detached = NONE;
+
+  /** The size of all large frames so far. */
+  private long largeBytes;
+
+  private record LargeFrame(
+      int type, int flags, int codec, int stream, int start, ByteBuffer target) {}
 
   /** A receiver of frames. */
   public interface Sink {
@@ -38,10 +62,32 @@ public final class FrameReader {
      * @return false once the connection is closed
      */
     boolean isReading();
+
+    /** Returns the message that the DATA frames of a call continue, or null. */
+    default @Nullable LongMessage unfinished(int stream) {
+      return null;
+    }
   }
 
-  /** Creates a reader. */
-  public FrameReader() {}
+  /** Creates a reader that reserves no more than the given size for a message. */
+  public FrameReader(int maxMessageBytes) {
+    this.maxMessageBytes = maxMessageBytes;
+  }
+
+  /** Returns the buffer that the next bytes of the connection belong in, or null. */
+  @Nullable ByteBuffer target() {
+    return large == null || !large.target.hasRemaining() ? null : large.target;
+  }
+
+  /** Returns the rest of the current body in an array that the caller may keep. */
+  @SuppressWarnings("ReferenceEquality") // the same array, not the same bytes
+  ByteInput keep(ByteInput rest) {
+    int start = rest.position();
+    return rest.array() == detached
+        ? new ByteInput(detached, start, rest.remaining())
+        : new ByteInput(
+            Arrays.copyOfRange(rest.array(), start, start + rest.remaining()), 0, rest.remaining());
+  }
 
   /**
    * Hands over all complete frames.
@@ -51,49 +97,92 @@ public final class FrameReader {
    * @throws ProtocolException if the bytes break a rule
    */
   public void read(ByteBuffer bytes, Sink sink) throws ProtocolException {
+    while (sink.isReading()
+        && (large == null ? readFrame(bytes, sink) : fill(large, bytes, sink))) {
+      body.reset(NONE, 0, 0); // An idle connection must not keep its last message.
+    }
+  }
+
+  /** Hands over a frame or begins a large one. Returns false if more bytes are needed. */
+  private boolean readFrame(ByteBuffer bytes, Sink sink) throws ProtocolException {
+    if (bytes.remaining() < FrameLayout.HEADER_SIZE) {
+      return false;
+    }
     byte[] array = bytes.array();
     int position = bytes.arrayOffset() + bytes.position();
-    int end = bytes.arrayOffset() + bytes.limit();
-    while (end - position >= FrameLayout.HEADER_SIZE && sink.isReading()) {
-      int length =
-          ((array[position] & 0xFF) << 16)
-              | ((array[position + 1] & 0xFF) << 8)
-              | (array[position + 2] & 0xFF);
-      if (length > FrameLayout.MAX_BODY) {
-        throw new ProtocolException(
-            "a frame has " + length + " bytes, allowed are " + FrameLayout.MAX_BODY);
-      }
-      int start = position + FrameLayout.HEADER_SIZE;
-      if (end - start < length) {
-        return;
-      }
-      int flags = array[position + 4];
-      if ((flags & ~FrameLayout.KNOWN_FLAGS & 0xFF) != 0) {
-        throw new ProtocolException("flags=" + (flags & 0xFF) + ", one of them is unknown");
-      }
-      int size = length;
-      if ((flags & FrameLayout.CHECKSUM) != 0) {
-        size = verified(array, position, length);
-      }
-      body.reset(array, start, size);
-      int type = array[position + 3] & 0xFF;
-      int codec = array[position + 5] & 0xFF;
-      int stream =
-          (array[position + 6] << 24)
-              | ((array[position + 7] & 0xFF) << 16)
-              | ((array[position + 8] & 0xFF) << 8)
-              | (array[position + 9] & 0xFF);
-      position = start + length;
-      bytes.position(position - bytes.arrayOffset());
-      sink.onFrame(type, flags, codec, stream, body);
+    int present = bytes.remaining() - FrameLayout.HEADER_SIZE;
+    int length = bytes.getInt(bytes.position()) >>> 8;
+    if (length > FrameLayout.MAX_BODY) {
+      throw new ProtocolException(
+          "frame length " + length + " exceeds the maximum of " + FrameLayout.MAX_BODY);
     }
+    int flags = array[position + 4];
+    boolean isLarge =
+        length >= LARGE
+            && length <= FrameLayout.FRAGMENT
+            && (flags & FrameLayout.CHECKSUM) == 0
+            && (present < length || (flags & FrameLayout.SIZED) != 0);
+    if (present < (isLarge ? Integer.BYTES : length)) {
+      return false;
+    }
+    if ((flags & ~FrameLayout.KNOWN_FLAGS & 0xFF) != 0) {
+      throw new ProtocolException("flags=" + (flags & 0xFF) + ", one of them is unknown");
+    }
+    int type = array[position + 3] & 0xFF;
+    int codec = array[position + 5] & 0xFF;
+    int stream = bytes.getInt(bytes.position() + 6);
+    int size = (flags & FrameLayout.CHECKSUM) != 0 ? verified(array, position, length) : length;
+    bytes.position(bytes.position() + FrameLayout.HEADER_SIZE + (isLarge ? 0 : length));
+    if (isLarge) {
+      LongMessage message = type == FrameLayout.DATA ? sink.unfinished(stream) : null;
+      ByteBuffer target =
+          message != null ? message.reserve(length) : allocate(flags, length, bytes);
+      large = new LargeFrame(type, flags, codec, stream, target.position(), target);
+    } else {
+      body.reset(array, position + FrameLayout.HEADER_SIZE, size);
+      handOver(type, flags, codec, stream, sink);
+    }
+    return true;
+  }
+
+  private ByteBuffer allocate(int flags, int length, ByteBuffer bytes) {
+    int announced =
+        (flags & FrameLayout.SIZED) != 0 ? Math.max(bytes.getInt(bytes.position()), 0) : 0;
+    long trusted = Math.min(largeBytes + FrameLayout.FRAGMENT, Math.min(maxMessageBytes, 1 << 30));
+    return ByteBuffer.wrap(new byte[length + (int) Math.min(announced, trusted)], 0, length);
+  }
+
+  /** Continues a large frame. Returns false if more bytes are needed. */
+  private boolean fill(LargeFrame frame, ByteBuffer bytes, Sink sink) throws ProtocolException {
+    ByteBuffer target = frame.target;
+    int length = Math.min(target.remaining(), bytes.remaining());
+    bytes.get(target.array(), target.position(), length);
+    target.position(target.position() + length);
+    if (target.hasRemaining()) {
+      return false;
+    }
+    large = null;
+    largeBytes += target.limit() - frame.start;
+    detached = target.array();
+    body.reset(detached, frame.start, target.limit() - frame.start);
+    handOver(frame.type, frame.flags, frame.codec, frame.stream, sink);
+    detached = NONE;
+    return true;
+  }
+
+  private void handOver(int type, int flags, int codec, int stream, Sink sink)
+      throws ProtocolException {
+    if ((flags & FrameLayout.SIZED) != 0) {
+      body.skip(Integer.BYTES);
+    }
+    sink.onFrame(type, flags, codec, stream, body);
   }
 
   /** Compares the checksum and returns the length without it. */
   private int verified(byte[] array, int position, int length) throws ProtocolException {
     int size = length - FrameLayout.CHECKSUM_SIZE;
     if (size < 0) {
-      throw new ProtocolException("a frame of " + length + " bytes has no room for its checksum");
+      throw new ProtocolException("a frame of " + length + " bytes is too short for its checksum");
     }
     checksum.reset();
     checksum.update(array, position, FrameLayout.HEADER_SIZE + size);

@@ -11,7 +11,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.jctools.queues.atomic.unpadded.MpscUnboundedAtomicUnpaddedArrayQueue;
@@ -22,17 +25,18 @@ import org.slf4j.LoggerFactory;
 /**
  * The part of the protocol that is the same on both sides.
  *
- * <p><b>Turns.</b> Any thread adds messages to a queue. The connection's thread takes all of them
- * in one turn, writes them one after the other and flushes once. So the cost of waking the thread
- * and of the system call is divided by the number of messages, which grows with the load. A turn is
- * scheduled only if none is due: the flag {@code scheduled} is also set while frames are being
- * read, because the end of the read batch is a turn anyway. A response that a callback produces
- * then costs no wake-up at all.
+ * <p><b>Batches.</b> Any thread adds messages to a queue. The connection's thread takes all of them
+ * in one iteration, writes them one after the other and flushes once. So the cost of waking the
+ * thread and of the system call is divided by the number of messages, which grows with the load. An
+ * iteration is scheduled only if none is due: the flag {@code scheduled} is also set while frames
+ * are being read, because each read batch ends with an iteration. A response that a callback
+ * produces then costs no wake-up at all.
  *
- * <p><b>Long messages</b> are divided into frames of 64 KiB. Those of several messages take turns,
- * and short messages go first, so that a call of 32 bytes does not wait for a hundred megabytes.
+ * <p><b>Priorities.</b> Long messages are divided into frames of 64 KiB. Short messages go first,
+ * then the frames of long ones in rotation, then those of streams. So a call of 32 bytes does not
+ * wait for a hundred megabytes.
  *
- * <p><b>Time.</b> The ticker is read once in each turn and each read batch.
+ * <p><b>Time.</b> The ticker is read once in each iteration and each read batch.
  *
  * @param <T> the type of the queued messages
  */
@@ -81,14 +85,15 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
 
   private final MpscUnboundedAtomicUnpaddedArrayQueue<T> queue =
       new MpscUnboundedAtomicUnpaddedArrayQueue<>(CHUNK);
-  private final Runnable turn = this::takeTurn;
+  private final Queue<FrameSource> sources = new ConcurrentLinkedQueue<>();
+  private final Runnable iteration = this::iterateNow;
 
-  /** Whether a turn is due, so that a thread that adds a message need not ask for one. */
+  /** Whether an iteration is due, so that a thread that adds a message need not ask for one. */
   @SuppressWarnings("unused") // accessed through SCHEDULED
   private volatile boolean scheduled;
 
   // The following are confined to the connection's thread.
-  private final FrameReader reader = new FrameReader();
+  private final FrameReader reader;
   private ByteOutput head = new ByteOutput(64);
   private final ByteOutput trailer = new ByteOutput(FrameLayout.CHECKSUM_SIZE);
   private final CRC32C checksum = new CRC32C();
@@ -97,13 +102,22 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
   /** Long messages that wait until others are sent. */
   private final ArrayDeque<T> postponed = new ArrayDeque<>();
 
+  /** The messages whose last pieces have not arrived. */
+  protected final StreamTable<LongMessage> partials = new StreamTable<>();
+
+  /** The bytes since the connection was last writable, without those of streams. */
+  private long backlog;
+
+  /** When the connection last became writable again. */
+  protected long lastWritableNanos;
+
   private boolean checksums;
   private boolean reading;
-  private boolean inTurn;
+  private boolean iterating;
   private boolean again;
   private boolean ended;
 
-  /** The time at the beginning of the turn or of the read batch. */
+  /** The time at the beginning of the iteration or of the read batch. */
   protected long now;
 
   /** The preface of the other side, once it has arrived. */
@@ -114,8 +128,10 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
     this.connection = connection;
     this.ticker = ticker;
     this.own = own;
+    this.reader = new FrameReader(own.maxMessageBytes());
     this.checksums = checksums;
     this.now = ticker.getAsLong();
+    this.lastWritableNanos = now;
   }
 
   /** Sends what can be sent now of the {@linkplain #poll queued} messages. */
@@ -125,15 +141,18 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
   protected abstract void transmit(T message);
 
   /** Called when everything is sent that can be sent now. */
-  protected void afterTurn() {}
+  protected void afterIteration() {}
+
+  /** Called after the frames of each read. */
+  protected void afterRead() {}
 
   /** Returns whether the connection can be closed as soon as everything is sent. */
   protected boolean isFinished() {
     return false;
   }
 
-  /** Answers the preface of the other side, whatever its version. */
-  protected abstract void greet();
+  /** Responds to the preface of the other side, whatever its version. */
+  protected abstract void replyToPreface();
 
   /** The other side has sent its preface, and both have a version in common. */
   protected abstract void onPreface();
@@ -144,16 +163,34 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
   /** Adds a message to be sent. Called by any thread. */
   public final void enqueue(T message) {
     queue.offer(message);
-    VarHandle.fullFence(); // the message must be visible to a turn that resets the flag now
+    if (!requestIteration()) {
+      onRejected(message);
+    }
+  }
+
+  /** Lets a source write its frames when the connection is writable. Called by any thread. */
+  public final void schedule(FrameSource source) {
+    sources.add(source);
+    boolean unused = requestIteration();
+  }
+
+  /** Returns false if the transport was closed, and with it the connection's thread. */
+  private boolean requestIteration() {
+    VarHandle.fullFence(); // the message must be visible to an iteration that resets the flag now
     if (!scheduled && SCHEDULED.compareAndSet(this, false, true)) {
       try {
-        connection.executor().execute(turn);
+        connection.executor().execute(iteration);
       } catch (RejectedExecutionException e) {
-        // The transport was closed, and with it the thread that would send or end the message.
         scheduled = false;
-        onRejected(message);
+        return false;
       }
     }
+    return true;
+  }
+
+  /** Returns the connection's thread. */
+  public final ScheduledExecutorService executor() {
+    return connection.executor();
   }
 
   /** The transport has no thread any more. Called by the thread that has added the message. */
@@ -176,37 +213,39 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
     }
   }
 
-  private void takeTurn() {
+  private void iterateNow() {
     now = ticker.getAsLong();
-    turn();
+    iterate();
   }
 
   /** Sends what is queued. A transport may report within a flush that it is writable again. */
-  protected final void turn() {
+  protected final void iterate() {
     scheduled = false;
     if (ended) {
+      sources.clear();
       onEnd(null);
       return;
     }
-    if (inTurn) {
+    if (iterating) {
       again = true;
       return;
     }
-    inTurn = true;
+    iterating = true;
     try {
       do {
         again = false;
         transmitQueued();
         transmitFragments();
+        transmitStreams();
         if (isFinished() && fragments.isEmpty() && postponed.isEmpty()) {
           connection.close();
         } else {
           connection.flush();
         }
       } while (again);
-      afterTurn();
+      afterIteration();
     } finally {
-      inTurn = false;
+      iterating = false;
     }
   }
 
@@ -231,6 +270,24 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
       admitPostponed();
     }
     admitPostponed();
+  }
+
+  private void transmitStreams() {
+    while (!sources.isEmpty() && connection.isWritable()) {
+      sources.remove().transmit();
+    }
+  }
+
+  /**
+   * Returns whether the other side reads too slowly for the messages that it has asked for. Streams
+   * do not count: they are written only while the connection is writable, so they cannot pile up.
+   */
+  protected final boolean isBackedUp() {
+    if (connection.isWritable()) {
+      backlog = 0;
+      return false;
+    }
+    return backlog > FrameLayout.FRAGMENT / 4 || !queue.isEmpty() || !fragments.isEmpty();
   }
 
   private void admitPostponed() {
@@ -258,13 +315,24 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
     fragments.removeIf(rest -> rest.stream == stream);
   }
 
-  /** Adds a piece of a long message. */
-  protected final void append(ByteOutput partial, ByteInput piece) throws ProtocolException {
-    int length = piece.remaining();
-    if (partial.size() + length > own.maxMessageBytes()) {
-      throw new ProtocolException("a message has more than " + own.maxMessageBytes() + " bytes");
-    }
-    partial.writeBytes(piece.array(), piece.position(), length);
+  /** Returns the rest of a frame's body in an array that outlives the read. */
+  protected final ByteInput keep(ByteInput body) {
+    return reader.keep(body);
+  }
+
+  /** Begins to receive a long message. */
+  protected final void beginLong(int stream, ByteInput first) throws ProtocolException {
+    partials.put(stream, new LongMessage(keep(first), own.maxMessageBytes()));
+  }
+
+  @Override
+  public final @Nullable LongMessage unfinished(int stream) {
+    return partials.get(stream);
+  }
+
+  @Override
+  public final @Nullable ByteBuffer readTarget() {
+    return reader.target();
   }
 
   /** Returns whether frames are being read: what is written now is flushed soon. */
@@ -273,7 +341,7 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
   }
 
   /** Returns where to write what precedes the message in its first frame. */
-  protected final ByteOutput beginFrame() {
+  public final ByteOutput beginFrame() {
     if (head.array().length > FrameLayout.FRAGMENT) {
       head = new ByteOutput(64); // a long response was written here
     }
@@ -283,7 +351,7 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
   }
 
   /** Writes a frame without a message of its own. */
-  protected final void endFrame(int type, int flags, int stream) {
+  public final void endFrame(int type, int flags, int stream) {
     writeFrame(type, flags, 0, stream, EMPTY, 0, 0);
   }
 
@@ -295,13 +363,36 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
   /** Writes a message, or its beginning if it is long. */
   protected final void endFrame(
       int type, int flags, int codec, int stream, byte[] message, int length) {
-    int room = FrameLayout.FRAGMENT - (head.size() - FrameLayout.HEADER_SIZE);
-    if (length <= room) {
+    int capacity = FrameLayout.FRAGMENT - (head.size() - FrameLayout.HEADER_SIZE);
+    if (length <= capacity) {
       writeFrame(type, flags, codec, stream, message, 0, length);
-    } else {
-      writeFrame(type, flags | FrameLayout.MORE, codec, stream, message, 0, room);
-      fragments.add(new Fragments(codec, stream, message, length, room));
+      return;
     }
+    boolean isSized = peer != null && peer.streamWindow() > 0;
+    int first = isSized ? capacity - Integer.BYTES : capacity;
+    if (isSized) {
+      prepend(length - first);
+    }
+    int more = FrameLayout.MORE | (isSized ? FrameLayout.SIZED : 0);
+    writeFrame(type, flags | more, codec, stream, message, 0, first);
+    fragments.add(new Fragments(codec, stream, message, length, first));
+  }
+
+  /** Inserts a number at the beginning of the body. */
+  private void prepend(int number) {
+    int length = head.size() - FrameLayout.HEADER_SIZE;
+    head.writeInt(0);
+    byte[] bytes = head.array();
+    System.arraycopy(
+        bytes, FrameLayout.HEADER_SIZE, bytes, FrameLayout.HEADER_SIZE + Integer.BYTES, length);
+    ByteBuffer.wrap(bytes).putInt(FrameLayout.HEADER_SIZE, number);
+  }
+
+  /** Writes the next bytes of a stream of messages. */
+  public final void writeMessages(int stream, ByteInput bytes) {
+    beginFrame();
+    writeFrame(
+        FrameLayout.MESSAGES, 0, 0, stream, bytes.array(), bytes.position(), bytes.remaining());
   }
 
   private void writeFrame(
@@ -309,6 +400,9 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
     byte[] first = head.array();
     int size = head.size();
     int body = size - FrameLayout.HEADER_SIZE + length;
+    if (type != FrameLayout.MESSAGES) {
+      backlog += size + length;
+    }
     if (!checksums) {
       FrameLayout.writeHeader(first, body, type, flags, codec, stream);
       connection.write(first, 0, size);
@@ -364,22 +458,22 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
     } catch (ProtocolException | CodecException e) {
       LOG.info("closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
       goAway(StatusCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+    } finally {
+      afterRead();
     }
     if (!connection.isOpen()) {
-      runInThread(turn); // instead of the end of the batch, which is not reported
+      runInThread(iteration); // instead of the end of the batch, which is not reported
     }
   }
 
   private boolean readPreface(ByteBuffer bytes) throws ProtocolException {
-    if (isOther(bytes)) {
-      return false;
-    }
+
     Preface received = Preface.read(bytes, own);
     if (received == null) {
       return false;
     }
     peer = received;
-    greet();
+    replyToPreface();
     if (!own.isCompatibleWith(received)) {
       throw new ProtocolException(
           "no common version: "
@@ -395,11 +489,6 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
     }
     onPreface();
     return true;
-  }
-
-  /** Returns whether the first bytes belong to another protocol, which is dealt with elsewhere. */
-  protected boolean isOther(ByteBuffer bytes) {
-    return false;
   }
 
   @Override
@@ -418,7 +507,7 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
 
   protected abstract void onPing(ByteInput body) throws ProtocolException;
 
-  /** Answers frames with a checksum in the same way. */
+  /** Adds checksums as soon as the other side does. */
   protected final void noteChecksum(int flags) {
     checksums |= (flags & FrameLayout.CHECKSUM) != 0;
   }
@@ -426,12 +515,15 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
   @Override
   public final void onReadComplete() {
     reading = false;
-    turn();
+    iterate();
   }
 
   @Override
   public final void onWritable() {
-    turn();
+    now = ticker.getAsLong();
+    lastWritableNanos = now;
+    backlog = 0;
+    iterate();
   }
 
   @Override

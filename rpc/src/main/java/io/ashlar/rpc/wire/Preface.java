@@ -23,8 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param oldest the oldest version
  * @param maxMessageBytes the longest message that the sender accepts, in bytes
  * @param maxCalls how many calls at a time the sender accepts
+ * @param streamWindow the initial credit that the sender grants to each stream of messages, in
+ *     bytes; 0 if its release knows neither streams nor the flag {@link FrameLayout#SIZED}
  */
-public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls) {
+public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls, int streamWindow) {
+  /** The initial credit that this code grants. */
+  public static final int STREAM_WINDOW = 16 << 10;
+
   /** The version that this code speaks. */
   public static final int VERSION = 1;
 
@@ -34,7 +39,8 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls)
   private static final int HEADER_SIZE = 8;
   private static final int MAX_SETTINGS = (1 << 14) - HEADER_SIZE;
   private static final int MAX_MESSAGE = 1;
-  private static final int MAX_STREAMS = 2;
+  private static final int MAX_CALLS = 2;
+  private static final int WINDOW = 3;
 
   /**
    * Returns the preface of this version.
@@ -44,7 +50,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls)
    * @return the preface
    */
   public static Preface of(int maxMessageBytes, int maxCalls) {
-    return new Preface(VERSION, VERSION, maxMessageBytes, maxCalls);
+    return new Preface(VERSION, VERSION, maxMessageBytes, maxCalls, STREAM_WINDOW);
   }
 
   /**
@@ -55,7 +61,10 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls)
   public byte[] encode() {
     ByteOutput settings = new ByteOutput(16);
     write(settings, MAX_MESSAGE, maxMessageBytes);
-    write(settings, MAX_STREAMS, maxCalls);
+    write(settings, MAX_CALLS, maxCalls);
+    if (streamWindow > 0) {
+      write(settings, WINDOW, streamWindow);
+    }
     ByteOutput out = new ByteOutput(HEADER_SIZE + settings.size());
     out.writeInt(MAGIC);
     out.writeByte(newest);
@@ -97,7 +106,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls)
     int length = bytes.getShort(start + 6) & 0xFFFF;
     if (length > MAX_SETTINGS) {
       throw new ProtocolException(
-          "the settings have " + length + " bytes, allowed are " + MAX_SETTINGS);
+          "settings length " + length + " exceeds the maximum of " + MAX_SETTINGS);
     }
     if (present < HEADER_SIZE + length) {
       return null;
@@ -108,7 +117,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls)
     try {
       return withSettings(
           new ByteInput(bytes.array(), bytes.arrayOffset() + start + HEADER_SIZE, length),
-          new Preface(newest, oldest, defaults.maxMessageBytes, defaults.maxCalls));
+          new Preface(newest, oldest, defaults.maxMessageBytes, defaults.maxCalls, 0));
     } catch (CodecException e) {
       throw new ProtocolException("the settings are malformed: " + e.getMessage());
     }
@@ -117,6 +126,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls)
   private static Preface withSettings(ByteInput in, Preface preface) throws ProtocolException {
     int maxMessageBytes = preface.maxMessageBytes;
     int maxCalls = preface.maxCalls;
+    int streamWindow = 0;
     while (in.remaining() > 0) {
       long number = in.readVarint();
       long length = in.readVarint();
@@ -126,12 +136,14 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls)
       int end = in.remaining() - (int) length;
       if (number == MAX_MESSAGE) {
         maxMessageBytes = limit("maxMessageBytes", in.readVarint());
-      } else if (number == MAX_STREAMS) {
+      } else if (number == MAX_CALLS) {
         maxCalls = limit("maxCalls", in.readVarint());
+      } else if (number == WINDOW) {
+        streamWindow = limit("streamWindow", in.readVarint());
       }
       in.skip(in.remaining() - end);
     }
-    return new Preface(preface.newest, preface.oldest, maxMessageBytes, maxCalls);
+    return new Preface(preface.newest, preface.oldest, maxMessageBytes, maxCalls, streamWindow);
   }
 
   private static int limit(String name, long value) throws ProtocolException {

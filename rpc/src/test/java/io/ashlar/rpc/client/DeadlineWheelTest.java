@@ -115,7 +115,7 @@ class DeadlineWheelTest {
     assertThatThrownBy(() -> wheel.add(entry, 1)).isInstanceOf(IllegalStateException.class);
   }
 
-  /** Calls that are answered in time cost no wake-up of their own. */
+  /** Calls that end in time cost no wake-up of their own. */
   @Test
   void wakesUpOnlyForSlotsThatAreNotEmpty() {
     long before = simulation.trace().count();

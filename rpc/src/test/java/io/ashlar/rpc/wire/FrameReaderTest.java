@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Frames and prefaces, by the bytes of the specification. */
 class FrameReaderTest {
   private final List<String> frames = new ArrayList<>();
-  private final FrameReader reader = new FrameReader();
+  private final FrameReader reader = new FrameReader(4 << 20);
   private boolean reading = true;
 
   private final FrameReader.Sink sink =
@@ -134,9 +134,9 @@ class FrameReaderTest {
 
     Preface read = Preface.read(bytes, Preface.of(77, 88));
 
-    assertThat(read).isEqualTo(new Preface(9, 1, 77, 5));
+    assertThat(read).isEqualTo(new Preface(9, 1, 77, 5, 0));
     assertThat(read.isCompatibleWith(Preface.of(1, 1))).isTrue();
-    assertThat(new Preface(9, 2, 1, 1).isCompatibleWith(Preface.of(1, 1))).isFalse();
+    assertThat(new Preface(9, 2, 1, 1, 0).isCompatibleWith(Preface.of(1, 1))).isFalse();
   }
 
   @Test
@@ -153,5 +153,55 @@ class FrameReaderTest {
           .as(bytes)
           .isInstanceOf(ProtocolException.class);
     }
+  }
+
+  @Test
+  void largeMessageIsReadIntoItsFinalArray() throws ProtocolException {
+    FrameReader large = new FrameReader(1 << 20);
+    List<LongMessage> messages = new ArrayList<>();
+    FrameReader.Sink assembler =
+        new FrameReader.Sink() {
+          @Override
+          public void onFrame(int type, int flags, int codec, int stream, ByteInput body)
+              throws ProtocolException {
+            if (type == FrameLayout.DATA) {
+              messages.get(0).append(body);
+            } else {
+              messages.add(new LongMessage(large.keep(body), 1 << 20));
+            }
+          }
+
+          @Override
+          public LongMessage unfinished(int stream) {
+            return messages.get(0);
+          }
+
+          @Override
+          public boolean isReading() {
+            return true;
+          }
+        };
+    List<byte[]> targets = new ArrayList<>();
+
+    for (String head :
+        List.of("004004 01 09 01 00000001 00004000", "004000 04 00 01 00000001 00000000")) {
+      large.read(ByteBuffer.wrap(hex(head)), assembler);
+      ByteBuffer target = large.target();
+      targets.add(target.position(target.limit()).array());
+      large.read(ByteBuffer.allocate(0), assembler);
+    }
+
+    ByteInput content = messages.get(0).content();
+    assertThat(content.remaining()).isEqualTo(0x8000);
+    assertThat(targets).allMatch(array -> array == content.array());
+  }
+
+  @Test
+  void peerCannotReserveMemoryThatItHasNotEarned() throws ProtocolException {
+    FrameReader large = new FrameReader(4 << 20);
+
+    large.read(ByteBuffer.wrap(hex("004000 01 09 01 00000001 7FFFFFFF")), sink);
+
+    assertThat(large.target().capacity()).isEqualTo(0x4000 + FrameLayout.FRAGMENT);
   }
 }

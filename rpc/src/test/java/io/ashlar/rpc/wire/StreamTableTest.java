@@ -7,7 +7,7 @@ import io.ashlar.testkit.random.Seeds;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The table of calls beside a map. */
+/** The table of calls, compared with a map. */
 class StreamTableTest {
   @Seeds(20)
   void agreesWithAMap(SeededRandom random) {

@@ -11,7 +11,6 @@ import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.Unfinished;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,25 +28,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls nearly always succeed immediately. So the first attempt is made without the guards,
  * which see a call only when it has failed, and a success costs no more than its payment into the
- * budget. Only calls with a hedge or with interceptors begin here, because the guards must then
- * capture the caller's context.
+ * budget. Only calls with a hedge begin here.
  */
-final class FurtherAttempts {
+final class Attempts {
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Dispatcher dispatcher;
   private final Retry retry;
   private final @Nullable Hedge hedge;
-  private final List<ClientInterceptor> interceptors;
+  private final ClientInterceptor[] interceptors;
   private final Unfinished<Guarded> guarded = new Unfinished<>(call -> call.response.isDone());
 
   private record Guarded(ClientCall template, CompletableFuture<@Nullable Object> response) {}
 
-  FurtherAttempts(
-      Dispatcher dispatcher,
-      Retry retry,
-      @Nullable Hedge hedge,
-      List<ClientInterceptor> interceptors) {
+  Attempts(
+      Dispatcher dispatcher, Retry retry, @Nullable Hedge hedge, ClientInterceptor[] interceptors) {
     this.dispatcher = dispatcher;
     this.retry = retry;
     this.hedge = hedge;
@@ -60,11 +55,7 @@ final class FurtherAttempts {
   }
 
   /** Returns whether even the first attempt of a method is made here. */
-  boolean makesFirstAttempt(RemoteMethod method) {
-    return !interceptors.isEmpty() || isHedged(method);
-  }
-
-  private boolean isHedged(RemoteMethod method) {
+  boolean isHedged(RemoteMethod method) {
     return hedge != null && method.isIdempotent();
   }
 
@@ -79,10 +70,11 @@ final class FurtherAttempts {
         failure == null
             ? TriedEndpoints.before(template, racing != null)
             : TriedEndpoints.after(template);
-    AtomicReference<Metadata> metadata = new AtomicReference<>(template.metadata());
+    AtomicReference<@Nullable InterceptedCall> latest =
+        new AtomicReference<>(template.intercepted());
     AtomicBoolean isFirst = new AtomicBoolean(true);
     Call<CompletionStage<@Nullable Object>, RuntimeException> single =
-        Call.cancellable(() -> start(template, tried, metadata));
+        Call.cancellable(() -> start(template, tried, latest));
     Call<CompletionStage<@Nullable Object>, RuntimeException> attempt =
         () -> {
           if (!isFirst.getAndSet(false)) {
@@ -106,21 +98,17 @@ final class FurtherAttempts {
     return response;
   }
 
-  /**
-   * Each attempt begins with the metadata of the one before, which has run in the caller's thread.
-   */
+  /** Starts an attempt with the metadata of the one before. */
   private CompletableFuture<@Nullable Object> start(
-      ClientCall template, TriedEndpoints tried, AtomicReference<Metadata> metadata) {
+      ClientCall template,
+      TriedEndpoints tried,
+      AtomicReference<@Nullable InterceptedCall> latest) {
+    InterceptedCall before = latest.get();
+    Metadata metadata = before == null ? template.metadata() : before.metadata();
     InterceptedCall intercepted =
-        new InterceptedCall(
-            template.method(), tried.nextAttempt(), Objects.requireNonNull(metadata.get()));
-    try {
-      interceptors.forEach(interceptor -> interceptor.beforeCall(intercepted));
-    } catch (Throwable e) {
-      intercepted.end(e, Metadata.empty());
-      throw e;
-    }
-    metadata.set(intercepted.metadata());
+        new InterceptedCall(template, tried.nextAttempt(), metadata, before);
+    intercepted.pass(interceptors);
+    latest.set(intercepted);
     FutureCall call = new FutureCall(this, template, intercepted, tried, dispatcher.now());
     dispatcher.begin(call);
     return call.future();

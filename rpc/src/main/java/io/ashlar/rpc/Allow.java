@@ -1,0 +1,29 @@
+package io.ashlar.rpc;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares who may call a method, for {@link io.ashlar.rpc.auth.JwtAuthentication}. On an
+ * interface, it applies to the methods that the interface declares and that have no annotation of
+ * their own. Methods without it are denied.
+ *
+ * <p>The annotation cannot be ignored by accident: unless it is anonymous, the method runs only
+ * after an interceptor has {@linkplain IncomingCall#setPrincipal set a principal}, and a server
+ * rejects an implementation that has another one.
+ */
+@Documented
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+public @interface Allow {
+  /**
+   * {@return the scopes that the token needs, all of them} Without any, each valid token suffices.
+   */
+  String[] value() default {};
+
+  /** {@return whether callers need no token} It cannot be combined with scopes. */
+  boolean anonymous() default false;
+}

@@ -1,0 +1,54 @@
+package io.ashlar.rpc.auth;
+
+import io.ashlar.rpc.IncomingCall;
+import java.security.Principal;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The caller that a valid token stands for.
+ *
+ * @param subject the claim {@code sub}, or an empty string if the token has none
+ * @param scopes those of the claim "scope" or "scp"
+ * @param claims all claims, as JSON values
+ */
+public record JwtPrincipal(String subject, Set<String> scopes, Map<String, Object> claims)
+    implements Principal {
+  /**
+   * Creates a principal with unmodifiable copies.
+   *
+   * @param subject the subject
+   * @param scopes the scopes
+   * @param claims the claims, without null values
+   */
+  public JwtPrincipal {
+    Objects.requireNonNull(subject, "subject");
+    scopes = Set.copyOf(scopes);
+    claims = Map.copyOf(claims);
+  }
+
+  /**
+   * Returns the caller of the handler that the current thread runs.
+   *
+   * @return the caller, or nothing outside of a handler or for an anonymous method
+   */
+  public static Optional<JwtPrincipal> current() {
+    IncomingCall call = IncomingCall.current();
+    return call != null && call.principal() instanceof JwtPrincipal caller
+        ? Optional.of(caller)
+        : Optional.empty();
+  }
+
+  @Override
+  public String getName() {
+    return subject;
+  }
+
+  /** Omits the claims, which can be personal data. */
+  @Override
+  public String toString() {
+    return "JwtPrincipal[" + subject + ", " + scopes + "]";
+  }
+}

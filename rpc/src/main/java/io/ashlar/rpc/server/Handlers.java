@@ -1,0 +1,149 @@
+package io.ashlar.rpc.server;
+
+import io.ashlar.loadbalancer.policy.LoadMeter;
+import io.ashlar.loadbalancer.policy.LoadReport;
+import io.ashlar.network.Transport;
+import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.rpc.ServerInterceptor;
+import io.ashlar.rpc.call.CallThreads;
+import io.ashlar.rpc.call.HandOff;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the calls of a server share, whichever protocol has brought them: threads, interceptors and
+ * limits. Thread-safe.
+ */
+final class Handlers {
+  private final ServerSettings settings;
+  private final Transport transport;
+  private final ServerInterceptor[] interceptors;
+
+  /** Null if handlers run in the threads of their connections. */
+  private final @Nullable Executor executor;
+
+  private final @Nullable HandOff handOff;
+  private final Runnable onIdle;
+  private final LoadMeter meter;
+  private volatile boolean measuring;
+
+  /** The tasks that have a thread of the executor, or wait for one. */
+  private final AtomicInteger tasks = new AtomicInteger();
+
+  /** The size of the requests whose calls have not ended. */
+  private final AtomicLong requestBytes = new AtomicLong();
+
+  /**
+   * Creates the handlers of a server.
+   *
+   * @param onIdle runs whenever the last task has ended
+   */
+  Handlers(ServerSettings settings, Transport transport, Runnable onIdle) {
+    this.settings = settings;
+    this.transport = transport;
+    this.onIdle = onIdle;
+    this.interceptors = settings.interceptors().toArray(ServerInterceptor[]::new);
+    this.executor =
+        settings.nonBlocking()
+            ? null
+            : Objects.requireNonNullElseGet(
+                settings.executor(), () -> CallThreads.create("rpc-handler"));
+    this.handOff = executor == null ? null : new HandOff(executor);
+    this.meter = new LoadMeter(settings.ticker());
+  }
+
+  ServerInterceptor[] interceptors() {
+    return interceptors;
+  }
+
+  LongSupplier ticker() {
+    return settings.ticker();
+  }
+
+  @Nullable LoadShedder shedder() {
+    return settings.shedder();
+  }
+
+  /** Returns where the code of the application runs for the calls of a connection. */
+  Executor executorOr(Executor connection) {
+    return executor == null ? connection : executor;
+  }
+
+  /** Returns where the calls of a read batch go, or null if they run in the reading thread. */
+  @Nullable Executor batch() {
+    return handOff;
+  }
+
+  /** Ends a read batch. */
+  void flush() {
+    if (handOff != null) {
+      handOff.flush();
+    }
+  }
+
+  boolean mayBlock() {
+    return !transport.isTransportThread();
+  }
+
+  /**
+   * Returns the load for a client that asks. From then on it is measured, which costs each call.
+   */
+  LoadReport measuredLoad() {
+    measuring = true;
+    return meter.report();
+  }
+
+  /** Counts a call that begins; returns the argument of {@link #endLoad}, or -1. */
+  int beginLoad() {
+    return measuring ? meter.begin() : -1;
+  }
+
+  void endLoad(int before, long latencyNanos) {
+    if (before >= 0) {
+      meter.end(before, latencyNanos);
+    }
+  }
+
+  void beginTask() {
+    tasks.incrementAndGet();
+  }
+
+  void endTask() {
+    if (tasks.decrementAndGet() == 0) {
+      onIdle.run();
+    }
+  }
+
+  boolean isIdle() {
+    return tasks.get() == 0;
+  }
+
+  /**
+   * Counts further bytes of a request, unless there are too many. One request always fits.
+   *
+   * @param held the bytes of the same request that are counted already
+   */
+  boolean tryHold(int bytes, int held) {
+    long before = requestBytes.getAndAdd(bytes);
+    if (before > held && before + bytes > settings.maxRequestBytes()) {
+      release(bytes);
+      return false;
+    }
+    return true;
+  }
+
+  void release(int bytes) {
+    requestBytes.addAndGet(-bytes);
+  }
+
+  /** Ends the threads, unless they belong to the application. */
+  void close() {
+    if (settings.executor() == null && executor instanceof CallThreads threads) {
+      threads.close();
+    }
+  }
+}

@@ -1,0 +1,237 @@
+package io.ashlar.rpc.server;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.codec.Decoder;
+import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.CallerContext;
+import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.rpc.call.StreamType;
+import io.ashlar.rpc.stream.Duplex;
+import io.ashlar.rpc.stream.FailedPublisher;
+import io.ashlar.rpc.stream.Inbound;
+import io.ashlar.rpc.stream.Outbound;
+import io.ashlar.rpc.wire.FrameLayout;
+import io.ashlar.rpc.wire.ProtocolException;
+import java.lang.annotation.Target;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call with a stream in one or both directions.
+ *
+ * <p>It counts against {@code maxCalls} until its stream has ended. It keeps the permit of a load
+ * shedder only until the handler has returned, because a quiet stream is no load.
+ */
+final class ServedStream extends ServedCall implements Inbound.Receiver {
+  private final Duplex duplex = new Duplex();
+  private final AtomicInteger openStreams;
+  private final Handlers handlers;
+  private final Executor executor;
+  private final Executor thread;
+  private final ObjIntConsumer<Failure> abort;
+  private final @Nullable StreamType parameter;
+  private final @Nullable Inbound requests;
+  private final @Nullable Outbound results;
+  private final Decoder<Object> messages;
+
+  /** That of the handler, within the interceptors. */
+  private volatile CallerContext context = CallerContext.NONE;
+
+  /** Confined to the connection's thread. */
+  private boolean detached;
+
+  /**
+   * What the streams of a call need of their connection.
+   *
+   * @param messages reads those of the caller's version
+   * @param abort sends the failure of a call whose handler is still running
+   */
+  record Link(
+      Duplex.Route route,
+      Decoder<Object> messages,
+      int maxMessageBytes,
+      ObjIntConsumer<Failure> abort) {}
+
+  ServedStream(
+      Origin origin,
+      Handlers handlers,
+      Target target,
+      Link link,
+      Metadata metadata,
+      long startNanos,
+      long deadlineNanos) {
+    super(origin, handlers, target, link.route.stream(), metadata, startNanos, deadlineNanos);
+    this.handlers = handlers;
+    this.openStreams = target.method().openStreams;
+    this.thread = link.route.connection().executor();
+    this.executor = handlers.executorOr(thread);
+    this.abort = link.abort;
+    this.messages = link.messages;
+    MethodSignature signature = target.method().signature();
+    this.parameter = signature.parameterStream();
+    this.requests =
+        parameter == null
+            ? null
+            : duplex.receive(this, link.maxMessageBytes, StatusCode.INVALID_ARGUMENT);
+    this.results =
+        signature.resultStream() == null
+            ? null
+            : duplex.send(
+                Objects.requireNonNull(target.formats().result()),
+                this::execute,
+                this::onSourceEnd);
+  }
+
+  /**
+   * Begins to exchange frames. The client reports an idle stream; the server waits twice as long,
+   * in case the client is gone.
+   */
+  void open(Duplex.Route route, int credit, long idleNanos) {
+    openStreams.incrementAndGet();
+    duplex.open(route, credit, 2 * idleNanos, () -> abortInThread(Failure.idle(idleNanos)));
+  }
+
+  @Override
+  boolean isStreaming() {
+    return true;
+  }
+
+  /** Handles a frame of one of the streams. Called by the connection's thread. */
+  void onFrame(int type, ByteInput body) throws ProtocolException {
+    if (type == FrameLayout.CREDIT) {
+      duplex.onCredit(body);
+    } else if (type == FrameLayout.MESSAGES) {
+      duplex.onMessages(body, messages);
+    } else if (requests != null) {
+      requests.end(null);
+    }
+  }
+
+  /** Runs code of a publisher, a subscriber or an iterator, as a part of the handler. */
+  private void execute(Runnable task) {
+    handlers.beginTask();
+    try {
+      executor.execute(() -> {
+        try {
+          context.run(() -> resume(task));
+        } finally {
+          handlers.endTask();
+        }
+      });
+    } catch (RejectedExecutionException e) {
+      handlers.endTask();
+      throw e;
+    }
+  }
+
+  @Override
+  @Nullable Object invoke(@Nullable Object[] values) throws Exception {
+    context = CallerContext.capture();
+    if (parameter == null || requests == null) {
+      return super.invoke(values);
+    }
+    List<@Nullable Object> all = new ArrayList<>(Arrays.asList(values));
+    all.add(
+        parameter.index(), parameter.isIterator() ? requests.asIterator() : publisherOf(requests));
+    return super.invoke(all.toArray());
+  }
+
+  private Flow.Publisher<Object> publisherOf(Inbound inbound) {
+    AtomicBoolean taken = new AtomicBoolean();
+    return subscriber -> {
+      Objects.requireNonNull(subscriber, "subscriber");
+      if (taken.getAndSet(true)) {
+        new FailedPublisher(
+                new IllegalStateException(
+                    "the stream of " + method() + " has a subscriber already"))
+            .subscribe(subscriber);
+      } else {
+        inbound.subscribe(subscriber, this::execute);
+      }
+    };
+  }
+
+  @Override
+  void onReturn(@Nullable Object result) {
+    releasePermit();
+    if (results == null) {
+      super.onReturn(result);
+    } else {
+      releaseRequest();
+      context.run(() -> results.start(result));
+    }
+  }
+
+  private void onSourceEnd(@Nullable Throwable thrown) {
+    if (thrown == null) {
+      end(null);
+    } else if (isAbandoned()) {
+      end(Failure.ABANDONED);
+    } else {
+      fail(thrown);
+    }
+  }
+
+  @Override
+  void cancel() {
+    cancel(
+        Failure.of(
+            StatusCode.CANCELLED,
+            "the caller has cancelled the call or lost its connection",
+            null));
+  }
+
+  private void cancel(Failure reason) {
+    if (requests != null) {
+      requests.abort(reason);
+    }
+    detach();
+    super.cancel();
+    if (results != null) {
+      results.cancel();
+    }
+  }
+
+  @Override
+  void detach() {
+    if (!detached) {
+      openStreams.decrementAndGet();
+    }
+    detached = true;
+    duplex.close();
+    if (requests != null) {
+      requests.end(Failure.of(StatusCode.CANCELLED, "the handler has ended the call", null));
+    }
+  }
+
+  private void abortInThread(Failure reason) {
+    if (!detached) {
+      abort.accept(reason, stream);
+      cancel(reason);
+    }
+  }
+
+  /** The call goes on. Without further credit, the client stops sending. */
+  @Override
+  public void onCancelled() {}
+
+  @Override
+  public void onMalformed(Failure reason) {
+    try {
+      thread.execute(() -> abortInThread(reason));
+    } catch (RejectedExecutionException e) {
+      // The transport was closed, and the connection with it.
+    }
+  }
+}

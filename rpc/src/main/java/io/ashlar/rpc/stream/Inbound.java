@@ -1,0 +1,308 @@
+package io.ashlar.rpc.stream;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.Decoder;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.wire.FrameLayout;
+import io.ashlar.rpc.wire.ProtocolException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The receiving end of a stream: the bytes that have arrived, and the credit for further ones.
+ *
+ * <p>The connection's thread adds bytes, and one consumer at a time takes messages. A message
+ * returns its credit when the consumer comes back for the next one. A message that is not complete
+ * returns credit only while the consumer is asking for it, so it may be larger than the window.
+ */
+public final class Inbound {
+  /** Tiny frames are joined, or their arrays would take many times the window. */
+  private static final int SMALL_CHUNK = 256;
+
+  private static final byte[] NONE = {};
+
+  /** The call that receives the stream. Called by the consumer. */
+  public interface Receiver {
+    /** Returns what the consumer gets for a failure after some messages. */
+    Throwable exceptionOf(Failure failure, long messages);
+
+    /** The consumer wants no further messages. */
+    void onCancelled();
+
+    /** The consumer has met bytes that it cannot accept. */
+    void onMalformed(Failure failure);
+
+    /** Returns whether the current thread may wait for a message. */
+    boolean mayBlock();
+  }
+
+  private final Receiver receiver;
+  private final Runnable wake;
+  private final int maxMessageBytes;
+  private final StatusCode malformed;
+
+  // Guarded by this object.
+  private final ArrayDeque<ByteInput> chunks = new ArrayDeque<>();
+  private Decoder<Object> decoder = in -> null;
+  private boolean ended;
+  private @Nullable Failure failure;
+
+  /** Whether the buffered messages are dropped. Written with the lock. */
+  private volatile boolean aborted;
+
+  private volatile Runnable listener = () -> {};
+
+  /** The bytes that the consumer has finished. Written by the consumer. */
+  private final AtomicLong consumed = new AtomicLong();
+
+  /** Written by the connection's thread. */
+  private volatile int window = Windows.MIN;
+
+  // Confined to the connection's thread.
+  private long received;
+  private long granted = Windows.MIN;
+  private long credited;
+
+  // Confined to the consumer.
+  private final ByteInput message = new ByteInput(NONE, 0, 0);
+  private ByteInput chunk = new ByteInput(NONE, 0, 0);
+  private Decoder<Object> chunkDecoder = decoder;
+  private @Nullable ByteOutput assembly;
+  private long length;
+  private int shift;
+  private boolean hasLength;
+  private long position;
+  private long reported;
+  private long count;
+
+  /**
+   * Creates an empty stream.
+   *
+   * @param wake asks the connection's thread to send credit
+   * @param malformed the status for a message that cannot be decoded
+   */
+  Inbound(Receiver receiver, Runnable wake, int maxMessageBytes, StatusCode malformed) {
+    this.receiver = receiver;
+    this.wake = wake;
+    this.maxMessageBytes = maxMessageBytes;
+    this.malformed = malformed;
+  }
+
+  /** Returns the stream as an iterator. */
+  public CloseableIterator<Object> asIterator() {
+    return new InboundIterator(this);
+  }
+
+  /** Delivers the stream to its only subscriber, in tasks of an executor. */
+  public void subscribe(Flow.Subscriber<? super Object> subscriber, Executor executor) {
+    new InboundSubscription(this, subscriber, executor).start();
+  }
+
+  /** Takes over the bytes of a frame. Called by the connection's thread. */
+  void add(ByteInput bytes, Decoder<Object> messages) throws ProtocolException {
+    received += bytes.remaining();
+    if (received > granted) {
+      throw new ProtocolException(
+          "a stream has sent " + received + " bytes with a credit of " + granted);
+    }
+    synchronized (this) {
+      if (ended || bytes.remaining() == 0) {
+        return;
+      }
+      decoder = messages;
+      ByteInput last = chunks.peekLast();
+      boolean joins = last != null && last.remaining() + bytes.remaining() <= SMALL_CHUNK;
+      chunks.add(joins ? joined(chunks.removeLast(), bytes) : bytes);
+    }
+    listener.run();
+  }
+
+  private static ByteInput joined(ByteInput first, ByteInput second) {
+    ByteOutput both = new ByteOutput(first.remaining() + second.remaining());
+    both.writeBytes(first.array(), first.position(), first.remaining());
+    both.writeBytes(second.array(), second.position(), second.remaining());
+    return new ByteInput(both.array(), 0, both.size());
+  }
+
+  /**
+   * Returns the credit to send, or 0. Called by the connection's thread.
+   *
+   * @param isHeartbeat whether any progress counts, as opposed to a quarter of the window
+   */
+  long takeCredit(Windows windows, boolean isHeartbeat) {
+    long done = consumed.get();
+    if (aborted || done - credited < (isHeartbeat ? 1 : window / 4)) {
+      return 0;
+    }
+    credited = done;
+    int next = windows.resize(window, granted - done);
+    window = next;
+    long credit = done + next - granted;
+    granted += credit;
+    return credit;
+  }
+
+  int window() {
+    return window;
+  }
+
+  /** Returns a number that grows while bytes arrive or are consumed. */
+  long progress() {
+    return received + consumed.get();
+  }
+
+  /** Ends the stream after the messages that have arrived; null is a success. */
+  public void end(@Nullable Failure reason) {
+    synchronized (this) {
+      if (ended) {
+        return;
+      }
+      ended = true;
+      failure = reason;
+    }
+    listener.run();
+  }
+
+  /** Ends the stream immediately, and drops the messages that have not been delivered. */
+  public void abort(Failure reason) {
+    synchronized (this) {
+      if (aborted) {
+        return;
+      }
+      aborted = true;
+      ended = true;
+      failure = failure == null ? reason : failure;
+      chunks.clear();
+    }
+    listener.run();
+  }
+
+  /** Aborts the stream for its consumer. */
+  void cancel(Failure reason) {
+    abort(reason);
+    receiver.onCancelled();
+  }
+
+  /** Sets the action that runs, in any thread, when bytes arrive or the stream ends. */
+  void listen(Runnable action) {
+    listener = action;
+  }
+
+  boolean mayBlock() {
+    return receiver.mayBlock();
+  }
+
+  /** Returns the next message, or null if none is complete. */
+  @Nullable Object poll() {
+    release();
+    while (!aborted && (chunk.remaining() > 0 || (hasLength && length == 0) || nextChunk())) {
+      if (!hasLength) {
+        readLength();
+      } else if (readBody()) {
+        return decode();
+      }
+    }
+    release();
+    return null;
+  }
+
+  /** Returns the credit for everything that was taken so far. */
+  void release() {
+    consumed.lazySet(position);
+    if (position - reported >= window / 4) {
+      reported = position;
+      wake.run();
+    }
+  }
+
+  private synchronized boolean nextChunk() {
+    ByteInput next = chunks.poll();
+    if (next == null) {
+      chunk.reset(NONE, 0, 0);
+      message.reset(NONE, 0, 0);
+      return false;
+    }
+    chunk = next;
+    chunkDecoder = decoder;
+    return true;
+  }
+
+  /** Reads one byte of the varint that precedes each message. */
+  private void readLength() {
+    byte next = chunk.readByte();
+    position++;
+    length |= (long) (next & 0x7F) << shift;
+    shift += 7;
+    hasLength = next >= 0;
+    if (shift > 35 || (hasLength && length > maxMessageBytes)) {
+      reject(
+          StatusCode.OUT_OF_RANGE,
+          "has " + length + " bytes, maxMessageBytes of the receiver is " + maxMessageBytes,
+          null);
+    }
+  }
+
+  /** Returns whether the message is complete. */
+  private boolean readBody() {
+    ByteOutput parts = assembly;
+    int taken = (int) Math.min(chunk.remaining(), length - (parts == null ? 0 : parts.size()));
+    int start = chunk.position();
+    chunk.skip(taken);
+    position += taken;
+    if (taken == length) {
+      message.reset(chunk.array(), start, taken);
+      return true;
+    }
+    if (parts == null) {
+      parts = new ByteOutput((int) Math.min(length, 2L * FrameLayout.FRAGMENT));
+    }
+    parts.writeBytes(chunk.array(), start, taken);
+    message.reset(parts.array(), 0, parts.size());
+    assembly = parts.size() == length ? null : parts;
+    return assembly == null;
+  }
+
+  private @Nullable Object decode() {
+    length = 0;
+    shift = 0;
+    hasLength = false;
+    try {
+      Object value = Objects.requireNonNull(chunkDecoder.read(message), "it is null");
+      count++;
+      return value;
+    } catch (Throwable e) { // also an error thrown by the code of a type
+      reject(malformed, "cannot be decoded: " + e.getMessage(), e);
+      return null;
+    }
+  }
+
+  private void reject(StatusCode code, String problem, @Nullable Throwable cause) {
+    Failure reason = Failure.of(code, "message " + (count + 1) + " " + problem, cause);
+    abort(reason);
+    receiver.onMalformed(reason);
+  }
+
+  /** Returns whether nothing is left for the consumer but the {@link #outcome}. */
+  synchronized boolean isExhausted() {
+    return aborted || (ended && chunk.remaining() == 0 && chunks.isEmpty());
+  }
+
+  /** Returns why an exhausted stream has failed, or null if it is complete. */
+  @Nullable Throwable outcome() {
+    Failure reason;
+    synchronized (this) {
+      reason = failure;
+    }
+    if (reason == null && shift > 0) {
+      reason = Failure.of(malformed, "the stream ends within a message", null);
+    }
+    return reason == null ? null : receiver.exceptionOf(reason, count);
+  }
+}

@@ -1,0 +1,259 @@
+package io.ashlar.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.rpc.stream.Windows;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.simulation.FaultKind;
+import io.ashlar.testkit.simulation.SimulatedNode;
+import io.ashlar.testkit.simulation.Simulation;
+import io.ashlar.testkit.simulation.SimulationCheck;
+import io.ashlar.testkit.simulation.Swarm;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Streams in both directions under network faults, with consumers that are fast, slow or stalled.
+ * Whenever a source is asked for a message, these must hold:
+ *
+ * <ul>
+ *   <li>its unconsumed bytes are less than the largest window, and less than the smallest one while
+ *       its consumer has not asked for anything;
+ *   <li>the unconsumed bytes of all streams of a direction fit the budget of their connection.
+ * </ul>
+ *
+ * Messages arrive in order, each stream ends once, a broken one reports their number, and each
+ * source is closed.
+ */
+class StreamSimulationTest {
+  private static final int STREAMS = 12;
+  private static final Duration IDLE = Duration.ofSeconds(8);
+
+  @RpcName("pipes")
+  interface Pipes {
+    Flow.Publisher<Piece> download(int id);
+
+    CompletableFuture<Void> upload(int id, CloseableIterator<Piece> pieces);
+  }
+
+  @RpcName("pipes")
+  interface ServedPipes {
+    CloseableIterator<Piece> download(int id);
+
+    CompletableFuture<Void> upload(int id, Flow.Publisher<Piece> pieces);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  record Piece(int number, byte[] bytes) {}
+
+  @Test
+  void creditsBoundTheBuffersUnderFaults() {
+    System.out.println(
+        SimulationCheck.of(simulation -> new World(simulation).run())
+            .demanding("complete", "DEADLINE_EXCEEDED", "UNAVAILABLE", "large window")
+            .sweep(SeededRandom.of(0).fork("streams").seed(), Tier.select(12, 100, 3_000)));
+  }
+
+  private static final class World implements ServedPipes {
+    private final Simulation simulation;
+    private final SeededRandom random;
+    private final List<Pipe> pipes = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+
+    World(Simulation simulation) {
+      this.simulation = simulation;
+      this.random = simulation.random("streams");
+    }
+
+    void run() {
+      simulation.addNode(
+          "server",
+          node ->
+              RpcServer.builder()
+                  .transport(SimulatedTransport.of(node))
+                  .listenAddress(InetSocketAddress.createUnresolved("server", 1))
+                  .ticker(node.clock().ticker())
+                  .executor(node.executor())
+                  .service(ServedPipes.class, this)
+                  .build());
+      simulation.addNode("client", this::startClient);
+      Set<FaultKind> kinds =
+          EnumSet.of(
+              FaultKind.LOSS,
+              FaultKind.SLOW_LINK,
+              FaultKind.LINK_PAUSE,
+              FaultKind.CONNECTION_RESET,
+              FaultKind.HALF_OPEN);
+      simulation
+          .faults()
+          .unleash(Swarm.draw(simulation.random("swarm"), kinds), Duration.ofSeconds(60));
+      simulation.runFor(Duration.ofSeconds(60));
+      simulation.faults().cease();
+      simulation.runFor(Duration.ofMinutes(5));
+
+      for (Pipe pipe : pipes) {
+        if (pipe.subscription != null) {
+          pipe.node().executor().execute(() -> pipe.request(Long.MAX_VALUE));
+        }
+      }
+      simulation.runFor(Duration.ofSeconds(1));
+      assertThat(violations).isEmpty();
+      assertThat(pipes).allMatch(pipe -> pipe.closes == (pipe.opened ? 1 : 0), "closed once");
+      assertThat(pipes)
+          .allMatch(pipe -> pipe.ends == (pipe.subscription == null ? 0 : 1), "ended once");
+    }
+
+    private void startClient(SimulatedNode node) {
+      RpcClient client =
+          RpcClient.builder()
+              .transport(SimulatedTransport.of(node))
+              .address("server", 1)
+              .ticker(node.clock().ticker())
+              .random(node.random())
+              .executor(node.executor())
+              .streamIdleTimeout(IDLE)
+              .build();
+      for (int i = 0; i < STREAMS; i++) {
+        int id = i;
+        Pipe pipe = new Pipe(random.nextInt(3) == 0);
+        pipes.add(pipe);
+        Runnable start =
+            pipe.isUpload
+                ? () -> client.service(Pipes.class).upload(id, pipe.open())
+                : () -> client.service(Pipes.class).download(id).subscribe(pipe);
+        node.executor().schedule(start, random.nextInt(10_000), TimeUnit.MILLISECONDS);
+      }
+    }
+
+    @Override
+    public CloseableIterator<Piece> download(int id) {
+      return pipes.get(id).open();
+    }
+
+    @Override
+    public CompletableFuture<Void> upload(int id, Flow.Publisher<Piece> pieces) {
+      pieces.subscribe(pipes.get(id));
+      return pipes.get(id).end;
+    }
+
+    /** The library would turn a failed assertion into the failure of a stream. */
+    private void check(boolean holds, String rule) {
+      if (!holds) {
+        violations.add(rule);
+      }
+    }
+
+    /** The source and the consumer of one stream. */
+    private final class Pipe implements CloseableIterator<Piece>, Flow.Subscriber<Piece> {
+      final boolean isUpload;
+      final CompletableFuture<Void> end = new CompletableFuture<>();
+      final int length = random.nextInt(120);
+      final int maxSize = random.nextBoolean() ? 2_000 : 80_000;
+      final int stallsAfter =
+          random.nextInt(3) == 0 ? random.nextInt(2) * random.nextInt(60) : Integer.MAX_VALUE;
+      final int pauseMillis = random.nextBoolean() ? 0 : random.nextInt(1_000);
+      Flow.Subscription subscription;
+      boolean opened;
+      boolean hasAsked;
+      int produced;
+      int consumed;
+      long buffered;
+      int closes;
+      int ends;
+
+      Pipe(boolean isUpload) {
+        this.isUpload = isUpload;
+      }
+
+      SimulatedNode node() {
+        return simulation.node(isUpload ? "server" : "client");
+      }
+
+      Pipe open() {
+        opened = true;
+        return this;
+      }
+
+      void request(long count) {
+        hasAsked = true;
+        subscription.request(count);
+      }
+
+      @Override
+      public boolean hasNext() {
+        return produced < length;
+      }
+
+      /** A consumer may hold the beginning of one message in addition to its window. */
+      @Override
+      public Piece next() {
+        check(buffered < (hasAsked ? Windows.MAX + maxSize : Windows.MIN), "window of a stream");
+        long total =
+            pipes.stream()
+                .filter(pipe -> pipe.isUpload == isUpload && pipe.closes == 0)
+                .mapToLong(pipe -> pipe.buffered - Windows.MIN - 2L * pipe.maxSize)
+                .filter(bytes -> bytes > 0)
+                .sum();
+        check(total <= Windows.BUDGET, "budget of a connection");
+        if (buffered > Windows.MAX / 4) {
+          simulation.reached("large window");
+        }
+        Piece piece = new Piece(produced++, new byte[random.nextInt(maxSize)]);
+        buffered += piece.bytes.length;
+        return piece;
+      }
+
+      @Override
+      public void close() {
+        closes++;
+      }
+
+      @Override
+      public void onSubscribe(Flow.Subscription given) {
+        subscription = given;
+        requestLater();
+      }
+
+      private void requestLater() {
+        if (consumed < stallsAfter) {
+          node().executor().schedule(() -> request(1), pauseMillis, TimeUnit.MILLISECONDS);
+        }
+      }
+
+      @Override
+      public void onNext(Piece piece) {
+        check(piece.number == consumed++ && ends == 0, "order");
+        buffered -= piece.bytes.length;
+        requestLater();
+      }
+
+      @Override
+      public void onError(Throwable thrown) {
+        ends++;
+        RpcException failure = (RpcException) thrown;
+        check(failure.messagesReceived() == consumed, "number of messages");
+        check(!failure.getMessage().contains("credit"), failure.getMessage());
+        simulation.reached(failure.code().name());
+        end.completeExceptionally(new RpcException(StatusCode.ABORTED, "incomplete"));
+      }
+
+      @Override
+      public void onComplete() {
+        ends++;
+        check(consumed == length, "completeness");
+        simulation.reached("complete");
+        end.complete(null);
+      }
+    }
+  }
+}
