@@ -575,6 +575,17 @@ proxy:
       - {kind: absolute, floor: 4096, target: 1024}
 # Ours has metadata, a deadline and metrics in every call; the peers have none of them.
 rpc:
+  two-processes:
+    small:
+      - {kind: ratio, peer: grpc, floor: 4.0, target: 8.0}
+    large:
+      - {kind: ratio, peer: grpc, floor: 1.2, target: 2.0}
+    nested-tls:
+      - {kind: ratio, peer: grpc, floor: 2.5, target: 5.0}
+    stream:
+      - {kind: ratio, peer: grpc, floor: 3.0, target: 8.0}
+    small-tuned:
+      - {kind: ratio, peer: grpc, floor: 6.0, target: 12.0}
   unary-64:
     time:
       - {kind: ratio, peer: grpc, floor: 6.0, target: 10.0}

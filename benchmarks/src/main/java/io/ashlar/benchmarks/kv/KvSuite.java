@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.kv;
 
+import io.ashlar.benchmarks.fork.CheckedInTheCount;
 import io.ashlar.benchmarks.fork.Counting;
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;

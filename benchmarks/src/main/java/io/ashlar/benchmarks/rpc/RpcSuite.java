@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.rpc;
 
+import io.ashlar.benchmarks.fork.CheckedInTheCount;
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Subject;
@@ -12,8 +13,9 @@ import io.ashlar.benchmarks.jmh.Versions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** The cases for the rpc module: a call of 32 bytes each way, with client and server in one JVM. */
+/** The cases for the rpc module. */
 public final class RpcSuite {
   private static final String NAME = "rpc";
 
@@ -32,9 +34,9 @@ public final class RpcSuite {
     RpcSuite suite = new RpcSuite(versions);
     return new Suite(
         NAME,
-        "remote calls of 32 bytes each way over one loopback connection",
+        "remote calls over one loopback connection",
         suite.cases(),
-        "unary-64",
+        "two-processes",
         Set.of());
   }
 
@@ -71,28 +73,79 @@ public final class RpcSuite {
             NettyCalling.class,
             "netty");
     return List.of(
+        twoProcesses(),
+        codecs(),
         timed(
             "unary-64",
-            "a call, 64 in flight; ours with metadata, deadline and metrics",
+            "tuned, in one JVM: a call, 64 in flight; ours with metadata, deadline and metrics",
             "window",
             1,
             List.of(ours, grpc, rsocket, http, netty)),
         timed(
             "blocking-64-threads",
-            "a call of one of 64 threads that wait for their answers",
+            "tuned, in one JVM: a call of one of 64 threads that wait for their responses",
             "blocking",
             64,
             List.of(ours, grpc)),
         new CountCase(
             NAME,
             "latency",
-            "calls one after the other",
+            "tuned, in one JVM: calls one after the other",
             CallLatency.class.getName(),
             CallingConformance.class.getName(),
             "fork",
             List.of(),
             List.of(Metric.lowerIsBetter("p50", "us"), Metric.lowerIsBetter("p99", "us")),
             List.of(ours, grpc, netty)));
+  }
+
+  private Case twoProcesses() {
+    Subject grpc =
+        Subject.peer("grpc", "gRPC-Java, Protobuf", versions.of(NAME, "grpc", "grpc-netty-shaded"));
+    return counted(
+        "two-processes",
+        "client and server in separate processes; default settings, except for small-tuned",
+        TwoProcesses.class,
+        Stream.of("small", "large", "nested-tls", "stream", "small-tuned")
+            .map(name -> Metric.higherIsBetter(name, "1/s"))
+            .toList(),
+        List.of(
+            contender(ours(), AshlarRemote.class, "ashlar"),
+            contender(grpc, GrpcRemote.class, "grpc")));
+  }
+
+  private Case codecs() {
+    Subject protobuf =
+        Subject.peer("protobuf", "Protobuf", versions.of(NAME, "grpc", "protobuf-java"));
+    Subject json =
+        Subject.peer("json", "JSON by Jackson", versions.of(NAME, "json", "jackson-databind"));
+    return counted(
+        "codecs",
+        "a nested record is encoded and decoded",
+        RoundTrips.class,
+        List.of(Metric.lowerIsBetter("time", "ns"), Metric.lowerIsBetter("size", "B").asExact()),
+        List.of(
+            contender(ours(), Encoding.Compact.class, "ashlar"),
+            contender(protobuf, ProtobufEncoding.class, "grpc"),
+            contender(json, Encoding.Json.class, "json")));
+  }
+
+  private static Case counted(
+      String name,
+      String title,
+      Class<?> counting,
+      List<Metric> metrics,
+      List<Contender> contenders) {
+    return new CountCase(
+        NAME,
+        name,
+        title,
+        counting.getName(),
+        CheckedInTheCount.class.getName(),
+        "fork",
+        List.of(),
+        metrics,
+        contenders);
   }
 
   private Subject ours() {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Suite;
 import io.ashlar.benchmarks.jmh.JmhCase;
 import io.ashlar.benchmarks.jmh.Versions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -74,7 +76,21 @@ class RpcSuiteTest {
     }
   }
 
-  /** Answers with other bytes. */
+  @ParameterizedTest
+  @ValueSource(classes = {AshlarRemote.class, GrpcRemote.class})
+  void allWorkloadsRunBetweenTwoProcesses(Class<?> adapter) throws IOException {
+    assertThat(new TwoProcesses(0.01).count(adapter.getName()))
+        .containsOnlyKeys(SUITE.headlineCase().metrics().stream().map(Metric::name).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Encoding.Compact.class, Encoding.Json.class, ProtobufEncoding.class})
+  void recordHasAboutOneKibibyte(Class<?> adapter) throws IOException {
+    assertThat(new RoundTrips(Duration.ZERO).count(adapter.getName()).get("size"))
+        .isBetween(900.0, 2_300.0);
+  }
+
+  /** Responds with other bytes. */
   public static final class Wrong implements Calling {
     @Override
     public void call(Consumer<byte[]> answer) {
