@@ -13,7 +13,8 @@ import java.lang.annotation.Target;
  *
  * <p>The annotation cannot be ignored by accident: unless it is anonymous, the method runs only
  * after an interceptor has {@linkplain IncomingCall#setPrincipal set a principal}, and a server
- * rejects an implementation that has another one.
+ * rejects an implementation that has another one. It also rejects an interface that inherits a
+ * method with another one.
  */
 @Documented
 @Target({ElementType.TYPE, ElementType.METHOD})

@@ -8,6 +8,7 @@ import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.rpc.call.Permissions;
 import io.ashlar.rpc.http.Cors;
 import io.ashlar.rpc.server.Routes;
 import io.ashlar.rpc.server.ServedMethod;
@@ -328,6 +329,7 @@ public final class RpcServerBuilder {
     Map<String, ServedMethod> methods = new LinkedHashMap<>();
     for (Service service : services) {
       for (MethodSignature signature : MethodSignature.of(service.type)) {
+        Permissions.requireUnambiguous(service.type, signature, service.handler.getClass());
         ServedMethod method = new ServedMethod(signature, service.handler, codecs);
         if (method.needsPrincipal() && interceptors.isEmpty()) {
           throw new IllegalArgumentException(

@@ -25,6 +25,7 @@ import io.ashlar.rpc.auth.JwtAuthentication;
 import io.ashlar.rpc.auth.JwtAuthenticationBuilder;
 import io.ashlar.rpc.auth.JwtPrincipal;
 import io.ashlar.testkit.Tier;
+import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
@@ -462,6 +463,40 @@ class TokensTest {
             clientOf(resources.closing(open.interceptor((call, next) -> next.call()).build()))
                 .build());
     assertThat(order("any")).startsWith("PERMISSION_DENIED");
+  }
+
+  @Allow("admin")
+  interface AdminAccounts extends Accounts {}
+
+  interface Purging {
+    @Allow("admin")
+    void purge();
+  }
+
+  interface TwoParents extends Forgotten, Purging {}
+
+  @Test
+  void inheritedAnnotationsThatDifferAreRejected() {
+    AdminAccounts admin =
+        (AdminAccounts)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {AdminAccounts.class},
+                (proxy, method, values) -> null);
+
+    assertThatThrownBy(RpcServer.builder().service(AdminAccounts.class, admin)::build)
+        .hasMessageContaining("inherits different @Allow");
+    assertThatThrownBy(RpcServer.builder().service(TwoParents.class, () -> {})::build)
+        .hasMessageContaining("inherits different @Allow");
+  }
+
+  @Test
+  void unusableKeyDoesNotDisableTheOthers() {
+    start(
+        RpcServer.builder(),
+        jwt().keys(() -> "{\"keys\":[{\"kty\":\"EC\"}," + keyOf("key1") + "]}").build());
+
+    assertThat(order(token("key1"))).isEqualTo("ok");
   }
 
   @Test

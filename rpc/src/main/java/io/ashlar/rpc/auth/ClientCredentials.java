@@ -17,7 +17,8 @@ import java.util.concurrent.Callable;
 
 /**
  * Requests tokens for a service with the client credentials grant of OAuth 2.0 (RFC 6749, section
- * 4.4), as the source of {@link BearerTokens}. Thread-safe.
+ * 4.4), as the source of {@link BearerTokens}. A token without {@code expires_in} is assumed to
+ * last a minute. Thread-safe.
  */
 public final class ClientCredentials implements Callable<AccessToken> {
   /** For providers that name no lifetime. */

@@ -20,7 +20,7 @@ import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.ServerInterceptor;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.CallScope;
-import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.rpc.call.Permissions;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -121,7 +121,7 @@ public final class JwtAuthentication implements ServerInterceptor {
   @Override
   public @Nullable Object aroundCall(IncomingCall call, Callable<@Nullable Object> next)
       throws Exception {
-    Allow allow = MethodSignature.allowOf(call.javaMethod());
+    Allow allow = Permissions.of(call.javaMethod());
     if (allow != null && allow.anonymous() && allow.value().length == 0) {
       return next.call();
     }

@@ -3,14 +3,20 @@ package io.ashlar.rpc.auth;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSelector;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
+import java.text.ParseException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The public keys of an issuer. Thread-safe.
@@ -21,6 +27,8 @@ import java.util.function.LongSupplier;
  * rejected only by keys that were requested after it had arrived.
  */
 final class SigningKeys {
+  private static final Logger LOG = LoggerFactory.getLogger(SigningKeys.class);
+
   /** Older keys are renewed in the background, so that withdrawn ones are no longer accepted. */
   private static final long FRESH_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -31,7 +39,7 @@ final class SigningKeys {
   private final LongSupplier ticker;
 
   SigningKeys(String subject, Callable<String> source, LongSupplier ticker) {
-    this.keys = new Refresher<>(subject, () -> JWKSet.parse(source.call()), ticker);
+    this.keys = new Refresher<>(subject, () -> parse(source.call()), ticker);
     this.ticker = ticker;
     keys.refresh();
   }
@@ -87,5 +95,23 @@ final class SigningKeys {
           StatusCode.UNAVAILABLE,
           "the keys of the issuer cannot be loaded; the server's log has the cause");
     }
+  }
+
+  /** Skips keys that cannot be used, so that they do not disable the others. */
+  private static JWKSet parse(String json) throws ParseException {
+    Map<String, Object>[] entries =
+        JSONObjectUtils.getJSONObjectArray(JSONObjectUtils.parse(json), "keys");
+    if (entries == null) {
+      throw new ParseException("the document has no member \"keys\"; is it the jwks_uri?", 0);
+    }
+    List<JWK> usable = new ArrayList<>();
+    for (Map<String, Object> entry : entries) {
+      try {
+        usable.add(JWK.parse(entry));
+      } catch (ParseException e) {
+        LOG.info("skips the key {} of an issuer: {}", entry.get("kid"), e.getMessage());
+      }
+    }
+    return new JWKSet(usable);
   }
 }

@@ -1,7 +1,6 @@
 package io.ashlar.rpc.call;
 
 import io.ashlar.network.codec.NamedType;
-import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.Idempotent;
 import io.ashlar.rpc.RpcName;
 import java.lang.reflect.Method;
@@ -154,12 +153,6 @@ public record MethodSignature(
       case PARAMETER_STREAM -> "a stream as a parameter";
       default -> "streams in both directions";
     };
-  }
-
-  /** Returns the {@link Allow} of a method, or else that of its interface, or null. */
-  public static @Nullable Allow allowOf(Method method) {
-    Allow own = method.getAnnotation(Allow.class);
-    return own != null ? own : method.getDeclaringClass().getAnnotation(Allow.class);
   }
 
   public boolean isIdempotent() {

@@ -5,7 +5,7 @@ import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
-import java.lang.reflect.AnnotatedElement;
+import io.ashlar.rpc.call.Permissions;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A method of a service as its server executes it. Thread-safe. */
@@ -47,9 +46,9 @@ public final class ServedMethod {
     this.isAsync = signature.isAsync();
     this.method = signature.method();
     this.handler = handler;
-    Allow allow = MethodSignature.allowOf(method);
+    Allow allow = Permissions.of(method);
     this.needsPrincipal = allow != null && !allow.anonymous() && !(handler instanceof Listing);
-    requireNoOtherAllow(allow);
+
     int maxId = codecs.stream().mapToInt(Codec::id).max().orElse(0);
     this.formats = new @Nullable MethodFormats[maxId + 1];
     for (Codec codec : codecs) {
@@ -68,27 +67,6 @@ public final class ServedMethod {
       String owner = method.getDeclaringClass().getPackageName();
       throw new IllegalArgumentException(
           name + " cannot be called; its module must open " + owner + " to io.ashlar.rpc", e);
-    }
-  }
-
-  /** An annotation on the implementation would be ignored, and its author would not notice. */
-  private void requireNoOtherAllow(@Nullable Allow declared) {
-    for (Class<?> type = handler.getClass(); type != null; type = type.getSuperclass()) {
-      Stream<AnnotatedElement> methods =
-          Stream.of(type.getDeclaredMethods())
-              .filter(own ->
-                  own.getName().equals(method.getName())
-                      && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()))
-              .map(AnnotatedElement.class::cast);
-      if (Stream.concat(Stream.of(type), methods)
-          .map(each -> each.getAnnotation(Allow.class))
-          .anyMatch(other -> other != null && !other.equals(declared))) {
-        throw new IllegalArgumentException(
-            name
-                + " has an @Allow in "
-                + type.getName()
-                + ", where it has no effect; move it to the interface");
-      }
     }
   }
 

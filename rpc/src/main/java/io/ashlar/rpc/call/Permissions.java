@@ -1,0 +1,77 @@
+package io.ashlar.rpc.call;
+
+import io.ashlar.rpc.Allow;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the {@link Allow} of a method. Where it would be ambiguous, a server does not start. */
+public final class Permissions {
+  private Permissions() {}
+
+  /**
+   * Returns the annotation of a method, or else that of the interface that declares it, or null.
+   */
+  public static @Nullable Allow of(Method method) {
+    Allow own = method.getAnnotation(Allow.class);
+    return own != null ? own : method.getDeclaringClass().getAnnotation(Allow.class);
+  }
+
+  /**
+   * Checks that no annotation of a service would be ignored: neither that of an interface that
+   * inherits a method, nor that of a second parent, nor that of the implementation.
+   *
+   * @throws IllegalArgumentException if one would
+   */
+  public static void requireUnambiguous(
+      Class<?> service, MethodSignature signature, Class<?> handler) {
+    Method method = signature.method();
+    Allow effective = of(method);
+    Stream<@Nullable Allow> others =
+        Stream.concat(
+            Stream.of(service.getMethods())
+                .filter(other -> isSame(other, method))
+                .map(Permissions::of),
+            heirs(service, method.getDeclaringClass())
+                .map(heir -> heir.getAnnotation(Allow.class))
+                .filter(Objects::nonNull));
+    if (others.anyMatch(other -> !Objects.equals(other, effective))) {
+      throw new IllegalArgumentException(
+          signature.name()
+              + " inherits different @Allow; declare it again in "
+              + service.getName());
+    }
+    for (Class<?> type = handler; type != null; type = type.getSuperclass()) {
+      Stream<AnnotatedElement> places =
+          Stream.concat(
+              Stream.of(type),
+              Stream.of(type.getDeclaredMethods()).filter(own -> isSame(own, method)));
+      if (places
+          .map(place -> place.getAnnotation(Allow.class))
+          .anyMatch(other -> other != null && !other.equals(effective))) {
+        throw new IllegalArgumentException(
+            signature.name()
+                + " has an @Allow in "
+                + type.getName()
+                + ", where it has no effect; move it to the interface");
+      }
+    }
+  }
+
+  private static boolean isSame(Method one, Method other) {
+    return one.getName().equals(other.getName())
+        && Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
+  }
+
+  /** Returns the interfaces from a type up to an ancestor, without the ancestor. */
+  private static Stream<Class<?>> heirs(Class<?> type, Class<?> ancestor) {
+    return type == ancestor || !ancestor.isAssignableFrom(type)
+        ? Stream.empty()
+        : Stream.concat(
+            Stream.of(type),
+            Stream.of(type.getInterfaces()).flatMap(parent -> heirs(parent, ancestor)));
+  }
+}
