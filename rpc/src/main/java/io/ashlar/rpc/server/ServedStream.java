@@ -14,7 +14,6 @@ import io.ashlar.rpc.stream.Inbound;
 import io.ashlar.rpc.stream.Outbound;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.ProtocolException;
-import java.lang.annotation.Target;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
