@@ -14,8 +14,10 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
@@ -27,6 +29,9 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.type.ArrayType;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
@@ -38,7 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.DoublePredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,9 +223,16 @@ final class Jackson2Codec implements JacksonCodec {
     }
   }
 
-  /** Applies {@link JsonDefaults} to numbers and to the absent components of records. */
+  /**
+   * Applies {@link JsonDefaults} to single values, to beans and to the absent components of
+   * records.
+   */
   private static final class StrictValues extends SimpleModule {
     private static final long serialVersionUID = 1L;
+
+    private static int propertiesOf(BeanDescription bean) {
+      return bean.findProperties().size() + bean.getIgnoredPropertyNames().size();
+    }
 
     @Override
     public void setupModule(SetupContext context) {
@@ -231,8 +243,34 @@ final class Jackson2Codec implements JacksonCodec {
             @Override
             public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
-              DoublePredicate accepted = JsonDefaults.numbersOf(bean.getBeanClass());
-              return accepted == null ? usual : new CheckedNumbers(usual, accepted);
+              if (usual instanceof BeanDeserializerBase) {
+                JsonDefaults.checkNoFieldIsDropped(bean.getBeanClass(), propertiesOf(bean));
+              }
+              Predicate<String> accepted = JsonDefaults.scalarsOf(bean.getBeanClass());
+              return accepted == null ? usual : new CheckedScalars(usual, accepted);
+            }
+
+            @Override
+            public JsonDeserializer<?> modifyArrayDeserializer(
+                DeserializationConfig config,
+                ArrayType type,
+                BeanDescription bean,
+                JsonDeserializer<?> usual) {
+              Class<?> boxed = JsonDefaults.boxedFormOf(type.getRawClass());
+              return boxed == null
+                  ? usual
+                  : new CheckedElements(usual, boxed, type.getContentType().getRawClass());
+            }
+          });
+      context.addBeanSerializerModifier(
+          new BeanSerializerModifier() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public List<BeanPropertyWriter> changeProperties(
+                SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> usual) {
+              JsonDefaults.checkNoFieldIsDropped(bean.getBeanClass(), propertiesOf(bean));
+              return usual;
             }
           });
       context.addValueInstantiators(
@@ -277,29 +315,55 @@ final class Jackson2Codec implements JacksonCodec {
     }
   }
 
-  private static final class CheckedNumbers extends DelegatingDeserializer {
+  private static final class CheckedScalars extends DelegatingDeserializer {
     private static final long serialVersionUID = 1L;
 
-    private final transient DoublePredicate accepted;
+    private final transient Predicate<String> accepted;
 
-    CheckedNumbers(JsonDeserializer<?> usual, DoublePredicate accepted) {
+    CheckedScalars(JsonDeserializer<?> usual, Predicate<String> accepted) {
       super(usual);
       this.accepted = accepted;
     }
 
     @Override
     protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
-      return new CheckedNumbers(usual, accepted);
+      return new CheckedScalars(usual, accepted);
     }
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
-      if (parser.currentToken().isNumeric() && !accepted.test(parser.getDoubleValue())) {
+      if (parser.currentToken().isScalarValue() && !accepted.test(parser.getText())) {
         return context.reportInputMismatch(
-            this, "%s is no %s", parser.getText(), handledType().getSimpleName());
+            this, "'%s' is no %s", parser.getText(), handledType().getSimpleName());
       }
       return super.deserialize(parser, context);
+    }
+  }
+
+  private static final class CheckedElements extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    private final Class<?> boxed;
+    private final Class<?> primitive;
+
+    CheckedElements(JsonDeserializer<?> usual, Class<?> boxed, Class<?> primitive) {
+      super(usual);
+      this.boxed = boxed;
+      this.primitive = primitive;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
+      return new CheckedElements(usual, boxed, primitive);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      return parser.isExpectedStartArrayToken()
+          ? JsonDefaults.unbox((Object[]) context.readValue(parser, boxed), primitive)
+          : super.deserialize(parser, context);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.DoublePredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -25,6 +25,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
@@ -33,6 +34,7 @@ import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.ValueInstantiators;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.deser.std.StdValueInstantiator;
@@ -40,6 +42,9 @@ import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.type.ArrayType;
 
 /**
  * {@link JsonCodec} on Jackson 3. The two versions of Jackson share no type, so each has a class of
@@ -217,9 +222,16 @@ final class Jackson3Codec implements JacksonCodec {
     }
   }
 
-  /** Applies {@link JsonDefaults} to numbers and to the absent components of records. */
+  /**
+   * Applies {@link JsonDefaults} to single values, to beans and to the absent components of
+   * records.
+   */
   private static final class StrictValues extends SimpleModule {
     private static final long serialVersionUID = 1L;
+
+    private static int propertiesOf(BeanDescription bean) {
+      return bean.findProperties().size() + bean.getIgnoredPropertyNames().size();
+    }
 
     @Override
     public void setupModule(SetupContext context) {
@@ -232,8 +244,36 @@ final class Jackson3Codec implements JacksonCodec {
                 DeserializationConfig config,
                 BeanDescription.Supplier bean,
                 ValueDeserializer<?> usual) {
-              DoublePredicate accepted = JsonDefaults.numbersOf(bean.getBeanClass());
-              return accepted == null ? usual : new CheckedNumbers(usual, accepted);
+              if (usual instanceof BeanDeserializerBase) {
+                JsonDefaults.checkNoFieldIsDropped(bean.getBeanClass(), propertiesOf(bean.get()));
+              }
+              Predicate<String> accepted = JsonDefaults.scalarsOf(bean.getBeanClass());
+              return accepted == null ? usual : new CheckedScalars(usual, accepted);
+            }
+
+            @Override
+            public ValueDeserializer<?> modifyArrayDeserializer(
+                DeserializationConfig config,
+                ArrayType type,
+                BeanDescription.Supplier bean,
+                ValueDeserializer<?> usual) {
+              Class<?> boxed = JsonDefaults.boxedFormOf(type.getRawClass());
+              return boxed == null
+                  ? usual
+                  : new CheckedElements(usual, boxed, type.getContentType().getRawClass());
+            }
+          });
+      context.addSerializerModifier(
+          new ValueSerializerModifier() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public List<BeanPropertyWriter> changeProperties(
+                SerializationConfig config,
+                BeanDescription.Supplier bean,
+                List<BeanPropertyWriter> usual) {
+              JsonDefaults.checkNoFieldIsDropped(bean.getBeanClass(), propertiesOf(bean.get()));
+              return usual;
             }
           });
       context.addValueInstantiators(
@@ -278,26 +318,50 @@ final class Jackson3Codec implements JacksonCodec {
     }
   }
 
-  private static final class CheckedNumbers extends DelegatingDeserializer {
-    private final DoublePredicate accepted;
+  private static final class CheckedScalars extends DelegatingDeserializer {
+    private final Predicate<String> accepted;
 
-    CheckedNumbers(ValueDeserializer<?> usual, DoublePredicate accepted) {
+    CheckedScalars(ValueDeserializer<?> usual, Predicate<String> accepted) {
       super(usual);
       this.accepted = accepted;
     }
 
     @Override
     protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> usual) {
-      return new CheckedNumbers(usual, accepted);
+      return new CheckedScalars(usual, accepted);
     }
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context) {
-      if (parser.currentToken().isNumeric() && !accepted.test(parser.getDoubleValue())) {
+      if (parser.currentToken().isScalarValue() && !accepted.test(parser.getString())) {
         return context.reportInputMismatch(
-            this, "%s is no %s", parser.getString(), handledType().getSimpleName());
+            this, "'%s' is no %s", parser.getString(), handledType().getSimpleName());
       }
       return super.deserialize(parser, context);
+    }
+  }
+
+  private static final class CheckedElements extends DelegatingDeserializer {
+
+    private final Class<?> boxed;
+    private final Class<?> primitive;
+
+    CheckedElements(ValueDeserializer<?> usual, Class<?> boxed, Class<?> primitive) {
+      super(usual);
+      this.boxed = boxed;
+      this.primitive = primitive;
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> usual) {
+      return new CheckedElements(usual, boxed, primitive);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      return parser.isExpectedStartArrayToken()
+          ? JsonDefaults.unbox((Object[]) context.readValue(parser, boxed), primitive)
+          : super.deserialize(parser, context);
     }
   }
 

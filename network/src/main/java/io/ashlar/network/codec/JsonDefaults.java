@@ -1,14 +1,19 @@
 package io.ashlar.network.codec;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ashlar.network.bytes.CodecException;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.Year;
 import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
@@ -19,7 +24,9 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.DoublePredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +38,11 @@ final class JsonDefaults {
           OptionalInt.class, OptionalInt.empty(),
           OptionalLong.class, OptionalLong.empty(),
           OptionalDouble.class, OptionalDouble.empty());
+
+  private static final Map<Class<?>, Class<?>> BOXED_ARRAYS =
+      Map.of(
+          byte[].class, Byte[].class, float[].class, Float[].class, double[].class, Double[].class);
+  private static final Pattern NUMBER = Pattern.compile("[-+]?\\d+(\\.\\d*)?([eE][-+]?\\d+)?");
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "@type")
   private interface Tagged {}
@@ -55,16 +67,89 @@ final class JsonDefaults {
         : JsonTypeInfo.Value.from(Tagged.class.getAnnotation(JsonTypeInfo.class));
   }
 
-  /** Returns which numbers a type accepts without a change, or null if Jackson checks that. */
-  static @Nullable DoublePredicate numbersOf(Class<?> type) {
-    if (type == byte.class || type == Byte.class) {
-      return number -> number >= Byte.MIN_VALUE && number <= Byte.MAX_VALUE;
+  /**
+   * Returns the numbers and strings that a type accepts without a change, or null if Jackson checks
+   * that.
+   */
+  static @Nullable Predicate<String> scalarsOf(Class<?> declared) {
+    Class<?> type = MethodType.methodType(declared).wrap().returnType();
+    if (type == Byte.class) {
+      return numbers(number -> number >= Byte.MIN_VALUE && number <= Byte.MAX_VALUE);
     }
-    if (type == float.class || type == Float.class) {
-      return number -> Float.isFinite((float) number);
+    if (type == Float.class) {
+      return numbers(number -> Float.isFinite((float) number));
     }
-    boolean isTime = TemporalAccessor.class.isAssignableFrom(type) && type != Year.class;
-    return isTime || type == boolean.class || type == Boolean.class ? number -> false : null;
+    if (type == Double.class) {
+      return numbers(Double::isFinite);
+    }
+    if (type == Boolean.class) {
+      return numbers(number -> false);
+    }
+    if (type == Year.class || Number.class.isAssignableFrom(type)) {
+      return text -> !text.isBlank();
+    }
+    if (!TemporalAccessor.class.isAssignableFrom(type) || type.isEnum()) {
+      return null;
+    }
+    // Jackson takes a number for a Unix time, and drops the time or zone that a type cannot hold.
+    return text ->
+        !text.isBlank()
+            && !NUMBER.matcher(text.strip()).matches()
+            && !(type == LocalDate.class && text.contains("T"))
+            && !(type == LocalDateTime.class && text.contains("Z"));
+  }
+
+  private static Predicate<String> numbers(DoublePredicate accepted) {
+    return text ->
+        NUMBER.matcher(text.strip()).matches()
+            ? accepted.test(Double.parseDouble(text))
+            : !text.isBlank();
+  }
+
+  /** Returns the boxed form of an array whose elements Jackson does not check, or else null. */
+  static @Nullable Class<?> boxedFormOf(Class<?> array) {
+    return BOXED_ARRAYS.get(array);
+  }
+
+  /**
+   * Copies boxed elements into an array of a primitive type.
+   *
+   * @throws CodecException if an element is null
+   */
+  static Object unbox(@Nullable Object[] elements, Class<?> primitive) {
+    Object array = Array.newInstance(primitive, elements.length);
+    for (int i = 0; i < elements.length; i++) {
+      if (elements[i] == null) {
+        throw new CodecException("null is no " + primitive);
+      }
+      Array.set(array, i, elements[i]);
+    }
+    return array;
+  }
+
+  /**
+   * Rejects a class with fields that Jackson would skip. They are counted, because a property can
+   * have another name than its field.
+   *
+   * @param properties the number of properties that Jackson has found
+   */
+  static void checkNoFieldIsDropped(Class<?> bean, int properties) {
+    List<String> fields =
+        Stream.<Class<?>>iterate(
+                bean, type -> type != null && !Compilation.isOfTheJdk(type), Class::getSuperclass)
+            .flatMap(type -> Stream.of(type.getDeclaredFields()))
+            .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+            .filter(field -> !field.isSynthetic() && !field.isAnnotationPresent(JsonIgnore.class))
+            .map(Field::getName)
+            .toList();
+    if (!bean.isRecord() && properties < fields.size()) {
+      throw new CodecException(
+          "JSON would drop some of the fields "
+              + fields
+              + " of "
+              + bean.getName()
+              + ": give each a getter, or mark it as transient or with @JsonIgnore");
+    }
   }
 
   /** Returns the default of a parameter or a field, or null if it has none. */

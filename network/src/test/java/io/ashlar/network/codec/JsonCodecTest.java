@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -148,6 +150,45 @@ class JsonCodecTest {
             assertThatThrownBy(() -> format.decode(json(text)))
                 .isInstanceOf(CodecException.class)
                 .hasMessageContaining(problem));
+  }
+
+  @Test
+  void rejectsValuesThatJacksonWouldChange() {
+    Map.<String, Class<?>>of(
+            "[200]", byte[].class,
+            "[1e60]", float[].class,
+            "[null]", double[].class,
+            "1e999", double.class,
+            "\"200\"", byte.class,
+            "\"\"", Integer.class,
+            "\" \"", Boolean.class,
+            "\"20240101\"", OffsetDateTime.class,
+            "\"2024-01-01T10:00:00Z\"", LocalDateTime.class,
+            "\"2024-01-01T23:30:00\"", LocalDate.class)
+        .forEach((text, type) ->
+            assertThatThrownBy(() -> codec.format(type).decode(json(text)), text)
+                .isInstanceOf(CodecException.class));
+
+    assertThat(codec.format(byte[].class).decode(json("[-1,2]"))).containsExactly(-1, 2);
+    assertThat(codec.format(byte[].class).decode(json("\"AQI=\""))).containsExactly(1, 2);
+    assertThat(codec.format(Double.class).decode(json("\"NaN\""))).isNaN();
+  }
+
+  /** Jackson does not recognize {@code count()} as a getter. */
+  static final class Counter {
+    private int count;
+
+    int count() {
+      return count;
+    }
+  }
+
+  @Test
+  void rejectsAClassWhoseFieldWouldBeDropped() {
+    assertThatThrownBy(() -> codec.format(Counter.class).decode(json("{\"count\":5}")))
+        .hasMessageContainingAll("[count]", "give each a getter");
+    assertThatThrownBy(() -> codec.format(Counter.class).encode(new Counter()))
+        .hasMessageContainingAll("[count]", "give each a getter");
   }
 
   sealed interface Status {}
