@@ -1,6 +1,7 @@
 package io.ashlar.network;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.security.PrivilegedAction;
 import java.util.Objects;
 
@@ -32,7 +33,12 @@ final class NettyStart {
   }
 
   private static Thread newThread() {
-    return new Thread(() -> Objects.requireNonNull(ByteBufAllocator.DEFAULT), "ashlar-netty-start");
+    return new Thread(NettyStart::initialize, "ashlar-netty-start");
+  }
+
+  private static void initialize() {
+    Objects.requireNonNull(ByteBufAllocator.DEFAULT);
+    Objects.requireNonNull(GlobalEventExecutor.INSTANCE); // keeps an exception in Netty 4.1
   }
 
   /**
