@@ -89,6 +89,7 @@
     <jackson3.version>3.1.8</jackson3.version>
     <snakeyaml-engine.version>3.1</snakeyaml-engine.version>
     <fastexcel.version>0.20.2</fastexcel.version>
+    <fastcsv.version>4.0.0</fastcsv.version>
     <lz4.version>1.10.1</lz4.version>
     <zstd.version>1.5.7-4</zstd.version>
     <picocli.version>4.7.7</picocli.version>
@@ -243,6 +244,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.dhatim</groupId>

@@ -27,6 +27,15 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- This and the next read the results of load tests. -->
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <!-- Writes workbooks. -->
       <groupId>org.dhatim</groupId>
       <artifactId>fastexcel</artifactId>
@@ -47,6 +56,13 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-conventions</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- The LRU cache against which predicted hit ratios are checked. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-cache</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
@@ -86,8 +102,8 @@
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/LICENSE*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
                     <exclude>META-INF/maven/**</exclude>

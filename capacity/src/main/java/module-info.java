@@ -5,6 +5,8 @@
  * only when a workbook is written, and picocli, for the command line.
  */
 module io.ashlar.capacity {
+  requires com.fasterxml.jackson.core;
+  requires de.siegmar.fastcsv;
   requires org.snakeyaml.engine;
   requires static info.picocli;
   requires static org.dhatim.fastexcel;

@@ -1,6 +1,6 @@
 package io.ashlar.capacity;
 
-/** Refuses values that no quantity of this module can have, by name and value. */
+/** Rejects values that no quantity of this module can have, by name and value. */
 final class Checks {
   private Checks() {}
 

@@ -42,11 +42,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
     return new DataRate(bits / BITS);
   }
 
-  /**
-   * Returns the bandwidth in bits.
-   *
-   * @return bits per second
-   */
+  /** {@return the bandwidth in bits per second} */
   public double bitsPerSecond() {
     return bytesPerSecond * BITS;
   }
@@ -107,7 +103,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
     return Double.compare(bytesPerSecond, other.bytesPerSecond);
   }
 
-  /** Returns the bandwidth in bits, such as {@code 1.5 Gbps}. */
+  /** {@return the bandwidth in bits, such as {@code 1.5 Gbps}} */
   @Override
   public String toString() {
     return Figures.bitsPerSecond(bitsPerSecond());

@@ -31,11 +31,7 @@ public final class DataSize implements Comparable<DataSize> {
     return new DataSize(amount * unit.bytes(), unit.isBinary());
   }
 
-  /**
-   * Returns the size in bytes.
-   *
-   * @return bytes
-   */
+  /** {@return the size in bytes} */
   public double bytes() {
     return bytes;
   }
@@ -115,7 +111,7 @@ public final class DataSize implements Comparable<DataSize> {
     return Double.hashCode(bytes) * 31 + Boolean.hashCode(binary);
   }
 
-  /** Returns the size in the largest unit of its kind that it fills, such as {@code 29.2 PB}. */
+  /** {@return the size in the largest unit of its kind that it fills, such as {@code 29.2 PB}} */
   @Override
   public String toString() {
     return Figures.bytes(bytes, binary);

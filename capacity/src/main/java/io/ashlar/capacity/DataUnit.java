@@ -42,29 +42,17 @@ public enum DataUnit {
     this.binary = binary;
   }
 
-  /**
-   * Returns the symbol, for example {@code GiB}.
-   *
-   * @return the symbol
-   */
+  /** {@return the symbol, for example {@code GiB}} */
   public String symbol() {
     return symbol;
   }
 
-  /**
-   * Returns the number of bytes in one unit.
-   *
-   * @return bytes
-   */
+  /** {@return the number of bytes in one unit} */
   public double bytes() {
     return bytes;
   }
 
-  /**
-   * Returns whether the unit is a power of 1,024.
-   *
-   * @return false for a byte and for the decimal units
-   */
+  /** {@return whether the unit is a power of 1,024, which a byte is not} */
   public boolean isBinary() {
     return binary;
   }

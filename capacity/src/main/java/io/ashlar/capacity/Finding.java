@@ -11,7 +11,7 @@ package io.ashlar.capacity;
  */
 public record Finding(LintRule rule, String file, int line, String entry, String message) {
 
-  /** Returns {@code file:line: rule: message}. */
+  /** {@return {@code file:line: rule: message}} */
   @Override
   public String toString() {
     return file + ":" + line + ": " + rule.title() + ": " + message;

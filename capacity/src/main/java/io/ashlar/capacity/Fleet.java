@@ -11,6 +11,9 @@ public final class Fleet {
    */
   private static final double NOISE = 1e-9;
 
+  /** Keeps the tolerance from exceeding whole units in numbers above a billion. */
+  private static final double MAX_NOISE = 1e-3;
+
   private Fleet() {}
 
   /**
@@ -18,10 +21,11 @@ public final class Fleet {
    * machines are 700.
    *
    * @param machines a quotient, finite
-   * @return the smallest integer that is at least {@code machines * (1 - 1e-9)}
+   * @return the next integer, unless the excess over an integer is below one part in a billion
    */
   public static double whole(double machines) {
-    return Math.ceil(machines - Math.abs(machines) * NOISE);
+    double noise = Math.min(Math.abs(machines) * NOISE, MAX_NOISE);
+    return Math.ceil(machines - noise) + 0.0; // never -0.0
   }
 
   /**
@@ -58,10 +62,27 @@ public final class Fleet {
   }
 
   /**
+   * Returns how many machines are needed so that the loss of one availability zone leaves enough.
+   * Each zone gets the same number.
+   *
+   * @param machines machines that the load needs, not negative
+   * @param zones at least 2
+   * @return the machines of all zones together
+   * @throws IllegalArgumentException if an argument is out of range
+   */
+  public static long withSpareZone(long machines, int zones) {
+    if (zones < 2) {
+      throw new IllegalArgumentException("zones=" + zones + ", must be at least 2");
+    }
+    double perZone = whole(Checks.notNegative("machines", (double) machines) / (zones - 1));
+    return (long) (perZone * zones);
+  }
+
+  /**
    * Returns how many read replicas a database needs behind a cache.
    *
    * @param reads reads at the peak, before the cache
-   * @param hitRatio share of them that the cache answers, at most 100 %; 0 % without a cache
+   * @param hitRatio share of them that hit the cache, at most 100 %; 0 % without a cache
    * @param limit reads per second of one replica
    * @return the number of replicas
    */
@@ -83,7 +104,7 @@ public final class Fleet {
   /**
    * Returns how many cache nodes hold the working set.
    *
-   * @param data all data that is read through the cache, without copies
+   * @param data all data that is read through the cache, without replicas
    * @param hotShare share of it that most requests are about, at most 100 %
    * @param node memory of a node for data, above zero
    * @return the number of nodes

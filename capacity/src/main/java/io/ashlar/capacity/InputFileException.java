@@ -2,7 +2,7 @@ package io.ashlar.capacity;
 
 /**
  * A model, a price book or a table of measurements that cannot be used. The message begins with
- * {@code file:line:}, which editors turn into a link, and contains the offending value.
+ * {@code file:line:column:}, which editors turn into a link, and contains the offending value.
  */
 public final class InputFileException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -13,34 +13,47 @@ public final class InputFileException extends RuntimeException {
   /** The line in it. */
   private final int line;
 
+  /** The column in that line. */
+  private final int column;
+
   /**
-   * Creates the exception.
+   * Creates an exception about a whole line or a whole file.
    *
    * @param file name of the file
    * @param line line in it from 1, or 0 if the problem has no line
    * @param problem what is wrong, with the value
    */
   public InputFileException(String file, int line, String problem) {
-    super(file + (line > 0 ? ":" + line : "") + ": " + problem);
-    this.file = file;
-    this.line = line;
+    this(file, line, 0, problem);
   }
 
   /**
-   * Returns the name of the file.
+   * Creates an exception about a position in a file.
    *
-   * @return the name as it was given
+   * @param file name of the file
+   * @param line line in it from 1, or 0 if the problem has no line
+   * @param column column in that line from 1, or 0 if the problem concerns the whole line
+   * @param problem what is wrong, with the value
    */
+  public InputFileException(String file, int line, int column, String problem) {
+    super(file + (line > 0 ? ":" + line : "") + (column > 0 ? ":" + column : "") + ": " + problem);
+    this.file = file;
+    this.line = line;
+    this.column = column;
+  }
+
+  /** {@return the name of the file} */
   public String file() {
     return file;
   }
 
-  /**
-   * Returns the line.
-   *
-   * @return the line from 1, or 0 if the problem has none
-   */
+  /** {@return the line from 1, or 0 if the problem has none} */
   public int line() {
     return line;
+  }
+
+  /** {@return the column from 1, or 0 if the problem concerns a whole line or file} */
+  public int column() {
+    return column;
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.capacity;
 
 /**
- * Round figures to estimate with, after Jeff Dean's list (Building Software Systems at Google,
+ * Round numbers to estimate with, after Jeff Dean's list (Building Software Systems at Google,
  * 2010) and its later revisions. They are orders of magnitude: measure your own machines before you
  * rely on one.
  */
@@ -35,20 +35,12 @@ public enum LatencyNumber {
     this.nanos = nanos;
   }
 
-  /**
-   * Returns the operation's name for readers.
-   *
-   * @return the name
-   */
+  /** {@return the operation's name for readers} */
   public String title() {
     return title;
   }
 
-  /**
-   * Returns the time of one operation.
-   *
-   * @return nanoseconds; a fraction for the first-level cache
-   */
+  /** {@return the time of one operation in nanoseconds} */
   public double nanos() {
     return nanos;
   }

@@ -29,7 +29,15 @@ public enum LintRule {
   /** Machines that are used more than the model's target allows. */
   UTILIZATION("machines are used above their target"),
   /** The mean of percentiles, which is no percentile of anything. */
-  AVERAGED_PERCENTILES("percentiles are averaged");
+  AVERAGED_PERCENTILES("percentiles are averaged"),
+  /** A constant that converts a unit which the model converts as well. */
+  DOUBLE_CONVERSION("a unit is converted twice"),
+  /** A fleet that runs close to its limit at the peak. */
+  NO_HEADROOM("machines have no headroom"),
+  /** A fleet that cannot carry its load after the loss of one of the model's zones. */
+  NO_SPARE_ZONE("machines do not survive the loss of a zone"),
+  /** Data that takes months or years to build up, but is billed in full from the first month. */
+  STORAGE_BILLED_EARLY("storage is billed before it is filled");
 
   private final String summary;
 
@@ -38,28 +46,18 @@ public enum LintRule {
   }
 
   /**
-   * Returns the name in reports and in a model's {@code allow}, such as {@code early-rounding}.
-   *
-   * @return the name
+   * {@return the name in reports and in a model's {@code allow}, such as {@code early-rounding}}
    */
   public String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /**
-   * Returns what the rule finds, in a few words.
-   *
-   * @return the summary
-   */
+  /** {@return what the rule finds, in a few words} */
   public String summary() {
     return summary;
   }
 
-  /**
-   * Returns the names of all rules.
-   *
-   * @return the names, in the order of this enum
-   */
+  /** {@return the names of all rules, in the order of this enum} */
   public static List<String> titles() {
     List<String> titles = new ArrayList<>();
     for (LintRule rule : values()) {

@@ -1,5 +1,6 @@
 package io.ashlar.capacity;
 
+import io.ashlar.capacity.text.Seconds;
 import java.time.Duration;
 
 /**
@@ -8,7 +9,6 @@ import java.time.Duration;
  * it for one of the three quantities.
  */
 public final class LittlesLaw {
-  private static final double NANOS = 1e9;
 
   private LittlesLaw() {}
 
@@ -44,6 +44,6 @@ public final class LittlesLaw {
   public static Duration time(double inFlight, Rate rate) {
     double seconds =
         Checks.notNegative("inFlight", inFlight) / Checks.positive("rate", rate.perSecond());
-    return Duration.ofSeconds((long) seconds, Math.round((seconds - (long) seconds) * NANOS));
+    return Seconds.toDuration(seconds);
   }
 }

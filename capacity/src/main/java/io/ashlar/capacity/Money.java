@@ -1,5 +1,6 @@
 package io.ashlar.capacity;
 
+import io.ashlar.capacity.text.Numeral;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -19,13 +20,13 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
   /**
    * Creates an amount.
    *
-   * @param amount decimal digits, for example {@code 0.023}
+   * @param amount a number, for example {@code 0.023} or {@code 5,000}
    * @param currency an ISO 4217 code, for example {@code USD}
    * @return the amount
    * @throws IllegalArgumentException if the text is no number or there is no such currency
    */
   public static Money of(String amount, String currency) {
-    return new Money(new BigDecimal(amount), Currency.getInstance(currency));
+    return new Money(Numeral.parse(amount), Currency.getInstance(currency));
   }
 
   /**
@@ -99,7 +100,7 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
     return amount.compareTo(sameCurrency(other).amount);
   }
 
-  /** Returns the rounded amount, such as {@code USD 1,215.00}. */
+  /** {@return the rounded amount, such as {@code USD 1,215.00}} */
   @Override
   public String toString() {
     return currency.getCurrencyCode()

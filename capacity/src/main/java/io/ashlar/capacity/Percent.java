@@ -55,9 +55,9 @@ public record Percent(double fraction) implements Comparable<Percent> {
     return Double.compare(fraction, other.fraction);
   }
 
-  /** Returns the share as text, such as {@code 63.4 %}. */
+  /** {@return the share as text, such as {@code 63.4 %}} */
   @Override
   public String toString() {
-    return Figures.number(fraction * HUNDRED) + " %";
+    return Figures.percent(fraction * HUNDRED) + " %";
   }
 }

@@ -59,7 +59,7 @@ public enum PercentileEstimator {
 
   abstract double at(double[] sorted, double share);
 
-  /** Returns the value at a rank from 1, between two values if the rank is no integer. */
+  /** {@return the value at a rank from 1, between two values if the rank is no integer} */
   private static double interpolate(double[] sorted, double rank) {
     double within = Math.min(Math.max(rank, 1), sorted.length);
     int below = (int) within;

@@ -1,6 +1,7 @@
 package io.ashlar.capacity;
 
 import io.ashlar.capacity.text.Figures;
+import io.ashlar.capacity.text.Seconds;
 import java.time.Duration;
 
 /**
@@ -9,7 +10,6 @@ import java.time.Duration;
  * @param perSecond finite and not negative
  */
 public record Rate(double perSecond) implements Comparable<Rate> {
-  private static final double NANOS = 1e9;
 
   /**
    * Creates a rate.
@@ -97,7 +97,7 @@ public record Rate(double perSecond) implements Comparable<Rate> {
     return Double.compare(perSecond, other.perSecond);
   }
 
-  /** Returns the rate per second, such as {@code 231,481/s}. */
+  /** {@return the rate per second, such as {@code 231,481/s}} */
   @Override
   public String toString() {
     return Figures.number(perSecond) + "/s";
@@ -108,6 +108,6 @@ public record Rate(double perSecond) implements Comparable<Rate> {
   }
 
   static double fraction(Duration time) {
-    return Checks.notNegative("time", time.getSeconds() + time.getNano() / NANOS);
+    return Checks.notNegative("time", Seconds.of(time));
   }
 }

@@ -39,7 +39,7 @@ public final class Storage {
     return written.times(Duration.ofDays(365)).times(years * copies);
   }
 
-  /** Returns how many years at the first year's rate write as much as these growing ones. */
+  /** {@return how many years at the first year's rate write as much as these growing ones} */
   private static double yearsOfFirst(double years, double growth) {
     return growth == 0 ? years : (Math.pow(1 + growth, years) - 1) / growth;
   }

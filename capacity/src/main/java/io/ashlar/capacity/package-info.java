@@ -8,7 +8,7 @@
  * io.ashlar.capacity.Fleet} and {@link io.ashlar.capacity.PercentileEstimator}. Whole models in
  * YAML are read by {@link io.ashlar.capacity.model.CapacityModel}.
  *
- * <p>All types are immutable. All methods refuse negative and undefined values with an {@link
+ * <p>All types are immutable. All methods reject negative and undefined values with an {@link
  * java.lang.IllegalArgumentException} that names them.
  */
 @NullMarked

@@ -10,6 +10,8 @@ class ArchitectureTest extends ModuleArchitecture {
         "org.slf4j..",
         "org.snakeyaml.engine..",
         "org.dhatim.fastexcel..",
+        "de.siegmar.fastcsv..",
+        "com.fasterxml.jackson.core..",
         "picocli..");
   }
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
-/** The figures of the micro-blog, computed with plain Java methods. */
+/** The results of the micro-blog, computed with plain Java methods. */
 class CalculatorsTest {
   private static final Offset<Double> CENT = within(0.005);
   private static final Duration YEARS = Duration.ofDays(5 * 365);
@@ -88,7 +88,7 @@ class CalculatorsTest {
 
   /** Red when a target of 100 % is accepted. */
   @Test
-  void refusesATargetUtilizationOfAHundredPercent() {
+  void rejectsATargetUtilizationOfAHundredPercent() {
     Rate load = Rate.perSecond(7_000);
     Rate limit = Rate.perSecond(1_000);
 

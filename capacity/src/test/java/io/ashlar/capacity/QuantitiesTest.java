@@ -70,7 +70,7 @@ class QuantitiesTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {-1, Double.NaN, Double.POSITIVE_INFINITY})
-  void refusesValuesThatNoQuantityHas(double value) {
+  void rejectsValuesThatNoQuantityHas(double value) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Rate.perSecond(value))
         .withMessageContaining("perSecond=" + value);
@@ -80,7 +80,7 @@ class QuantitiesTest {
   }
 
   @Test
-  void refusesToDivideByNothing() {
+  void rejectsToDivideByNothing() {
     Rate none = Rate.perSecond(0);
 
     assertThatIllegalArgumentException()
@@ -102,7 +102,7 @@ class QuantitiesTest {
   }
 
   @Test
-  void refusesToMixCurrencies() {
+  void rejectsToMixCurrencies() {
     Money dollars = Money.of("1", "USD");
 
     assertThatIllegalArgumentException()

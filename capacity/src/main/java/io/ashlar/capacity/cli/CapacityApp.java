@@ -20,13 +20,15 @@ import picocli.CommandLine.Spec;
     description = "Estimates what a system needs: load, storage, machines and money.",
     synopsisSubcommandLabel = "COMMAND",
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:all well", "1:findings, or an input that cannot be used", "2:wrong usage"})
+    exitCodeList = {"0:success", "1:findings, or an input that cannot be used", "2:wrong usage"})
 public final class CapacityApp implements Runnable {
   /** In the order of the help page. */
   private static final List<String> SUBCOMMANDS =
       List.of(
           "run",
           "explain",
+          "tornado",
+          "forecast",
           "lint",
           "init",
           "models",
@@ -40,7 +42,7 @@ public final class CapacityApp implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /**
-   * Runs the command and exits with its code: 0 all well, 1 findings or a failure, 2 wrong usage.
+   * Runs the command and exits with its code: 0 success, 1 findings or a failure, 2 wrong usage.
    *
    * @param arguments a subcommand with its options, see {@code --help}
    */
@@ -63,6 +65,8 @@ public final class CapacityApp implements Runnable {
     return command
         .registerConverter(double.class, QuantityOption::percent)
         .registerConverter(Double.class, QuantityOption::percent)
+        .registerConverter(int.class, QuantityOption::count)
+        .registerConverter(Integer.class, QuantityOption::count)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionExceptionHandler(CapacityApp::handle);
   }
@@ -71,6 +75,8 @@ public final class CapacityApp implements Runnable {
     return switch (name) {
       case "run" -> new RunCommand();
       case "explain" -> new ExplainCommand();
+      case "tornado" -> new TornadoCommand();
+      case "forecast" -> new ForecastCommand();
       case "lint" -> new LintCommand();
       case "init" -> new InitCommand();
       case "models" -> new ModelsCommand();
@@ -80,7 +86,7 @@ public final class CapacityApp implements Runnable {
       case "usl" -> new UslCommand();
       case "scale" -> new ScaleCommand();
       case "slo" -> new SloCommand();
-      default -> throw new IllegalArgumentException("name=" + name + ", is no subcommand");
+      default -> throw new IllegalArgumentException("name=" + name + ", is not a subcommand");
     };
   }
 

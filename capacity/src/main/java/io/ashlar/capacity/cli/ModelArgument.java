@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The model that a command works on, with changed inputs. */
 final class ModelArgument {
   @Parameters(
+      index = "0",
       paramLabel = "MODEL",
       description = "A YAML file, or the name of a model that ships with the command.")
   private String model = "";
@@ -21,6 +23,15 @@ final class ModelArgument {
       paramLabel = "INPUT=VALUE",
       description = "Change an input, as in --set daily_users=300M. May be repeated.")
   private Map<String, String> changes = new LinkedHashMap<>();
+
+  @Option(
+      names = "--trials",
+      paramLabel = "N",
+      description = "Trials for ranges (default: 10,000).")
+  private Optional<Integer> trials = Optional.empty();
+
+  @Option(names = "--seed", paramLabel = "N", description = "Seed of the trials (default: 1).")
+  private Optional<Long> seed = Optional.empty();
 
   CapacityModel load() throws IOException {
     Path file = Path.of(model);
@@ -32,14 +43,15 @@ final class ModelArgument {
     for (Map.Entry<String, String> change : changes.entrySet()) {
       loaded = loaded.with(change.getKey(), change.getValue());
     }
-    return loaded;
+    loaded = trials.map(loaded::withTrials).orElse(loaded);
+    return seed.map(loaded::withSeed).orElse(loaded);
   }
 
   String name() {
     return model;
   }
 
-  /** Returns the model and its changes as words of a command line. */
+  /** {@return the model and its changes as words of a command line} */
   String words() {
     StringBuilder words = new StringBuilder(model);
     changes.forEach((input, value) -> words.append(" --set \"%s=%s\"".formatted(input, value)));

@@ -7,10 +7,21 @@ import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Writes the files that options name. */
 final class OutputFile {
   private OutputFile() {}
+
+  /** Rejects an output that would overwrite an input. */
+  static void checkDistinct(Path input, Optional<Path> output) throws IOException {
+    if (output.isPresent()
+        && Files.exists(input)
+        && Files.exists(output.get())
+        && Files.isSameFile(input, output.get())) {
+      throw new IOException("cannot write " + output.get() + ": it is the input");
+    }
+  }
 
   static void write(Path file, String text, OpenOption... options) throws IOException {
     write(file, text.getBytes(StandardCharsets.UTF_8), options);

@@ -5,8 +5,9 @@ import io.ashlar.capacity.expression.Expression.Literal;
 import io.ashlar.capacity.expression.ExpressionException;
 import io.ashlar.capacity.expression.ExpressionParser;
 import io.ashlar.capacity.expression.Units;
+import io.ashlar.capacity.text.Numeral;
+import java.math.BigDecimal;
 import java.util.List;
-import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
@@ -38,25 +39,38 @@ final class QuantityOption {
     return literal.value();
   }
 
-  /** Reads a percentage; its sign may be missing. */
+  /** Reads a percentage. Its sign may be missing, unless the number could be a fraction. */
   static double percent(String text) {
+    boolean hasSign = text.endsWith("%");
+    BigDecimal value;
     try {
-      return Double.parseDouble(text.replaceFirst("\\s*%$", ""));
+      value = Numeral.parse(hasSign ? text.substring(0, text.length() - 1) : text);
     } catch (NumberFormatException e) {
-      throw new TypeConversionException("'" + text + "' is no percentage, such as 99.9");
+      throw new TypeConversionException("'" + text + "' is not a percentage, such as 99.9");
+    }
+    if (!hasSign && value.signum() > 0 && value.compareTo(BigDecimal.ONE) < 0) {
+      throw new TypeConversionException(
+          "'%1$s' could be a fraction or a percentage; write %2$s%% or %1$s%%"
+              .formatted(text, value.movePointRight(2).toPlainString()));
+    }
+    return value.doubleValue();
+  }
+
+  /** Reads a whole number, such as {@code 10,000} or {@code 1M}. */
+  static int count(String text) {
+    try {
+      return Numeral.parse(text).intValueExact();
+    } catch (NumberFormatException | ArithmeticException e) {
+      throw new TypeConversionException("'" + text + "' is not a whole number, such as 1,000");
     }
   }
 
   /** Reads any number with its unit. */
   static Literal literal(CommandLine command, String option, String text) {
     try {
-      if (ExpressionParser.parse(text, UNITS, Set.of()) instanceof Literal literal) {
-        return literal;
-      }
+      return ExpressionParser.literal(text.strip(), UNITS);
     } catch (ExpressionException e) {
       throw new ParameterException(command, option + "=" + text + ": " + e.problem());
     }
-    throw new ParameterException(
-        command, option + "=" + text + " must be one number above 0 with its unit");
   }
 }

@@ -1,11 +1,15 @@
 package io.ashlar.capacity.cli;
 
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.Rate;
 import io.ashlar.capacity.expression.Dimension;
 import io.ashlar.capacity.queueing.MultiServerQueue;
 import io.ashlar.capacity.queueing.QueueModel;
 import io.ashlar.capacity.queueing.ServiceLevel;
 import io.ashlar.capacity.text.Figures;
+import io.ashlar.capacity.text.Seconds;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,13 +20,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Answers questions about a queue in front of servers or threads. */
+/** Computes the waits of a queue in front of servers or threads. */
 @Command(
     name = "queue",
     mixinStandardHelpOptions = true,
     description = {
       "Computes how long requests wait for one of several servers, threads or connections (M/M/c).",
-      "With --within instead of --servers, finds the smallest number that keeps a promise."
+      "With --within instead of --servers, finds the smallest number that meets a latency objective."
     })
 final class QueueCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -41,7 +45,10 @@ final class QueueCommand implements Callable<Integer> {
       description = "Mean time of serving one, such as 10 ms.")
   private String time = "";
 
-  @Option(names = "--servers", paramLabel = "N", description = "How many are served at once.")
+  @Option(
+      names = "--servers",
+      paramLabel = "N",
+      description = "Requests that are served concurrently.")
   private Optional<Integer> servers = Optional.empty();
 
   @Option(
@@ -53,7 +60,7 @@ final class QueueCommand implements Callable<Integer> {
   @Option(
       names = "--share",
       paramLabel = "PERCENT",
-      description = "How many requests must keep it (default: ${DEFAULT-VALUE}).",
+      description = "Share of the requests that must meet it (default: ${DEFAULT-VALUE}).",
       defaultValue = "99")
   private double share = 99;
 
@@ -62,48 +69,36 @@ final class QueueCommand implements Callable<Integer> {
     if (servers.isPresent() == within.isPresent()) {
       throw new ParameterException(spec.commandLine(), "give either --servers or --within");
     }
-    double arrivals = parse("--rate", rate, Dimension.RATE);
-    double service = 1 / parse("--time", time, Dimension.TIME);
+    Rate arrivals = Rate.perSecond(parse("--rate", rate, Dimension.RATE));
+    Duration service = Seconds.toDuration(parse("--time", time, Dimension.TIME));
     int count =
         within.isPresent() ? serversFor(arrivals, service, within.get()) : servers.orElseThrow();
     print(QueueModel.mmc(arrivals, service, count), count);
     return 0;
   }
 
-  /** Finds the smallest number of servers, unless serving a request takes too long by itself. */
-  private int serversFor(double arrivals, double service, String limit) {
+  private int serversFor(Rate arrivals, Duration service, String limit) {
     if (!(share > 0 && share < 100)) {
       throw new ParameterException(
           spec.commandLine(), "--share=" + share + " must be above 0 and below 100");
     }
-    double allowed = parse("--within", limit, Dimension.TIME);
-    double alone = -Math.log1p(-share / 100) / service;
-    if (alone > allowed) {
-      throw new IllegalArgumentException(
-          "--within="
-              + limit
-              + " is too short for any number of servers: serving "
-              + Figures.number(share)
-              + " % of the requests takes up to "
-              + Figures.seconds(alone)
-              + " without any wait");
-    }
+    Duration allowed = Seconds.toDuration(parse("--within", limit, Dimension.TIME));
     return MultiServerQueue.serversFor(
-        arrivals, service, ServiceLevel.ofResponse(share / 100, allowed));
+        arrivals, service, ServiceLevel.ofResponse(Percent.of(share), allowed));
   }
 
   private void print(MultiServerQueue queue, int count) {
     PrintWriter out = spec.commandLine().getOut();
     row(out, "servers", Figures.number(count));
-    row(out, "utilization", Figures.number(queue.utilization() * 100) + " %");
-    row(out, "requests that wait", Figures.number(queue.waitingProbability() * 100) + " %");
-    row(out, "mean wait", Figures.seconds(queue.meanWait()));
-    row(out, "mean response", Figures.seconds(queue.meanResponse()));
+    row(out, "utilization", new Percent(queue.utilization()).toString());
+    row(out, "requests that wait", new Percent(queue.waitingProbability()).toString());
+    row(out, "mean wait", Figures.seconds(Seconds.of(queue.meanWait())));
+    row(out, "mean response", Figures.seconds(Seconds.of(queue.meanResponse())));
     for (double percentile : List.of(0.5, 0.95, 0.99, 0.999)) {
       row(
           out,
           "response, " + Figures.number(percentile * 100) + " %",
-          Figures.seconds(queue.responsePercentile(percentile)));
+          Figures.seconds(Seconds.of(queue.responsePercentile(new Percent(percentile)))));
     }
     row(out, "in flight", Figures.number(queue.meanInSystem()));
     out.flush();

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -51,11 +52,14 @@ final class RunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     CapacityModel model = argument.load();
+    for (Optional<Path> output : List.of(workbook, html, markdown, json)) {
+      OutputFile.checkDistinct(Path.of(argument.name()), output);
+    }
     writeFiles(model);
     PrintWriter out = spec.commandLine().getOut();
     out.print(isSummary ? model.toSummary() : model.toText());
     out.flush();
-    int findings = isSummary ? 0 : model.lint().size();
+    int findings = model.lint().size();
     if (findings > 0) {
       spec.commandLine()
           .getErr()
@@ -91,7 +95,7 @@ final class RunCommand implements Callable<Integer> {
   private static void writePictures(CapacityModel model, Path folder) throws IOException {
     Map<String, String> charts = model.toCharts();
     for (Map.Entry<String, String> chart : charts.entrySet()) {
-      String name = chart.getKey().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+      String name = chart.getKey().toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]+", "-");
       OutputFile.write(folder.resolve(name + ".svg"), chart.getValue());
     }
     try {

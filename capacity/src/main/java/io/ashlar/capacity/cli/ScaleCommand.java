@@ -101,6 +101,10 @@ final class ScaleCommand implements Runnable {
             .breakEven()
             .map(rate -> "The small machines cost no more up to a load of " + rate + ".")
             .orElse("The large machine is cheaper at any load."));
+    if (contention > 0) {
+      out.println(
+          "This is Amdahl's law. If `usl` finds a peak, more machines than that do not help.");
+    }
     out.println("A month has " + Figures.number(QuantityOption.HOURS_OF_MONTH) + " hours.");
     out.flush();
   }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -47,7 +48,11 @@ final class SloCommand implements Runnable {
     }
     if (!parts.isEmpty()) {
       out.println(
-          "The parts reach "
+          "In series, the parts ("
+              + parts.stream()
+                  .map(part -> Figures.percent(part) + " %")
+                  .collect(Collectors.joining(", "))
+              + ") reach "
               + chain
               + " together: "
               + (chain.compareTo(promised) >= 0 ? "enough." : "too little."));

@@ -4,16 +4,21 @@ import io.ashlar.capacity.InputFileException;
 import io.ashlar.capacity.output.ScalabilityChart;
 import io.ashlar.capacity.scalability.Interval;
 import io.ashlar.capacity.scalability.LoadPoint;
+import io.ashlar.capacity.scalability.LoadTest;
 import io.ashlar.capacity.scalability.LoadTestFile;
 import io.ashlar.capacity.scalability.ScalabilityAnalysis;
 import io.ashlar.capacity.scalability.ScalabilityFit;
 import io.ashlar.capacity.scalability.ScalabilityLaw;
+import io.ashlar.capacity.scalability.Selection;
 import io.ashlar.capacity.text.Figures;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
@@ -22,6 +27,7 @@ import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -39,8 +45,21 @@ final class UslCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "FILE",
-      description = "A CSV file with a column of load and one of throughput.")
-  private Path file = Path.of("");
+      arity = "1..*",
+      description = "Output of wrk, hey, k6, JMeter, Locust or JMH, or any CSV table.")
+  private List<Path> files = new ArrayList<>();
+
+  @Option(
+      names = "--where",
+      paramLabel = "COLUMN=VALUE",
+      description = "Use only the rows with this value. May be repeated.")
+  private Map<String, String> where = new LinkedHashMap<>();
+
+  @Option(
+      names = "--predict",
+      paramLabel = "LOAD",
+      description = "Predict the throughput at a load. May be repeated.")
+  private List<Integer> predictions = new ArrayList<>();
 
   @Option(
       names = "--load",
@@ -65,32 +84,62 @@ final class UslCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<LoadPoint> points = LoadTestFile.read(file, load, throughput);
-    ScalabilityAnalysis analysis = analyze(points);
+    if (predictions.stream().anyMatch(at -> at < 1)) {
+      throw new ParameterException(
+          spec.commandLine(), "--predict=" + predictions + " must be at least 1");
+    }
+    for (Path file : files) {
+      OutputFile.checkDistinct(file, picture);
+    }
+    LoadTest test = LoadTestFile.read(files, new Selection(load, throughput, where));
+    ScalabilityAnalysis analysis = analyze(test);
     if (picture.isPresent()) {
-      String title = String.valueOf(file.getFileName()).replaceFirst("\\.[a-z]+$", "");
+      String title = String.valueOf(files.get(0).getFileName()).replaceFirst("\\.[a-z]+$", "");
       OutputFile.write(picture.get(), ScalabilityChart.file(analysis, title));
     }
     PrintWriter out = spec.commandLine().getOut();
+    out.printf(
+        Locale.ROOT,
+        "%s, %d measurements: the load is \"%s\", the throughput is \"%s\".%n",
+        test.format(),
+        test.points().size(),
+        test.loadColumn(),
+        test.throughputColumn());
+    test.notes().forEach(out::println);
+    out.println();
     printPoints(out, analysis);
     printFit(out, analysis);
+    for (int at : predictions) {
+      row(out, analysis, "throughput at load " + Figures.number(at), fit -> fit.throughput(at));
+    }
     analysis.warnings().forEach(warning -> out.println("Note: " + warning));
+    double measured = analysis.points().get(analysis.points().size() - 1).load();
+    if (predictions.stream().anyMatch(at -> at > measured)) {
+      out.println(
+          "Note: Predictions beyond load "
+              + Figures.number(measured)
+              + " hold only if no new bottleneck appears.");
+    }
     out.flush();
     return 0;
   }
 
-  private ScalabilityAnalysis analyze(List<LoadPoint> points) {
+  private ScalabilityAnalysis analyze(LoadTest test) {
+    List<LoadPoint> points = test.points();
     try {
       return law.isPresent()
           ? ScalabilityAnalysis.of(points, law.get())
           : ScalabilityAnalysis.of(points);
     } catch (IllegalArgumentException unfit) {
-      throw new InputFileException(file.toString(), 0, String.valueOf(unfit.getMessage()));
+      throw new InputFileException(
+          files.get(0).toString(),
+          0,
+          unfit.getMessage() + " (the load is \"" + test.loadColumn() + "\")");
     }
   }
 
   private static void printPoints(PrintWriter out, ScalabilityAnalysis analysis) {
-    double most = analysis.points().stream().mapToDouble(LoadPoint::throughput).max().orElse(1);
+    double max = analysis.points().stream().mapToDouble(LoadPoint::throughput).max().orElse(1);
     out.println("      load    measured      fitted");
     for (LoadPoint point : analysis.points()) {
       out.printf(
@@ -99,7 +148,7 @@ final class UslCommand implements Callable<Integer> {
           Figures.number(point.load()),
           Figures.number(point.throughput()),
           Figures.number(analysis.best().throughput(point.load())),
-          "#".repeat((int) Math.round(BAR * point.throughput() / most)));
+          "#".repeat((int) Math.round(BAR * point.throughput() / max)));
     }
   }
 
@@ -114,6 +163,11 @@ final class UslCommand implements Callable<Integer> {
           Double.isInfinite(fit.aicc()) ? "-" : String.format(Locale.ROOT, "%.1f", fit.aicc()),
           fit.equals(best) ? "  <- " + (analysis.fits().size() > 1 ? "best" : "chosen") : "");
     }
+    out.printf(
+        Locale.ROOT,
+        "Quality of the fit: R squared %.3f, typical error %.1f %%.%n",
+        analysis.rSquared(),
+        100 * analysis.typicalError().fraction());
     out.println();
     out.println("                                    value   95 % interval");
     row(out, analysis, "throughput at load 1 (gamma)", ScalabilityFit::gamma);
@@ -154,10 +208,11 @@ final class UslCommand implements Callable<Integer> {
     Interval interval = analysis.interval(figure);
     out.printf(
         Locale.ROOT,
-        "%-30s %10s   %s to %s%n",
+        "%-30s %10s   %s%n",
         title,
         Figures.number(figure.applyAsDouble(analysis.best())),
-        Figures.number(interval.low()),
-        Figures.number(interval.high()));
+        analysis.hasIntervals()
+            ? Figures.rounded(interval.low(), 4) + " to " + Figures.rounded(interval.high(), 4)
+            : "none");
   }
 }

@@ -21,7 +21,7 @@ public final class Price {
   /**
    * A step of a price.
    *
-   * @param from quantity at which it begins
+   * @param from quantity above which it applies
    * @param monthly price of one unit for a month
    */
   public record Tier(BigDecimal from, BigDecimal monthly) {}
@@ -53,39 +53,26 @@ public final class Price {
     this.currency = currency;
   }
 
-  /**
-   * Returns the price's name, date, region and source.
-   *
-   * @return the label
-   */
+  /** {@return the price's name, date, region and source} */
   public Label label() {
     return label;
   }
 
   /**
-   * Returns what is sold.
-   *
-   * @return the unit of quantities: {@code GB} for data that is kept, {@code GB/month} for data
-   *     that is moved, {@code 1} for a machine
+   * {@return the unit of quantities: {@code GB} for data that is kept, {@code GB/month} for data
+   * that is moved, {@code GB-second/month} or {@code calls/month} for what is used up, {@code 1}
+   * for a machine}
    */
   public String unit() {
     return label.unit();
   }
 
-  /**
-   * Returns the steps.
-   *
-   * @return the steps, from quantity 0 up
-   */
+  /** {@return the tiers, from quantity 0 up} */
   public List<Tier> tiers() {
     return tiers;
   }
 
-  /**
-   * Returns the currency.
-   *
-   * @return the currency of all tiers
-   */
+  /** {@return the currency of all tiers} */
   public Currency currency() {
     return currency;
   }
@@ -114,7 +101,7 @@ public final class Price {
     BigDecimal sum = BigDecimal.ZERO;
     BigDecimal below = BigDecimal.ZERO;
     for (Tier tier : tiers) {
-      if (quantity.compareTo(tier.from()) < 0) {
+      if (tier.from().signum() > 0 && quantity.compareTo(tier.from()) <= 0) {
         break;
       }
       if (isGraduated) {
@@ -125,5 +112,11 @@ public final class Price {
       }
     }
     return new Money(sum, currency);
+  }
+
+  /** {@return the name and the price as stated} */
+  @Override
+  public String toString() {
+    return label.name() + ": " + label.text();
   }
 }

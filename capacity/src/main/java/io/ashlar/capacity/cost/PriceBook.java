@@ -101,38 +101,22 @@ public final class PriceBook {
     return price;
   }
 
-  /**
-   * Returns all prices.
-   *
-   * @return the prices in the order of the file
-   */
+  /** {@return the prices in the order of the file} */
   public Collection<Price> prices() {
     return prices.values();
   }
 
-  /**
-   * Returns the title.
-   *
-   * @return the title, or the name of the file
-   */
+  /** {@return the title, or the name of the file} */
   public String title() {
     return title;
   }
 
-  /**
-   * Returns whether the prices are examples, made up to show how a bill is computed.
-   *
-   * @return true for examples
-   */
+  /** {@return whether the prices are examples, made up to show how a bill is computed} */
   public boolean isExample() {
     return isExample;
   }
 
-  /**
-   * Returns the length of the month that bills are for.
-   *
-   * @return hours
-   */
+  /** {@return the hours of the month that bills are for} */
   public double monthHours() {
     return monthHours;
   }
@@ -141,7 +125,7 @@ public final class PriceBook {
     try {
       return Units.hoursOfMonth(month.text());
     } catch (ExpressionException e) {
-      throw month.error(e.problem());
+      throw month.error(e.index(), e.problem());
     }
   }
 }

@@ -7,6 +7,7 @@ import io.ashlar.capacity.expression.ExpressionParser;
 import io.ashlar.capacity.expression.Similar;
 import io.ashlar.capacity.expression.Unit;
 import io.ashlar.capacity.expression.Units;
+import io.ashlar.capacity.text.Numeral;
 import io.ashlar.capacity.yaml.YamlValue;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -16,13 +17,24 @@ import java.util.ArrayList;
 import java.util.Currency;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the items of a price book. */
 final class PriceReader {
   private static final List<String> ATTRIBUTES =
-      List.of("title", "date", "region", "source", "on_demand", "reserved", "graduated", "volume");
+      List.of(
+          "title",
+          "date",
+          "region",
+          "source",
+          "on_demand",
+          "reserved",
+          "free",
+          "graduated",
+          "volume");
   private static final List<String> TIER = List.of("up_to", "price");
 
   private final String name;
@@ -47,8 +59,13 @@ final class PriceReader {
     if ((onDemand == null ? 0 : 1) + (graduated == null ? 0 : 1) + (volume == null ? 0 : 1) != 1) {
       throw item.error(name + " needs one of `on_demand`, `graduated` and `volume`");
     }
+    YamlValue free = reader.attributes.get("free");
     if (onDemand != null) {
-      prices.put(name, reader.flat(name, onDemand));
+      prices.put(
+          name, free == null ? reader.flat(name, onDemand) : reader.withFree(onDemand, free));
+    } else if (free != null) {
+      throw free.error(
+          name + ": `free` needs `on_demand`; among tiers, give the first the price 0");
     } else {
       prices.put(name, reader.tiered(graduated, volume));
     }
@@ -63,9 +80,23 @@ final class PriceReader {
     return price(fullName, price.text(), List.of(BigDecimal.ZERO), List.of(stated), true);
   }
 
+  private Price withFree(YamlValue price, YamlValue free) {
+    Stated stated = stated(price);
+    BigDecimal limit = stated.quantity(free);
+    if (limit.signum() == 0) {
+      return flat(name, price);
+    }
+    return price(
+        name,
+        price.text() + ", " + free.text() + " free",
+        List.of(BigDecimal.ZERO, limit),
+        List.of(stated.free(), stated),
+        true);
+  }
+
   private Price tiered(@Nullable YamlValue graduated, @Nullable YamlValue volume) {
     YamlValue list = graduated != null ? graduated : volume;
-    if (list == null) {
+    if (list == null || list.list().isEmpty()) {
       throw item.error(name + " has no price");
     }
     List<BigDecimal> from = new ArrayList<>(List.of(BigDecimal.ZERO));
@@ -92,9 +123,8 @@ final class PriceReader {
         from.add(limit);
       }
     }
-    String text = prices.get(0).text + " and less";
-    return price(
-        name, prices.size() == 1 ? prices.get(0).text : text, from, prices, graduated != null);
+    String text = prices.stream().map(tier -> tier.text).collect(Collectors.joining(", then "));
+    return price(name, text, from, prices, graduated != null);
   }
 
   private Price price(
@@ -107,23 +137,23 @@ final class PriceReader {
     List<Price.Tier> tiers = new ArrayList<>();
     for (int i = 0; i < prices.size(); i++) {
       Stated stated = prices.get(i);
-      if (!stated.unit.text().equals(first.unit.text())) {
+      if (!stated.sellsTheSameAs(first)) {
         throw item.error(
             name
                 + ": all tiers need the unit of the first, "
-                + first.unit.text()
+                + first.text
                 + ", not "
-                + stated.unit.text());
+                + stated.text);
       }
-      tiers.add(new Price.Tier(from.get(i), stated.monthly()));
+      tiers.add(new Price.Tier(from.get(i), stated.monthly));
     }
-    Currency currency = Currency.getInstance(first.unit.dimension().currency());
+    Currency currency = Currency.getInstance(first.currency);
     Price.Label label =
         new Price.Label(
             fullName,
             (attributes.containsKey("title") ? required("title").text() : name)
                 + (fullName.equals(name) ? "" : ", reserved"),
-            first.quantityUnit(),
+            first.quantityUnit,
             text,
             date(required("date")),
             required("region").text(),
@@ -143,7 +173,7 @@ final class PriceReader {
     try {
       return LocalDate.parse(value.text());
     } catch (DateTimeException e) {
-      throw value.error("'" + value.text() + "' is no date; write it as 2026-12-31");
+      throw value.error("'" + value.text() + "' is not a date; write it as 2026-12-31");
     }
   }
 
@@ -153,81 +183,85 @@ final class PriceReader {
     }
   }
 
-  private Stated stated(YamlValue value) {
+  private Literal literal(YamlValue value) {
     try {
-      if (ExpressionParser.parse(value.text(), units, Set.of()) instanceof Literal price
-          && !price.unit().dimension().currency().isEmpty()) {
-        return new Stated(
-            value.text(), new BigDecimal(value.text().split("[^0-9.]", 2)[0]), price.unit());
-      }
+      return ExpressionParser.literal(value.text(), units);
     } catch (ExpressionException e) {
-      throw value.error(name + ": " + value.text() + ": " + e.problem());
+      throw value.error(e.index(), name + ": " + value.text() + ": " + e.problem());
     }
-    throw value.error(
-        name + ": '" + value.text() + "' is no price; write it as 0.023 USD/GB/month");
   }
 
-  /** A price as written: an amount, and a unit such as {@code USD/GB/month}. */
+  /** Reads a price. Its denominators are what is sold, and at most one period. */
+  private Stated stated(YamlValue value) {
+    Unit unit = literal(value).unit();
+    List<Units.Term> terms = unit.text().isEmpty() ? List.of() : units.terms(unit.text());
+    if (terms.isEmpty() || !terms.get(0).unit().dimension().isAmount()) {
+      throw value.error(
+          name + ": '" + value.text() + "' is not a price; write it as 0.023 USD/GB/month");
+    }
+    BigDecimal amount = Objects.requireNonNull(Numeral.at(value.text(), 0)).value();
+    StringJoiner sold = new StringJoiner("-").setEmptyValue("1");
+    boolean hasPeriod = false;
+    for (Units.Term term : terms.subList(1, terms.size())) {
+      amount = amount.divide(term.count(), MathContext.DECIMAL128);
+      if (term.unit().dimension().equals(Dimension.TIME)) {
+        if (hasPeriod) {
+          throw value.error(name + ": '" + value.text() + "' has two periods, must have one");
+        }
+        hasPeriod = true;
+        amount =
+            amount
+                .multiply(BigDecimal.valueOf(units.month()))
+                .divide(BigDecimal.valueOf(term.unit().factor()), MathContext.DECIMAL64);
+      } else if (!term.unit().text().isEmpty()) {
+        sold.add(term.unit().text());
+      }
+    }
+    // What is used up is counted by the month.
+    String quantityUnit = hasPeriod ? sold.toString() : sold + "/month";
+    return new Stated(
+        value.text(), amount, terms.get(0).unit().dimension().currency(), quantityUnit);
+  }
+
+  /** A price as written, converted to the price of one unit for a month. */
   private final class Stated {
     private final String text;
-    private final BigDecimal amount;
-    private final Unit unit;
+    private final BigDecimal monthly;
+    private final String currency;
+    private final String quantityUnit;
 
-    /** What is sold, such as {@code GB}; empty for a machine without a unit. */
-    private final String sold;
-
-    /** The time that the price is for, such as {@code month}; empty for a price for each use. */
-    private final String time;
-
-    Stated(String text, BigDecimal amount, Unit unit) {
+    Stated(String text, BigDecimal monthly, String currency, String quantityUnit) {
       this.text = text;
-      this.amount = amount;
-      this.unit = unit;
-      String thing = "";
-      String period = "";
-      for (String part : List.of(unit.text().split("/", -1))) {
-        Dimension dimension = units.parse(part).dimension();
-        if (dimension.equals(Dimension.TIME)) {
-          period = part;
-        } else if (dimension.currency().isEmpty()) {
-          thing = part;
-        }
-      }
-      this.sold = thing;
-      this.time = period;
+      this.monthly = monthly;
+      this.currency = currency;
+      this.quantityUnit = quantityUnit;
     }
 
-    /** Returns the unit of quantities; what is used up counts by the month. */
-    String quantityUnit() {
-      String one = sold.isEmpty() ? "1" : sold;
-      return time.isEmpty() ? one + "/month" : one;
+    Stated free() {
+      return new Stated(text, BigDecimal.ZERO, currency, quantityUnit);
     }
 
-    /** Returns the price of one unit for a month. */
-    BigDecimal monthly() {
-      if (time.isEmpty()) {
-        return amount;
-      }
-      BigDecimal periods =
-          BigDecimal.valueOf(units.month())
-              .divide(BigDecimal.valueOf(units.parse(time).factor()), MathContext.DECIMAL64);
-      return amount.multiply(periods);
+    boolean sellsTheSameAs(Stated other) {
+      Unit mine = units.parse(quantityUnit);
+      Unit theirs = units.parse(other.quantityUnit);
+      return currency.equals(other.currency)
+          && mine.factor() == theirs.factor()
+          && mine.dimension().sameMeasures(theirs.dimension());
     }
 
-    /** Returns the limit of a tier in units sold. */
+    /** Returns the limit of a tier in units sold. Price lists omit "per month" from it. */
     BigDecimal quantity(YamlValue limit) {
-      Unit expected = units.parse(quantityUnit());
-      try {
-        if (ExpressionParser.parse(limit.text(), units, Set.of()) instanceof Literal quantity
-            && quantity.unit().dimension().sameMeasures(expected.dimension())) {
-          return BigDecimal.valueOf(quantity.value() / expected.factor())
-              .round(new MathContext(12));
-        }
-      } catch (ExpressionException e) {
-        throw limit.error(name + ": " + limit.text() + ": " + e.problem());
+      Unit expected = units.parse(quantityUnit);
+      Literal stated = literal(limit);
+      Dimension dimension = stated.unit().dimension();
+      boolean isPerMonth = dimension.sameMeasures(expected.dimension().times(Dimension.TIME));
+      double quantity = stated.value() / (isPerMonth ? units.month() : 1) / expected.factor();
+      if (!(isPerMonth || dimension.sameMeasures(expected.dimension()))
+          || Double.isInfinite(quantity)) {
+        throw limit.error(
+            name + ": the limit '" + limit.text() + "' must be " + expected.dimension().describe());
       }
-      throw limit.error(
-          name + ": up_to '" + limit.text() + "' must be " + expected.dimension().describe());
+      return BigDecimal.valueOf(quantity).round(new MathContext(12));
     }
   }
 }

@@ -97,21 +97,13 @@ public final class ScaleComparison {
     return new ScaleComparison(load, large, small, sharing);
   }
 
-  /**
-   * Returns the large machine.
-   *
-   * @return the choice of scaling up
-   */
+  /** {@return the choice of scaling up: the large machine} */
   public Choice up() {
     Availability availability = Availability.atLeast(1, 1, large.availability(), sharing.zone());
     return new Choice(1, large.limit(), large.monthly(), availability);
   }
 
-  /**
-   * Returns the small machines, spares included.
-   *
-   * @return the choice of scaling out
-   */
+  /** {@return the choice of scaling out: the small machines, spares included} */
   public Choice out() {
     int machines = needed + sharing.spares();
     return new Choice(
@@ -122,9 +114,8 @@ public final class ScaleComparison {
   }
 
   /**
-   * Returns the load up to which the small machines cost no more than the large one.
-   *
-   * @return the load; empty if the large machine is cheaper at any load
+   * {@return the load up to which the small machines cost no more than the large one; empty if the
+   * large machine is cheaper at any load}
    */
   public Optional<Rate> breakEven() {
     int affordable = (int) large.monthly().dividedBy(small.monthly()) - sharing.spares();

@@ -77,12 +77,22 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     return measures.isEmpty();
   }
 
-  /** Returns whether bytes are a part of it, as of a size, a bandwidth or a price for each GB. */
+  /** {@return whether bytes are a part of it, as of a size, a bandwidth or a price for each GB} */
   public boolean hasBytes() {
     return measures.containsKey("B");
   }
 
-  /** Returns the dimension of a sum: of what both terms count, if that is known. */
+  /** {@return whether seconds are a part of it, as of a time, a rate or a price per hour} */
+  public boolean hasTime() {
+    return measures.containsKey("s");
+  }
+
+  /** {@return whether it is an amount of money, not one per time or per size} */
+  public boolean isAmount() {
+    return sameMeasures(measure(currency()));
+  }
+
+  /** {@return the dimension of a sum: of what both terms count, if that is known} */
   public Dimension plus(Dimension other) {
     if (counts.equals(other.counts) || other.counts.isEmpty()) {
       return this;
@@ -94,17 +104,17 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     return new Dimension(measures, mine.equals(asWork(other.counts)) ? mine : new TreeMap<>());
   }
 
-  /** Returns this dimension without counts. */
+  /** {@return this dimension without counts} */
   public Dimension measuresOnly() {
     return new Dimension(measures, new TreeMap<>());
   }
 
-  /** Returns the currency, or an empty text if this is no money. */
+  /** {@return the currency, or an empty string if this is no money} */
   public String currency() {
     return measures.keySet().stream().filter(symbol -> symbol.length() == 3).findAny().orElse("");
   }
 
-  /** Returns the one thing counted, such as {@code server}, or an empty text. */
+  /** {@return the one thing counted, such as {@code server}, or an empty string} */
   public String thing() {
     SortedMap<String, Integer> things = new TreeMap<>(counts);
     if (things.size() > 1) {
@@ -113,7 +123,7 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     return things.size() == 1 && things.containsValue(1) ? things.firstKey() : "";
   }
 
-  /** Returns the unit in which values of this dimension are kept, such as {@code B/s}. */
+  /** {@return the unit in which values of this dimension are kept, such as {@code B/s}} */
   public String baseUnit() {
     StringJoiner above = new StringJoiner("*");
     StringBuilder below = new StringBuilder();
@@ -128,7 +138,7 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     return (above.length() == 0 && below.length() > 0 ? "1" : above.toString()) + below;
   }
 
-  /** Returns a name for messages, such as {@code "a size (B)"}. */
+  /** {@return a name for messages, such as {@code "a size (B)"}} */
   public String describe() {
     if (isPlain()) {
       return "a plain number";

@@ -15,10 +15,12 @@ import java.util.List;
  *
  * @param values the value of an entry by its name
  * @param tariffs the tariff of an item of the price book
+ * @param month seconds of the first month of a forecast, for which values are computed
  */
 public record Evaluator(
     java.util.function.Function<String, Quantity> values,
-    java.util.function.Function<String, Tariff> tariffs)
+    java.util.function.Function<String, Tariff> tariffs,
+    double month)
     implements Visitor<Quantity> {
 
   @Override
@@ -50,7 +52,12 @@ public record Evaluator(
     for (Expression argument : call.arguments()) {
       arguments.add(argument.accept(this));
     }
-    return call.function().apply(arguments);
+    Quantity result = call.function().apply(arguments);
+    if (call.function() == Function.ACCUMULATED) {
+      double kept = arguments.size() > 1 ? arguments.get(1).value() : month;
+      return result.with(result.value() * Math.min(month, kept));
+    }
+    return result;
   }
 
   @Override

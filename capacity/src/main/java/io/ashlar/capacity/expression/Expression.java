@@ -1,25 +1,40 @@
 package io.ashlar.capacity.expression;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** A parsed formula. */
 public sealed interface Expression {
 
-  /** Returns what the visitor returns for this kind of expression. */
+  /** {@return what the visitor returns for this kind of expression} */
   <R> R accept(Visitor<R> visitor);
 
-  /** Returns the expressions that this one is made of. */
+  /** {@return the expressions that this one is made of} */
   default List<Expression> operands() {
     return List.of();
   }
 
-  /** Returns this expression and all within it, from left to right. */
+  /** {@return this expression and all within it, from left to right} */
   default Stream<Expression> parts() {
-    return Stream.concat(Stream.of(this), operands().stream().flatMap(Expression::parts));
+    List<Expression> parts = new ArrayList<>();
+    collect(parts);
+    return parts.stream();
   }
 
-  /** Returns the names that it refers to, each once for each mention. */
+  private void collect(List<Expression> parts) {
+    parts.add(this);
+    for (Expression operand : operands()) {
+      operand.collect(parts);
+    }
+  }
+
+  /** {@return whether any part of it calls the function} */
+  default boolean calls(Function function) {
+    return parts().anyMatch(part -> part instanceof Call call && call.function() == function);
+  }
+
+  /** {@return the names that it refers to, each once for each mention} */
   default List<String> references() {
     return parts()
         .filter(Reference.class::isInstance)

@@ -3,6 +3,12 @@ package io.ashlar.capacity.expression;
 import io.ashlar.capacity.Fleet;
 import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.PercentileEstimator;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.ZipfTraffic;
+import io.ashlar.capacity.queueing.Erlang;
+import io.ashlar.capacity.reliability.Availability;
+import io.ashlar.capacity.text.Figures;
+import io.ashlar.capacity.text.Seconds;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -10,72 +16,72 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions of a model. Each has two bodies that compute the same: one for Java, and one as a
+ * The functions of a model. Most have two bodies that compute the same: one for Java, and one as a
  * formula for spreadsheets, in English names with commas, whose arguments are cells or formulas in
- * base units.
+ * base units. Functions that iterate have no such formula.
  */
 public enum Function {
-  CEIL("x:any", "rounds up to a whole number") {
+  CEIL("x:any step:same?", "rounds up to a whole number, or to a multiple of the step") {
     @Override
     double value(double[] a) {
-      return Fleet.whole(a[0]);
+      return Fleet.whole(a[0] / step(a, 1)) * step(a, 1);
     }
 
     @Override
     String sheet(List<String> a, Sample sample) {
-      return whole(a.get(0));
+      return inSteps(a, 1, Function::whole);
     }
   },
-  FLOOR("x:any", "rounds down to a whole number") {
+  FLOOR("x:any step:same?", "rounds down to a whole number, or to a multiple of the step") {
     @Override
     double value(double[] a) {
-      return Math.floor(a[0] * (1 + 1e-9));
+      return (0 - Fleet.whole(-a[0] / step(a, 1))) * step(a, 1);
     }
 
     @Override
     String sheet(List<String> a, Sample sample) {
-      return "INT((" + a.get(0) + ")*(1+1E-9))";
+      return inSteps(a, 1, x -> "INT((" + x + ")+" + noise(x) + ")");
     }
   },
-  ROUND("x:any", "rounds to the nearest whole number") {
+  ROUND("x:any step:same?", "rounds to the nearest whole number, or multiple of the step") {
     @Override
     double value(double[] a) {
-      return Math.floor(a[0] + 0.5);
+      return (0 - Fleet.whole(-a[0] / step(a, 1) - 0.5)) * step(a, 1);
     }
 
     @Override
     String sheet(List<String> a, Sample sample) {
-      return "ROUND(" + a.get(0) + ",0)";
+      return inSteps(a, 1, x -> "ROUND((" + x + ")+" + noise(x) + ",0)");
     }
   },
-  SIGNIFICANT("x:any digits:plain", "rounds to a number of significant digits") {
+  SIGNIFICANT("x:any digits:plain unit:same?", "rounds to a number of significant digits") {
     @Override
     double value(double[] a) {
       if (!(a[1] >= 1 && a[1] <= 15)) {
         throw new ExpressionException("significant: digits is " + a[1] + ", must be 1 to 15");
       }
-      return BigDecimal.valueOf(a[0])
-          .round(new MathContext((int) a[1], RoundingMode.HALF_UP))
-          .doubleValue();
+      MathContext digits = new MathContext((int) a[1], RoundingMode.HALF_UP);
+      return BigDecimal.valueOf(a[0] / step(a, 2)).round(digits).doubleValue() * step(a, 2);
     }
 
     @Override
     String sheet(List<String> a, Sample sample) {
-      String x = a.get(0);
-      return "ROUND(" + x + "," + a.get(1) + "-1-INT(LOG10((" + x + ")+((" + x + ")=0))))";
+      return inSteps(
+          a, 2, x -> "ROUND(%1$s,%2$s-1-INT(LOG10((%1$s)+((%1$s)=0))))".formatted(x, a.get(1)));
     }
   },
   MIN("x:any y:same...", "returns the smallest") {
     @Override
     double value(double[] a) {
-      double least = a[0];
+      double min = a[0];
       for (double value : a) {
-        least = Math.min(least, value);
+        min = Math.min(min, value);
       }
-      return least;
+      return min;
     }
 
     @Override
@@ -86,11 +92,11 @@ public enum Function {
   MAX("x:any y:same...", "returns the largest") {
     @Override
     double value(double[] a) {
-      double most = a[0];
+      double max = a[0];
       for (double value : a) {
-        most = Math.max(most, value);
+        max = Math.max(max, value);
       }
-      return most;
+      return max;
     }
 
     @Override
@@ -217,7 +223,7 @@ public enum Function {
   },
   STORAGE(
       "written:any kept:time copies:plain growth_per_year:plain?",
-      "data that is kept, with copies; the traffic may grow from year to year") {
+      "data that is kept, with its replicas; the traffic may grow from year to year") {
     @Override
     double value(double[] a) {
       double years = a[1] / YEAR;
@@ -266,7 +272,7 @@ public enum Function {
       "machines that carry a load, each up to its limit or to a share of it") {
     @Override
     double value(double[] a) {
-      return Fleet.whole(a[0] / notZero("limit", a[1]) / target(a));
+      return Fleet.whole(a[0] / notZero("limit", a[1]) / target(a, 2));
     }
 
     @Override
@@ -276,29 +282,15 @@ public enum Function {
 
     @Override
     String sheet(List<String> a, Sample sample) {
-      String target = a.size() > 2 ? "/" + factor(a, 2) : "";
-      return whole(factor(a, 0) + "/" + factor(a, 1) + target);
-    }
-
-    private double target(double[] a) {
-      if (a.length < 3) {
-        return 1;
-      }
-      if (!(a[2] > 0 && a[2] < 1)) {
-        throw new ExpressionException(
-            "servers: target_utilization is "
-                + a[2] * 100
-                + " %, must be above 0 % and less than 100 %: a queue in front of a fully used"
-                + " server grows without bound");
-      }
-      return a[2];
+      return whole(factor(a, 0) + "/" + factor(a, 1) + over(a, 2));
     }
   },
   DATABASE_REPLICAS(
-      "reads:rate hit_ratio:share limit:rate", "read replicas of a database behind a cache") {
+      "reads:rate hit_ratio:share limit:rate target_utilization:share?",
+      "read replicas of a database behind a cache") {
     @Override
     double value(double[] a) {
-      return Fleet.whole(a[0] * (1 - a[1]) / notZero("limit", a[2]));
+      return Fleet.whole(a[0] * (1 - a[1]) / notZero("limit", a[2]) / target(a, 3));
     }
 
     @Override
@@ -308,13 +300,15 @@ public enum Function {
 
     @Override
     String sheet(List<String> a, Sample sample) {
-      return whole(factor(a, 0) + "*(1-" + factor(a, 1) + ")/" + factor(a, 2));
+      return whole(factor(a, 0) + "*(1-" + factor(a, 1) + ")/" + factor(a, 2) + over(a, 3));
     }
   },
-  DATABASE_PRIMARIES("writes:rate limit:rate", "primaries, and so shards, of a database") {
+  DATABASE_PRIMARIES(
+      "writes:rate limit:rate target_utilization:share?",
+      "primaries, and so shards, of a database") {
     @Override
     double value(double[] a) {
-      return Fleet.whole(a[0] / notZero("limit", a[1]));
+      return Fleet.whole(a[0] / notZero("limit", a[1]) / target(a, 2));
     }
 
     @Override
@@ -324,7 +318,7 @@ public enum Function {
 
     @Override
     String sheet(List<String> a, Sample sample) {
-      return whole(factor(a, 0) + "/" + factor(a, 1));
+      return whole(factor(a, 0) + "/" + factor(a, 1) + over(a, 2));
     }
   },
   CACHE_SIZE("data:size hot_share:share", "memory for the working set") {
@@ -357,6 +351,213 @@ public enum Function {
     @Override
     String sheet(List<String> a, Sample sample) {
       return whole(factor(a, 0) + "*" + factor(a, 1) + "/" + factor(a, 2));
+    }
+  },
+  WITH_SPARE_ZONE(
+      "machines:plain zones:count", "machines in equal zones, enough after the loss of one zone") {
+    @Override
+    double value(double[] a) {
+      return Fleet.withSpareZone((long) Fleet.whole(a[0]), (int) a[1]);
+    }
+
+    @Override
+    String sheet(List<String> a, Sample sample) {
+      return whole(whole(a.get(0)) + "/(" + a.get(1) + "-1)") + "*" + factor(a, 1);
+    }
+  },
+  ACCUMULATED(
+      "rate:any kept:time?",
+      "the sum of a rate from the start to the end of each month; older data expires") {
+    @Override
+    double value(double[] a) {
+      return a[0]; // Evaluator and the forecast, which know the months, multiply it by the time.
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      Dimension rate = arguments.get(0).dimension();
+      if (rate.measures().getOrDefault("s", 0) != -1) {
+        throw new ExpressionException(
+            "accumulated: rate must be a quantity per time, not " + rate.describe());
+      }
+      return rate.times(Dimension.TIME);
+    }
+  },
+  WAITING_PROBABILITY(
+      "rate:rate service_time:time servers:count",
+      "share of the requests that wait in an M/M/c queue (Erlang C)") {
+    @Override
+    double value(double[] a) {
+      return Erlang.waiting((int) a[2], a[0] * a[1]);
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.NONE;
+    }
+
+    @Override
+    String sheet(List<String> a, Sample sample) {
+      return Queues.waitingInSheet(factor(a, 0), factor(a, 1), factor(a, 2));
+    }
+  },
+  QUEUE_WAIT(
+      "rate:rate service_time:time servers:count", "mean time in an M/M/c queue, before service") {
+    @Override
+    double value(double[] a) {
+      return Queues.meanWait(a[0], a[1], (int) a[2]);
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.TIME;
+    }
+
+    @Override
+    String sheet(List<String> a, Sample sample) {
+      return Queues.meanWaitInSheet(factor(a, 0), factor(a, 1), factor(a, 2));
+    }
+  },
+  QUEUE_RESPONSE(
+      "rate:rate service_time:time servers:count percentile:share",
+      "a percentile of the response time of an M/M/c queue") {
+    @Override
+    double value(double[] a) {
+      return Queues.response(a[0], a[1], (int) a[2], a[3]);
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.TIME;
+    }
+  },
+  QUEUE_SERVERS(
+      "rate:rate service_time:time limit:time percentile:share",
+      "servers or threads that keep a percentile of the response time within a limit") {
+    @Override
+    double value(double[] a) {
+      return Queues.servers(a[0], a[1], a[2], a[3]);
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.count("server");
+    }
+  },
+  SERIES("availability:share others:share...", "availability of parts that are all needed") {
+    @Override
+    double value(double[] a) {
+      double product = 1;
+      for (double part : a) {
+        product *= part;
+      }
+      return product;
+    }
+
+    @Override
+    String sheet(List<String> a, Sample sample) {
+      return "PRODUCT(" + String.join(",", a) + ")";
+    }
+  },
+  PARALLEL(
+      "replicas:count each:share shared:share",
+      "availability of replicas of which one is enough, and of what they share") {
+    @Override
+    double value(double[] a) {
+      return atLeast(1, a[0], a[1], a[2]);
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.NONE;
+    }
+
+    @Override
+    String sheet(List<String> a, Sample sample) {
+      return "(1-(1-" + factor(a, 1) + ")^" + factor(a, 0) + ")*" + factor(a, 2);
+    }
+  },
+  AT_LEAST(
+      "needed:count members:count each:share shared:share",
+      "availability of a quorum, or of a fleet with spares") {
+    @Override
+    double value(double[] a) {
+      return atLeast(a[0], a[1], a[2], a[3]);
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.NONE;
+    }
+
+    @Override
+    String sheet(List<String> a, Sample sample) {
+      return "(1-BINOMDIST(%s-1,%s,%s,TRUE))*%s"
+          .formatted(a.get(0), a.get(1), a.get(2), factor(a, 3));
+    }
+  },
+  DOWNTIME(
+      "availability:share window:time", "expected downtime, or the error budget of an objective") {
+    @Override
+    double value(double[] a) {
+      return (1 - a[0]) * a[1];
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.TIME;
+    }
+
+    @Override
+    String sheet(List<String> a, Sample sample) {
+      return "(1-" + factor(a, 0) + ")*" + factor(a, 1);
+    }
+  },
+  LRU_HIT_RATIO(
+      "objects:plain exponent:plain capacity:plain rate:rate? ttl:time?",
+      "hit ratio of an LRU cache under Zipf traffic, by Che's approximation") {
+    @Override
+    double value(double[] a) {
+      if (a.length == 4) {
+        throw new ExpressionException("lru_hit_ratio: a rate needs a ttl");
+      }
+      ZipfTraffic traffic = new ZipfTraffic(a[0], a[1]);
+      return a.length == 3
+          ? traffic.lruHitRatio(a[2]).fraction()
+          : traffic.lruHitRatio(a[2], Rate.perSecond(a[3]), Seconds.toDuration(a[4])).fraction();
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.NONE;
+    }
+  },
+  TTL_HIT_RATIO(
+      "objects:plain exponent:plain rate:rate ttl:time",
+      "hit ratio of a cache whose entries expire but are never evicted") {
+    @Override
+    double value(double[] a) {
+      return new ZipfTraffic(a[0], a[1])
+          .ttlHitRatio(Rate.perSecond(a[2]), Seconds.toDuration(a[3]))
+          .fraction();
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.NONE;
+    }
+  },
+  TOP_SHARE(
+      "objects:plain exponent:plain top:plain",
+      "share of Zipf traffic that requests the most popular objects") {
+    @Override
+    double value(double[] a) {
+      return new ZipfTraffic(a[0], a[1]).shareOfTop(a[2]).fraction();
+    }
+
+    @Override
+    Dimension dimension(List<Quantity> arguments) {
+      return Dimension.NONE;
     }
   },
   PERCENTILE_NEAREST_RANK("share:share value:any values:any...", "a percentile of the values") {
@@ -412,12 +613,16 @@ public enum Function {
     }
   };
 
+  /** Twelve nines. More would be lost in a double and shown as 100 %. */
+  private static final double MAX_AVAILABILITY = 1 - 1e-12;
+
   private static final double YEAR = 365 * 86_400.0;
   private static final Dimension REQUESTS = Dimension.count("request").over(Dimension.TIME);
 
   @SuppressWarnings("ImmutableEnumChecker") // made by List.copyOf
   private final List<Parameter> parameters;
 
+  private final String title = name().toLowerCase(Locale.ROOT);
   private final boolean isVariadic;
   private final String purpose;
 
@@ -433,7 +638,7 @@ public enum Function {
     String range(List<String> formulas);
   }
 
-  /** Returns the function of a name as written in a model, or null. */
+  /** {@return the function of a name as written in a model, or null} */
   public static @Nullable Function named(String name) {
     for (Function function : values()) {
       if (function.title().equals(name)) {
@@ -443,16 +648,16 @@ public enum Function {
     return null;
   }
 
-  /** Returns the name as written in a model. */
+  /** {@return the name as written in a model} */
   public String title() {
-    return name().toLowerCase(Locale.ROOT);
+    return title;
   }
 
   public String purpose() {
     return purpose;
   }
 
-  /** Returns name and parameters, such as {@code servers(load, limit[, target_utilization])}. */
+  /** {@return name and parameters, such as {@code servers(load, limit[, target_utilization])}} */
   public String signature() {
     StringJoiner list = new StringJoiner(", ", title() + "(", isVariadic ? ", ...)" : ")");
     for (Parameter parameter : parameters) {
@@ -461,12 +666,68 @@ public enum Function {
     return list.toString();
   }
 
-  /** Returns whether the function sizes a fleet: a load as first argument, over a limit. */
+  /** {@return whether the function sizes a fleet: a load as first argument, over a limit} */
   public boolean isSizing() {
     return this == SERVERS
         || this == DATABASE_REPLICAS
         || this == DATABASE_PRIMARIES
         || this == CACHE_NODES;
+  }
+
+  /** {@return whether the function rounds its first argument} */
+  public boolean isRounding() {
+    return this == CEIL || this == FLOOR || this == ROUND || this == SIGNIFICANT;
+  }
+
+  /** {@return whether the result is a share, which is shown in percent} */
+  public boolean isShare() {
+    return switch (this) {
+      case WAITING_PROBABILITY,
+          SERIES,
+          PARALLEL,
+          AT_LEAST,
+          LRU_HIT_RATIO,
+          TTL_HIT_RATIO,
+          TOP_SHARE ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** {@return whether the result is found by iteration or quadrature, which spreadsheets lack} */
+  public boolean iterates() {
+    return switch (this) {
+      case QUEUE_RESPONSE, QUEUE_SERVERS, LRU_HIT_RATIO, TTL_HIT_RATIO, TOP_SHARE -> true;
+      default -> false;
+    };
+  }
+
+  /** {@return whether this is a rounding function whose call names no step or unit} */
+  public boolean lacksStep(int arguments) {
+    return isRounding() && arguments < parameters.size();
+  }
+
+  /**
+   * Applies the function to the first {@code size} rows of its arguments' columns.
+   *
+   * @param isNew whether each column has changed since the last call, and so must be checked
+   */
+  public void apply(double[][] arguments, boolean[] isNew, double[] result, int size) {
+    for (int i = 0; i < arguments.length; i++) {
+      if (isNew[i]) {
+        parameter(i).checkRange(title, arguments[i], size);
+      }
+    }
+    if (applyToFleets(arguments, result, size)) {
+      return;
+    }
+    double[] values = new double[arguments.length];
+    for (int row = 0; row < size; row++) {
+      for (int i = 0; i < values.length; i++) {
+        values[i] = arguments[i][row];
+      }
+      result[row] = checkedValue(values);
+    }
   }
 
   /**
@@ -478,32 +739,128 @@ public enum Function {
     double[] values = new double[arguments.size()];
     for (int i = 0; i < values.length; i++) {
       Quantity argument = arguments.get(i);
-      parameters.get(Math.min(i, parameters.size() - 1)).check(title(), argument, arguments.get(0));
+      parameter(i).check(title(), argument, arguments.get(0));
       values[i] = argument.value();
     }
-    return new Quantity(value(values), dimension(arguments));
+    if (lacksStep(values.length)) {
+      checkRoundable(arguments.get(0).dimension());
+    }
+    double value = checkedValue(values);
+    if (Double.isInfinite(value) && (this == QUEUE_WAIT || this == QUEUE_RESPONSE)) {
+      throw new ExpressionException(
+          "%s: the load keeps %s servers busy, so the queue of %s grows without bound"
+              .formatted(title, Figures.number(values[0] * values[1]), Figures.number(values[2])));
+    }
+    return new Quantity(value, dimension(arguments));
   }
 
-  /** Returns the formula for spreadsheets. */
+  /**
+   * Computes the functions that a forecast calls for every month as whole columns, which is several
+   * times faster than row by row.
+   *
+   * @return false for other functions, and for arguments that {@link #value} must reject
+   */
+  private boolean applyToFleets(double[][] a, double[] result, int size) {
+    if (this == WITH_SPARE_ZONE) {
+      return Fleets.withSpareZone(a[0], a[1], result, size);
+    }
+    if (!isSizing()) {
+      return false;
+    }
+    boolean hasShare = this == DATABASE_REPLICAS || this == CACHE_NODES;
+    int limit = hasShare ? 2 : 1;
+    double[] loads = hasShare ? result : a[0];
+    if (this == DATABASE_REPLICAS) {
+      Fleets.misses(a[0], a[1], result, size);
+    } else if (this == CACHE_NODES) {
+      Operator.TIMES.apply(a[0], a[1], result, size);
+    }
+    return Fleets.machines(
+        loads, a[limit], a.length > limit + 1 ? a[limit + 1] : null, result, size);
+  }
+
+  private Parameter parameter(int index) {
+    return parameters.get(Math.min(index, parameters.size() - 1));
+  }
+
+  private double checkedValue(double[] values) {
+    try {
+      return value(values);
+    } catch (IllegalArgumentException outOfRange) {
+      throw new ExpressionException(title + ": " + outOfRange.getMessage());
+    }
+  }
+
+  /** Rejects rounding in bytes and seconds if the result is shown in another unit. */
+  private void checkRoundable(Dimension dimension) {
+    boolean isDecimal =
+        dimension.sameMeasures(Dimension.BYTES) || dimension.sameMeasures(Dimension.RATE);
+    if (!dimension.isPlain() && !dimension.isAmount() && !(this == SIGNIFICANT && isDecimal)) {
+      throw new ExpressionException(
+          "%1$s: x is %2$s, so name the unit to round in, as in %1$s(x, %3$s1 GiB) or %1$s(x, %3$s1 h)"
+              .formatted(title, dimension.describe(), this == SIGNIFICANT ? "2, " : ""));
+    }
+  }
+
+  /** {@return the formula for spreadsheets, or an empty string if they cannot compute it} */
   public String toSheet(List<String> arguments, Sample sample) {
     return sheet(arguments, sample);
   }
 
-  void checkCount(int count) {
+  void checkCount(int count, int index) {
     long required = parameters.stream().filter(parameter -> !parameter.isOptional()).count();
     boolean isTooMany = !isVariadic && count > parameters.size();
     if (isTooMany || count < (isVariadic ? required - 1 : required)) {
       throw new ExpressionException(
-          signature() + " is called with " + count + (count == 1 ? " argument" : " arguments"));
+          signature() + " is called with " + count + (count == 1 ? " argument" : " arguments"),
+          index);
     }
   }
 
   abstract double value(double[] a);
 
-  abstract String sheet(List<String> a, Sample sample);
+  String sheet(List<String> a, Sample sample) {
+    return "";
+  }
 
   Dimension dimension(List<Quantity> arguments) {
     return arguments.get(0).dimension();
+  }
+
+  private static double step(double[] a, int index) {
+    return a.length > index ? notZero("step", a[index]) : 1;
+  }
+
+  private static String inSteps(List<String> a, int index, UnaryOperator<String> rounding) {
+    return a.size() > index
+        ? rounding.apply(factor(a, 0) + over(a, index)) + "*" + factor(a, index)
+        : rounding.apply(a.get(0));
+  }
+
+  private static double target(double[] a, int index) {
+    if (a.length <= index) {
+      return 1;
+    }
+    if (!(a[index] > 0 && a[index] < 1)) {
+      throw new ExpressionException(
+          "target_utilization is "
+              + a[index] * 100
+              + " %, must be above 0 % and less than 100 %: a queue in front of a fully used"
+              + " server grows without bound");
+    }
+    return a[index];
+  }
+
+  /** {@return the division by an optional argument, or an empty string} */
+  private static String over(List<String> a, int index) {
+    return a.size() > index ? "/" + factor(a, index) : "";
+  }
+
+  private static double atLeast(double needed, double members, double each, double shared) {
+    Availability group =
+        Availability.atLeast(
+            (int) needed, (int) members, new Availability(1 - each), new Availability(1 - shared));
+    return Math.min(1 - group.unavailability(), each < 1 ? MAX_AVAILABILITY : 1);
   }
 
   private static double notZero(String name, double value) {
@@ -543,7 +900,12 @@ public enum Function {
   }
 
   private static String whole(String formula) {
-    return "ROUNDUP((" + formula + ")*(1-1E-9),0)";
+    return "ROUNDUP((" + formula + ")-" + noise(formula) + ",0)";
+  }
+
+  /** {@return the tolerance of {@link Fleet#whole} as a formula} */
+  private static String noise(String formula) {
+    return "MIN((" + formula + ")*1E-9,0.001)";
   }
 
   private static String factor(List<String> arguments, int index) {
@@ -551,7 +913,7 @@ public enum Function {
     return text.matches("[A-Za-z_][A-Za-z0-9_]*|[0-9.]+") ? text : "(" + text + ")";
   }
 
-  /** Returns the functions with their signatures, for messages. */
+  /** {@return the functions with their signatures, for messages} */
   static List<String> names() {
     List<String> names = new ArrayList<>();
     for (Function function : values()) {

@@ -20,14 +20,46 @@ public enum Operator {
     return symbol;
   }
 
-  /** Returns how tightly it binds; more binds first. */
+  /** {@return how tightly it binds; more binds first} */
   public int precedence() {
     return precedence;
   }
 
-  /** Returns whether {@code a - (b - c)} needs its parentheses. */
+  /** {@return whether {@code a - (b - c)} needs its parentheses} */
   public boolean isRightSensitive() {
     return this == MINUS || this == OVER;
+  }
+
+  /** Applies the operator to the first {@code size} pairs of two columns. */
+  public void apply(double[] left, double[] right, double[] result, int size) {
+    // One loop for each operator, because the compiler vectorizes only loops without branches.
+    switch (this) {
+      case PLUS -> {
+        for (int i = 0; i < size; i++) {
+          result[i] = left[i] + right[i];
+        }
+      }
+      case MINUS -> {
+        for (int i = 0; i < size; i++) {
+          result[i] = left[i] - right[i];
+        }
+      }
+      case TIMES -> {
+        for (int i = 0; i < size; i++) {
+          result[i] = left[i] * right[i];
+        }
+      }
+      case OVER -> {
+        for (int i = 0; i < size; i++) {
+          result[i] = left[i] / right[i];
+        }
+      }
+      case POWER -> {
+        for (int i = 0; i < size; i++) {
+          result[i] = Math.pow(left[i], right[i]);
+        }
+      }
+    }
   }
 
   Quantity apply(Quantity left, Quantity right) {

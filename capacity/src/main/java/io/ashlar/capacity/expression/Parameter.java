@@ -14,6 +14,8 @@ record Parameter(String name, Kind kind, boolean isOptional) {
     PLAIN,
     /** From 0 to 100 %. */
     SHARE,
+    /** A whole number of machines, at most a million. */
+    COUNT,
     /** Per second. */
     RATE,
     /** Bytes. */
@@ -42,17 +44,13 @@ record Parameter(String name, Kind kind, boolean isOptional) {
     return List.copyOf(parameters);
   }
 
-  /** Refuses an argument of the wrong kind or out of range. */
+  /** Rejects an argument of the wrong kind or out of range. */
   void check(String function, Quantity argument, Quantity first) {
-    double value = argument.value();
-    if (!(value >= 0 && value < Double.POSITIVE_INFINITY)) {
-      throw new ExpressionException(
-          function + ": " + name + " is " + value + ", must be finite and at least 0");
-    }
+    checkRange(function, argument.value());
     Dimension expected =
         switch (kind) {
           case ANY -> argument.dimension();
-          case PLAIN, SHARE -> Dimension.NONE;
+          case PLAIN, SHARE, COUNT -> Dimension.NONE;
           case RATE -> Dimension.RATE;
           case SIZE -> Dimension.BYTES;
           case TIME -> Dimension.TIME;
@@ -68,9 +66,33 @@ record Parameter(String name, Kind kind, boolean isOptional) {
               + ", not "
               + argument.dimension().describe());
     }
+  }
+
+  /** Rejects a column whose first {@code size} values are not all in range. */
+  void checkRange(String function, double[] column, int size) {
+    double max = kind == Kind.SHARE ? 1 : Double.MAX_VALUE;
+    boolean isCount = kind == Kind.COUNT;
+    for (int i = 0; i < size; i++) {
+      double value = column[i];
+      if (!(value >= 0 && value <= max) || (isCount && (i == 0 || value != column[i - 1]))) {
+        checkRange(function, value);
+      }
+    }
+  }
+
+  /** Rejects a value that is out of range. */
+  void checkRange(String function, double value) {
+    if (!(value >= 0 && value < Double.POSITIVE_INFINITY)) {
+      throw new ExpressionException(
+          function + ": " + name + " is " + value + ", must be finite and at least 0");
+    }
     if (kind == Kind.SHARE && value > 1) {
       throw new ExpressionException(
           function + ": " + name + " is " + value * 100 + " %, must be at most 100 %");
+    }
+    if (kind == Kind.COUNT && !(value >= 1 && value <= 1e6 && value == Math.rint(value))) {
+      throw new ExpressionException(
+          function + ": " + name + " is " + value + ", must be a whole number from 1 to a million");
     }
   }
 }

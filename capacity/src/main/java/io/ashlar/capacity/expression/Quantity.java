@@ -12,7 +12,7 @@ public record Quantity(double value, Dimension dimension) {
     return new Quantity(value, Dimension.NONE);
   }
 
-  /** Returns another value of the same dimension. */
+  /** {@return another value of the same dimension} */
   public Quantity with(double other) {
     return new Quantity(other, dimension);
   }

@@ -7,7 +7,7 @@ import java.util.Comparator;
 public final class Similar {
   private Similar() {}
 
-  /** Returns "; did you mean X?" for the nearest of the known words, or an empty text. */
+  /** {@return "; did you mean X?" for the nearest of the known words, or an empty string} */
   public static String suggestion(String word, Collection<String> known) {
     return known.stream()
         .min(Comparator.comparingInt(candidate -> distance(candidate, word)))
@@ -16,7 +16,7 @@ public final class Similar {
         .orElse("");
   }
 
-  /** Returns how many letters must be added, removed or replaced (Levenshtein). */
+  /** {@return how many letters must be added, removed or replaced (Levenshtein)} */
   static int distance(String left, String right) {
     int[] row = new int[right.length() + 1];
     for (int j = 0; j < row.length; j++) {

@@ -27,8 +27,14 @@ public record Tariff(
     steps = List.copyOf(steps);
   }
 
-  /** Returns what a quantity costs, as money per time. */
+  /** {@return what a quantity costs, as money per time} */
   Quantity bill(Quantity sold) {
+    if (quantity.isPlain() && sold.dimension().sameMeasures(Dimension.TIME)) {
+      throw new ExpressionException(
+          "bill: state the use of "
+              + item
+              + " per month, as in 750 h/month, or as the mean number in use");
+    }
     if (!sold.dimension().sameMeasures(quantity)) {
       throw new ExpressionException(
           "bill: "
@@ -36,31 +42,35 @@ public record Tariff(
               + " is sold by "
               + quantity.describe()
               + ", not by "
-              + sold.dimension().describe());
+              + sold.dimension().describe()
+              + (sold.dimension().sameMeasures(quantity.times(Dimension.TIME))
+                  ? "; state the quantity per time, as in 5 GB/month"
+                  : ""));
     }
-    double amount = sold.value();
-    if (!(amount >= 0)) {
-      throw new ExpressionException(
-          "bill: the quantity of " + item + " is " + amount + ", must be at least 0");
-    }
-    return new Quantity(isGraduated ? graduated(amount) : byVolume(amount), price);
+    double[] cost = new double[1];
+    bill(new double[] {sold.value()}, cost, 1);
+    return new Quantity(cost[0], price);
   }
 
-  private double graduated(double amount) {
-    double sum = 0;
-    double lower = 0;
-    for (Step step : steps) {
-      sum += Math.max(0, amount - step.from()) * (step.price() - lower);
-      lower = step.price();
+  /** Computes the costs of the first {@code size} quantities of a column, in base units. */
+  public void bill(double[] amounts, double[] costs, int size) {
+    for (int i = 0; i < size; i++) {
+      if (!(amounts[i] >= 0)) {
+        throw new ExpressionException(
+            "bill: the quantity of " + item + " is " + amounts[i] + ", must be at least 0");
+      }
+      costs[i] = amounts[i] * steps.get(0).price();
     }
-    return sum;
-  }
-
-  private double byVolume(double amount) {
-    double price = 0;
-    for (Step step : steps) {
-      price = amount >= step.from() ? step.price() : price;
+    for (int tier = 1; tier < steps.size(); tier++) {
+      double from = steps.get(tier).from();
+      double tierPrice = steps.get(tier).price();
+      double change = tierPrice - steps.get(tier - 1).price();
+      for (int i = 0; i < size; i++) {
+        // A quantity at the limit of a tier belongs to that tier, whatever the rounding errors.
+        if (amounts[i] * (1 - 1e-12) >= from) {
+          costs[i] = isGraduated ? costs[i] + (amounts[i] - from) * change : amounts[i] * tierPrice;
+        }
+      }
     }
-    return amount * price;
   }
 }

@@ -2,6 +2,8 @@ package io.ashlar.capacity.expression;
 
 import io.ashlar.capacity.expression.Expression.Literal;
 import io.ashlar.capacity.expression.Unit.Prefixes;
+import io.ashlar.capacity.text.Numeral;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Currency;
@@ -11,29 +13,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The units that a model may use: the built-in ones, and the things that it counts. */
 public final class Units {
   private static final Map<String, Unit> BUILT_IN = new HashMap<>();
-  private static final Map<String, Double> MULTIPLIERS =
-      Map.of(
-          "k",
-          1e3,
-          "K",
-          1e3,
-          "M",
-          1e6,
-          "G",
-          1e9,
-          "T",
-          1e12,
-          "thousand",
-          1e3,
-          "million",
-          1e6,
-          "billion",
-          1e9);
+  private static final Pattern PER = Pattern.compile("\\h*+/\\h*+|(?:^|\\h++)per\\h++");
+
+  /** Seconds of a twelfth of 365 days. */
+  public static final double MONTH_OF_YEAR = 365 * 86_400 / 12.0;
+
   private static final List<String> THINGS =
       List.of(
           "user",
@@ -87,7 +77,18 @@ public final class Units {
           "host",
           "worker",
           "broker",
-          "disk");
+          "disk",
+          "op",
+          "operation",
+          "invocation",
+          "token",
+          "packet",
+          "partition",
+          "pod",
+          "container",
+          "GPU",
+          "CPU",
+          "vCPU");
   private static final Set<String> MACHINES =
       Set.of(
           "server",
@@ -115,18 +116,33 @@ public final class Units {
       add(new Unit(prefix + "bit", decimal / 8, Dimension.BYTES, Prefixes.NONE));
       add(new Unit(prefix + "bps", decimal / 8, Dimension.BANDWIDTH, Prefixes.NONE));
       String upper = prefix.toUpperCase(Locale.ROOT);
-      add(new Unit(upper + "iB", binary, Dimension.BYTES, Prefixes.BINARY));
+      add(new Unit(upper + "iB", binary, Dimension.BYTES, Prefixes.BINARY), upper + "i");
+      add(new Unit(upper + "Bps", decimal, Dimension.BANDWIDTH, Prefixes.DECIMAL));
+    }
+    List<String> words = List.of("kilo", "mega", "giga", "tera", "peta");
+    for (int i = 0; i < words.size(); i++) {
+      double bytes = Math.pow(1_000, i + 1);
+      String word = words.get(i);
+      add(new Unit(word + "byte", bytes, Dimension.BYTES, Prefixes.DECIMAL), word + "bytes");
+      add(new Unit(word + "bit", bytes / 8, Dimension.BYTES, Prefixes.NONE), word + "bits");
     }
     add(new Unit("KB", 1000, Dimension.BYTES, Prefixes.DECIMAL));
+    add(new Unit("Kbit", 125, Dimension.BYTES, Prefixes.NONE));
+    add(new Unit("Kbps", 125, Dimension.BANDWIDTH, Prefixes.NONE));
     time("ns", 1e-9);
-    time("us", 1e-6, "µs");
-    time("ms", 1e-3);
-    time("s", 1, "sec", "second", "seconds");
-    time("min", 60, "minute", "minutes");
-    time("h", 3_600, "hour", "hours");
+    time("us", 1e-6, "\u00b5s", "\u03bcs"); // The micro sign and the Greek letter look the same.
+    time("ms", 1e-3, "millisecond", "milliseconds");
+    time("s", 1, "sec", "secs", "second", "seconds");
+    time("min", 60, "mins", "minute", "minutes");
+    time("h", 3_600, "hr", "hrs", "hour", "hours");
     time("day", 86_400, "d", "days");
     time("week", 7 * 86_400, "weeks");
-    time("year", 365 * 86_400, "years");
+    time("year", 365 * 86_400, "yr", "years");
+    add(new Unit("x", 1, Dimension.NONE, Prefixes.NONE));
+    add(new Unit("req", 1, Dimension.count("request"), Prefixes.NONE), "reqs");
+    add(new Unit("msg", 1, Dimension.count("message"), Prefixes.NONE), "msgs");
+    add(new Unit("vcpu", 1, Dimension.count("vCPU"), Prefixes.NONE), "vcpus");
+    add(new Unit("IOPS", 1, Dimension.count("op").over(Dimension.TIME), Prefixes.NONE), "iops");
     add(new Unit("%", 0.01, Dimension.NONE, Prefixes.NONE), "percent");
     add(new Unit("qps", 1, Dimension.count("query").over(Dimension.TIME), Prefixes.NONE), "QPS");
     add(new Unit("rps", 1, Dimension.count("request").over(Dimension.TIME), Prefixes.NONE), "RPS");
@@ -162,8 +178,8 @@ public final class Units {
    * @throws ExpressionException if it is no such time
    */
   public static double hoursOfMonth(String text) {
-    if (ExpressionParser.parse(text, new Units(List.of(), 0), Set.of()) instanceof Literal time
-        && time.unit().dimension().equals(Dimension.TIME)
+    Literal time = ExpressionParser.literal(text, new Units(List.of(), 0));
+    if (time.unit().dimension().equals(Dimension.TIME)
         && time.value() >= 28 * 86_400
         && time.value() <= 31 * 86_400) {
       return time.value() / 3_600;
@@ -171,7 +187,7 @@ public final class Units {
     throw new ExpressionException("month is '" + text + "', must be 28 to 31 days, such as 730 h");
   }
 
-  /** Returns whether the thing is a machine, whose number should follow from a load. */
+  /** {@return whether the thing is a machine, whose number should follow from a load} */
   public static boolean isMachine(String thing) {
     return MACHINES.contains(thing);
   }
@@ -187,46 +203,102 @@ public final class Units {
         + (thing.endsWith("s") || thing.endsWith("x") || thing.endsWith("ch") ? "es" : "s");
   }
 
-  /** Returns seconds of a month, or 0 if the model does not state them. */
+  /** {@return seconds of a month, or 0 if the model does not state them} */
   public double month() {
     return month;
   }
 
-  /** Returns the factor of a word such as {@code M} in {@code 200 M users}, or null. */
-  public @Nullable Double multiplier(String word) {
-    return MULTIPLIERS.get(word);
+  /** {@return the seconds of one step of a forecast: the model's month, or a twelfth of a year} */
+  public double step() {
+    return month > 0 ? month : MONTH_OF_YEAR;
   }
 
-  /** Returns whether a word is a unit, or the name of a month or a currency. */
-  boolean isUnit(String word) {
+  /** {@return whether a word is a unit, or the name of a month or a currency} */
+  public boolean isUnit(String word) {
     return units.containsKey(word) || isMonth(word) || currency(word) != null;
   }
 
   /**
-   * Reads a unit such as {@code requests/s/server}, {@code M users} or {@code /s}.
+   * A part of a unit between slashes, such as {@code million calls} or {@code GB-seconds}.
    *
-   * @throws ExpressionException if a part of it is no unit
+   * @param count the number in front of the words, or 1
+   * @param unit the words alone
+   */
+  public record Term(BigDecimal count, Unit unit) {
+    double factor() {
+      return count.doubleValue() * unit.factor();
+    }
+  }
+
+  /**
+   * Reads the rest of a text after its number: nothing, or a unit.
+   *
+   * @throws ExpressionException if it is neither
+   */
+  public Unit after(String rest) {
+    if (rest.isBlank()) {
+      return Unit.NONE;
+    }
+    String text = rest.strip();
+    if (!text.matches("(?s)[\\p{L}%/].*") || Numeral.multiplierAt(text, 0) != null) {
+      throw new ExpressionException("unexpected '" + text + "'" + ExpressionParser.hint(text));
+    }
+    return parse(text);
+  }
+
+  /**
+   * Reads a unit such as {@code requests/s/server}, {@code M users}, {@code /s} or {@code USD per
+   * 1,000 requests}.
+   *
+   * @throws ExpressionException if a part of it is not a unit
    */
   public Unit parse(String text) {
-    int blank = text.strip().indexOf(' ');
-    Double multiplier = blank < 0 ? null : MULTIPLIERS.get(text.strip().substring(0, blank));
-    if (multiplier != null) {
-      Unit one = parse(text.strip().substring(blank));
-      return new Unit(text.strip(), multiplier * one.factor(), one.dimension(), one.prefixes());
-    }
-    String[] parts = text.strip().split("\\s*/\\s*", -1);
-    boolean isRate = parts[0].isEmpty() && parts.length > 1;
-    Unit result = isRate || parts[0].equals("1") ? Unit.NONE : one(parts[0]);
-    double factor = result.factor();
-    Dimension dimension = result.dimension();
-    Prefixes prefixes = result.prefixes();
-    for (int i = 1; i < parts.length; i++) {
-      Unit below = one(parts[i]);
+    List<Term> terms = terms(text);
+    double factor = terms.get(0).factor();
+    Dimension dimension = terms.get(0).unit().dimension();
+    Prefixes prefixes = terms.get(0).unit().prefixes();
+    for (Term below : terms.subList(1, terms.size())) {
       factor /= below.factor();
-      dimension = dimension.over(below.dimension());
-      prefixes = prefixes == Prefixes.NONE ? below.prefixes() : prefixes;
+      dimension = dimension.over(below.unit().dimension());
+      prefixes = prefixes == Prefixes.NONE ? below.unit().prefixes() : prefixes;
+    }
+    if (!(factor > 0 && factor < Double.POSITIVE_INFINITY)) {
+      throw new ExpressionException("the unit '" + text + "' is zero or infinite");
     }
     return new Unit(text.strip().replaceFirst("^1/", "/"), factor, dimension, prefixes);
+  }
+
+  /** {@return the numerator of a unit, followed by its denominators} */
+  public List<Term> terms(String text) {
+    String[] parts = PER.split(text.strip(), -1);
+    List<Term> terms = new ArrayList<>();
+    for (String part : parts) {
+      boolean isRate = terms.isEmpty() && part.isEmpty() && parts.length > 1;
+      terms.add(isRate ? new Term(BigDecimal.ONE, Unit.NONE) : term(part));
+    }
+    return terms;
+  }
+
+  private Term term(String text) {
+    Numeral count = Numeral.at(text, 0);
+    count = count == null ? Numeral.multiplierAt(text, 0) : count;
+    String words = count == null ? text : text.substring(count.end()).strip();
+    Unit product = Unit.NONE;
+    if (count == null || !words.isEmpty()) {
+      for (String word : words.split("-", -1)) {
+        Unit next = one(word);
+        product =
+            new Unit(
+                words,
+                product.factor() * next.factor(),
+                product.dimension().times(next.dimension()),
+                product.prefixes() == Prefixes.NONE ? next.prefixes() : product.prefixes());
+      }
+    }
+    if (count != null && count.value().signum() == 0) {
+      throw new ExpressionException("division by zero in the unit '" + text + "'");
+    }
+    return new Term(count == null ? BigDecimal.ONE : count.value(), product);
   }
 
   private Unit one(String word) {
@@ -253,6 +325,9 @@ public final class Units {
     if (word.matches("[kKmMgGtTpP]b")) {
       String prefix = word.substring(0, 1).toUpperCase(Locale.ROOT).replace("K", "k");
       return ": write " + prefix + "B for bytes or " + prefix + "bit for bits";
+    }
+    if (word.equals("m")) {
+      return ": write min for minutes, M for millions, or 0.5 vCPU for 500m";
     }
     List<String> near = new ArrayList<>();
     for (String unit : units.keySet()) {
@@ -284,7 +359,7 @@ public final class Units {
   }
 
   private static boolean isMonth(String word) {
-    return word.equals("month") || word.equals("months");
+    return word.equals("month") || word.equals("months") || word.equals("mo");
   }
 
   private static @Nullable Currency currency(String word) {

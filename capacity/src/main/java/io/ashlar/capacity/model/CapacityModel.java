@@ -2,28 +2,41 @@ package io.ashlar.capacity.model;
 
 import io.ashlar.capacity.Finding;
 import io.ashlar.capacity.InputFileException;
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.expression.Unit;
 import io.ashlar.capacity.output.Charts;
 import io.ashlar.capacity.output.Diagram;
 import io.ashlar.capacity.output.Explanation;
+import io.ashlar.capacity.output.Forecasts;
 import io.ashlar.capacity.output.HtmlReport;
 import io.ashlar.capacity.output.JsonReport;
 import io.ashlar.capacity.output.MarkdownReport;
 import io.ashlar.capacity.output.TextTable;
+import io.ashlar.capacity.output.Tornado;
 import io.ashlar.capacity.output.WorkbookWriter;
 import io.ashlar.capacity.plan.Linter;
 import io.ashlar.capacity.plan.Plan;
 import io.ashlar.capacity.plan.PlanReader;
+import io.ashlar.capacity.plan.Shown;
+import io.ashlar.capacity.plan.Simulation;
+import io.ashlar.capacity.plan.Spread;
+import io.ashlar.capacity.plan.Swing;
+import io.ashlar.capacity.plan.Timeline;
 import io.ashlar.capacity.plan.Value;
 import io.ashlar.capacity.text.TextFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
- * An estimate that has been read, checked and computed. Immutable; {@link #with} returns a changed
- * copy.
+ * An estimate that has been read, checked and computed. Immutable and thread-safe; {@link #with}
+ * returns a changed copy.
  *
  * <p>A model names its inputs with their units and computes results from them:
  *
@@ -37,8 +50,11 @@ import java.util.Map;
  *   peak_load: load * peak_factor
  * }</pre>
  *
- * <p>Sizes, times, rates and money are told apart: a formula that adds bytes to seconds is refused
- * when the model is read. The language is described in {@code docs/models.md}.
+ * <p>Sizes, times, rates and money are told apart: a formula that adds bytes to seconds is rejected
+ * when the model is read. An input can be a range, such as {@code 150 KB to 300 KB}, and can grow;
+ * see {@link #range}, {@link #forecast} and {@link #limits}. The first call that needs ranges runs
+ * a simulation. It throws an {@link InputFileException} if a formula is undefined for some values
+ * within the ranges. The language is described in {@code docs/models.md}.
  */
 public final class CapacityModel {
   private final Plan plan;
@@ -85,11 +101,7 @@ public final class CapacityModel {
     return parse(file, ModelFiles.shipped(file));
   }
 
-  /**
-   * Returns the models that ship with this module.
-   *
-   * @return a line about each model by its name
-   */
+  /** {@return a description of each model that ships with this module, by its name} */
   public static Map<String, String> shipped() {
     return ModelFiles.MODELS;
   }
@@ -109,26 +121,43 @@ public final class CapacityModel {
    * Returns this model with another value for an input.
    *
    * @param input name of the input
-   * @param value a number with a unit, such as {@code 300 M}; without one, it is in the unit that
-   *     the model states
+   * @param value a number or a range, such as {@code 300 M} or {@code 2 GB to 5 GB}. Without a unit
+   *     it has that of the input, but a percentage needs its sign.
    * @return the changed model
    * @throws IllegalArgumentException if there is no such input or the value does not fit
    */
   public CapacityModel with(String input, String value) {
-    return new CapacityModel(plan.with(input, value));
+    return new CapacityModel(plan.with(input, Objects.requireNonNull(value, "value")));
   }
 
   /**
-   * Returns the title.
+   * Returns this model with another size of its simulation. The default is 10,000 trials.
    *
-   * @return the title, or the name of the file
+   * @param trials at least 100; each takes 8 bytes for each entry that depends on a range
+   * @return the changed model
+   * @throws IllegalArgumentException if there are too few
    */
+  public CapacityModel withTrials(int trials) {
+    return new CapacityModel(plan.with(new Plan.Sampling(trials, plan.sampling().seed())));
+  }
+
+  /**
+   * Returns this model with another seed of its simulation. The same seed gives the same ranges.
+   *
+   * @param seed any number; the default is 1
+   * @return the changed model
+   */
+  public CapacityModel withSeed(long seed) {
+    return new CapacityModel(plan.with(new Plan.Sampling(plan.sampling().trials(), seed)));
+  }
+
+  /** {@return the title, or the name of the file} */
   public String title() {
     return plan.heading().title();
   }
 
   /**
-   * Returns an input or a result.
+   * Returns an input or a result in the first month, with every input at its median.
    *
    * @param name name in the model
    * @return its value
@@ -138,13 +167,65 @@ public final class CapacityModel {
     return modelValue(plan.value(name));
   }
 
-  /**
-   * Returns all inputs and results.
-   *
-   * @return the values in the order of the file
-   */
+  /** {@return all inputs and results, in the order of the file} */
   public List<ModelValue> values() {
     return plan.values().values().stream().map(CapacityModel::modelValue).toList();
+  }
+
+  /**
+   * Returns the median and the 90 % interval of an input or a result.
+   *
+   * @param name name in the model
+   * @return its range in the first month; that of {@code cost_of_ownership} covers all months
+   * @throws IllegalArgumentException if there is none, or the trials do not fit into the heap
+   */
+  public ModelRange range(String name) {
+    Value value = plan.value(name);
+    return modelRange(value, plan.simulation().spread(name));
+  }
+
+  /**
+   * Returns the range of an input or a result in each month, from at most 10,000 trials.
+   *
+   * @param name name in the model
+   * @return one range for each month of the model's period; one in all if nothing grows
+   * @throws IllegalArgumentException if there is none
+   */
+  public List<ModelRange> forecast(String name) {
+    Value value = plan.value(name);
+    Simulation simulation =
+        plan.forecasts().contains(name) ? plan.simulation() : Simulation.of(plan, List.of(name));
+    return simulation.forecast(name).stream().map(spread -> modelRange(value, spread)).toList();
+  }
+
+  /** {@return when the entries under {@code limits} reach them, in the order of the file} */
+  public List<LimitForecast> limits() {
+    Timeline timeline = plan.heading().timeline();
+    List<LimitForecast> limits = new ArrayList<>();
+    timeline
+        .limits()
+        .forEach((name, limit) -> {
+          List<Percent> probabilities =
+              Arrays.stream(plan.simulation().reached(name)).mapToObj(Percent::new).toList();
+          limits.add(
+              new LimitForecast(
+                  name, value(limit), probabilities, Optional.ofNullable(timeline.start())));
+        });
+    return List.copyOf(limits);
+  }
+
+  /**
+   * Returns the effect of each uncertain input on a result, which is the data of a tornado chart.
+   *
+   * @param name name of the result
+   * @return the inputs that change it, the strongest first
+   * @throws IllegalArgumentException if there is no such result
+   */
+  public List<Sensitivity> sensitivity(String name) {
+    double unit = plan.value(name).shown().factor();
+    return Swing.of(plan, name).stream()
+        .map(swing -> new Sensitivity(swing.input(), swing.atLow() / unit, swing.atHigh() / unit))
+        .toList();
   }
 
   /**
@@ -186,6 +267,28 @@ public final class CapacityModel {
   }
 
   /**
+   * Writes a tornado chart for terminals.
+   *
+   * @param name name of the result
+   * @return lines of text
+   * @throws IllegalArgumentException if there is no such result
+   */
+  public String toTornado(String name) {
+    return Tornado.text(plan, name);
+  }
+
+  /**
+   * Writes entries month by month, and the dates of the limits, as tables for terminals.
+   *
+   * @param names names in the model; empty for the monthly cost and the entries with a limit
+   * @return lines of text
+   * @throws IllegalArgumentException if a name is unknown, or the model has no growth and no limits
+   */
+  public String toForecast(List<String> names) {
+    return Forecasts.text(plan, names);
+  }
+
+  /**
    * Writes the model as Markdown, for a design document.
    *
    * @return Markdown
@@ -223,7 +326,7 @@ public final class CapacityModel {
   }
 
   /**
-   * Draws the charts that the model asks for, and one of its costs.
+   * Draws the charts that the model asks for, its costs, tornado charts and forecasts.
    *
    * @return an SVG picture by its title; empty if there are none
    */
@@ -238,7 +341,36 @@ public final class CapacityModel {
    * @throws IOException if it cannot be written
    */
   public void writeWorkbook(OutputStream target) throws IOException {
-    WorkbookWriter.write(plan, target);
+    try {
+      WorkbookWriter.write(plan, target);
+    } catch (NoClassDefFoundError e) {
+      throw new IOException("a workbook needs the optional dependency org.dhatim:fastexcel", e);
+    }
+  }
+
+  /** {@return the title and the number of entries} */
+  @Override
+  public String toString() {
+    return title() + " (" + plan.values().size() + " entries)";
+  }
+
+  private static ModelRange modelRange(Value value, Spread spread) {
+    Shown shown = value.shown();
+    String text =
+        spread.low() == spread.high()
+            ? shown.with(spread.median()).text()
+            : Unit.join(spread.figures(shown).get(1), shown.unit())
+                + " ("
+                + spread.interval(shown)
+                + ")";
+    double unit = shown.factor();
+    return new ModelRange(
+        spread.low() / unit,
+        spread.median() / unit,
+        spread.high() / unit,
+        spread.mean() / unit,
+        shown.unit(),
+        text);
   }
 
   private static ModelValue modelValue(Value value) {

@@ -22,6 +22,7 @@ final class ModelFiles {
     Map<String, String> models = new LinkedHashMap<>();
     models.put("microblog", "a micro-blog with 200 million daily users");
     models.put("microblog-classic", "the same with the arithmetic as commonly taught");
+    models.put("cdn", "images and video for the whole world, with and without a CDN");
     models.put("e-commerce", "the load of a shop with a million daily users");
     return Collections.unmodifiableMap(models);
   }

@@ -1,7 +1,7 @@
 package io.ashlar.capacity.model;
 
 /**
- * The value of an input or a result.
+ * The value of an input or a result in the first month, with every input at its median.
  *
  * @param name name in the model
  * @param number the value in {@link #unit()}
@@ -12,7 +12,7 @@ package io.ashlar.capacity.model;
  */
 public record ModelValue(String name, double number, String unit, double baseValue, String text) {
 
-  /** Returns number and unit for readers. */
+  /** {@return number and unit for readers} */
   @Override
   public String toString() {
     return text;

@@ -26,7 +26,7 @@ final class CachedValues {
 
   private CachedValues() {}
 
-  /** Returns a formula for the library, escaped and with its value. */
+  /** {@return a formula for the library, escaped and with its value} */
   static String formula(String formula, double value) {
     String escaped = formula.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     return escaped + "<!--" + value + "-->";

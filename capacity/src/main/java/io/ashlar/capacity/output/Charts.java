@@ -1,52 +1,65 @@
 package io.ashlar.capacity.output;
 
-import io.ashlar.capacity.output.BarChart.Bar;
 import io.ashlar.capacity.plan.Costs;
 import io.ashlar.capacity.plan.Plan;
+import io.ashlar.capacity.plan.Spread;
 import io.ashlar.capacity.plan.Value;
-import io.ashlar.capacity.text.Figures;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** The charts that a model asks for, and one of its costs. */
+/** The charts that a model asks for, and those of its costs, its uncertainty and its growth. */
 public final class Charts {
   private Charts() {}
 
-  static List<Svg> draw(Plan plan) {
+  /** {@return the bar charts} */
+  static List<Svg> bars(Plan plan) {
     List<Svg> charts = new ArrayList<>();
-    for (Map.Entry<String, List<String>> chart : plan.heading().charts().entrySet()) {
-      List<Bar> bars = new ArrayList<>();
-      for (String name : chart.getValue()) {
-        Value value = plan.value(name);
-        bars.add(new Bar(words(name), value.quantity().value(), value.shown().text()));
-      }
-      charts.add(BarChart.draw(chart.getKey(), bars));
-    }
+    plan.heading()
+        .charts()
+        .forEach((title, names) ->
+            charts.add(bars(plan, title, names.stream().map(plan::value).toList())));
     Costs costs = Costs.of(plan);
-    if (!costs.isEmpty()) {
-      List<Bar> bars = new ArrayList<>();
-      for (Costs.Item item : costs.items()) {
-        if (!item.isOnce()) {
-          String amount = Figures.money(item.monthly()) + " " + costs.currency();
-          bars.add(new Bar(words(item.name()), item.monthly(), amount));
-        }
-      }
-      charts.add(BarChart.draw("Costs a month", bars));
+    List<Value> monthly =
+        costs.items().stream()
+            .filter(item -> !item.isOnce())
+            .map(item -> plan.value(item.name()))
+            .toList();
+    if (!monthly.isEmpty()) {
+      charts.add(
+          bars(plan, costs.isGrowing() ? "Costs of the first month" : "Costs a month", monthly));
     }
     return charts;
   }
 
-  /** Returns the charts as files, by their titles. */
+  /** {@return all charts as files, by their titles} */
   public static Map<String, String> files(Plan plan) {
     Map<String, String> files = new LinkedHashMap<>();
-    draw(plan).forEach(chart -> files.put(chart.title(), chart.file()));
+    Stream.of(bars(plan), Tornado.pictures(plan), Forecasts.pictures(plan))
+        .flatMap(List::stream)
+        .forEach(chart -> files.put(chart.title(), chart.file()));
     return files;
   }
 
-  /** Returns a name of the model as words. */
+  /** {@return a name of the model as words} */
   static String words(String name) {
     return name.replace('_', ' ');
+  }
+
+  private static Svg bars(Plan plan, String title, List<Value> values) {
+    List<BarChart.Bar> bars = new ArrayList<>();
+    for (Value value : values) {
+      Spread spread = plan.simulation().spread(value.entry().name());
+      bars.add(
+          new BarChart.Bar(
+              words(value.entry().name()),
+              value.quantity().value(),
+              spread.low(),
+              spread.high(),
+              Ranges.withInterval(plan, value)));
+    }
+    return BarChart.draw(title, bars, plan.priceRemark(values));
   }
 }

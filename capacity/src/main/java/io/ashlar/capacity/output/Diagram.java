@@ -1,6 +1,8 @@
 package io.ashlar.capacity.output;
 
+import io.ashlar.capacity.expression.Dimension;
 import io.ashlar.capacity.plan.Box;
+import io.ashlar.capacity.plan.Meaning;
 import io.ashlar.capacity.plan.Plan;
 import io.ashlar.capacity.plan.Value;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,17 +23,23 @@ import org.jspecify.annotations.Nullable;
  * follows the mean place of the neighbors, which keeps most arrows from crossing.
  */
 public final class Diagram {
-  private static final double LETTER = 7.3;
+
   private static final double LINE = 18;
   private static final double PADDING = 14;
   private static final double GAP = 26;
   private static final double MARGIN = 12;
+  private static final double LANE = 22;
   private static final int SWEEPS = 8;
 
   private final Plan plan;
   private final Map<String, Integer> ranks = new HashMap<>();
   private final List<List<Node>> columns = new ArrayList<>();
   private final List<Edge> edges = new ArrayList<>();
+
+  /** Calls to an earlier column. They are routed below all boxes. */
+  private final List<Edge> returns = new ArrayList<>();
+
+  private final List<Value> shown = new ArrayList<>();
 
   /** A box, or the place at which an arrow passes a column. */
   private static final class Node {
@@ -54,18 +63,18 @@ public final class Diagram {
     }
   }
 
-  private record Edge(List<Node> path, String label) {}
+  private record Edge(List<Node> path, List<String> label) {}
 
   private Diagram(Plan plan) {
     this.plan = plan;
   }
 
-  /** Returns the picture; empty if the model has no architecture. */
+  /** {@return the picture; empty if the model has no architecture} */
   static @Nullable Svg draw(Plan plan) {
     return plan.heading().boxes().isEmpty() ? null : new Diagram(plan).draw();
   }
 
-  /** Returns the picture as a file; a sentence if the model has no architecture. */
+  /** {@return the picture as a file; a sentence if the model has no architecture} */
   public static String file(Plan plan) {
     Svg drawn = draw(plan);
     if (drawn == null) {
@@ -77,7 +86,8 @@ public final class Diagram {
 
   private Svg draw() {
     layOut();
-    double width = MARGIN;
+    double side = MARGIN + (returns.isEmpty() ? 0 : LANE);
+    double width = side;
     double height = 0;
     for (int i = 0; i < columns.size(); i++) {
       double widest = 0;
@@ -89,9 +99,21 @@ public final class Diagram {
       for (Node node : columns.get(i)) {
         node.width = widest;
       }
-      width += widest + (i + 1 < columns.size() ? gapAfter(i) : MARGIN);
+      width += widest + (i + 1 < columns.size() ? gapAfter(i) : side);
     }
-    Svg svg = new Svg(width, height + MARGIN, "Architecture of " + plan.heading().title());
+    String remark = plan.priceRemark(shown);
+    double bottom = height + LANE * returns.size() + (remark.isEmpty() ? 0 : LANE);
+    Svg svg =
+        new Svg(
+            Math.max(width, Svg.width(remark)),
+            bottom + MARGIN,
+            "Architecture of " + plan.heading().title());
+    for (int i = 0; i < returns.size(); i++) {
+      drawReturn(svg, returns.get(i), height + LANE * (i + 1));
+    }
+    if (!remark.isEmpty()) {
+      svg.text("soft", "start", MARGIN, bottom, remark);
+    }
     edges.forEach(edge -> drawEdge(svg, edge));
     columns.forEach(column -> column.forEach(node -> drawBox(svg, node)));
     edges.forEach(edge -> drawLabel(svg, edge));
@@ -107,7 +129,7 @@ public final class Diagram {
     }
     Map<String, Node> nodes = new HashMap<>();
     for (Box box : boxes) {
-      Node node = new Node(box, box.shows().stream().map(this::line).toList());
+      Node node = new Node(box, box.shows().stream().flatMap(this::lines).toList());
       nodes.put(box.name(), node);
       column(rankOf(box.name())).add(node);
     }
@@ -125,17 +147,17 @@ public final class Diagram {
   }
 
   /** Moves a box to the right of its callers; a call back to a caller moves nothing. */
-  private void rank(Box box, int least, Map<String, Box> byName, Set<String> callers) {
+  private void rank(Box box, int min, Map<String, Box> byName, Set<String> callers) {
     if (!callers.add(box.name())) {
       return;
     }
     int before = ranks.getOrDefault(box.name(), -1);
-    if (least > before) {
-      ranks.put(box.name(), least);
+    if (min > before) {
+      ranks.put(box.name(), min);
       for (String target : box.targets().keySet()) {
         Box called = byName.get(target);
         if (called != null) {
-          rank(called, least + 1, byName, callers);
+          rank(called, min + 1, byName, callers);
         }
       }
     }
@@ -153,9 +175,19 @@ public final class Diagram {
     return columns.get(rank);
   }
 
-  private String line(String entry) {
+  /** {@return the value of an entry and, below it, its interval} */
+  private Stream<String> lines(String entry) {
     Value value = plan.value(entry);
-    return value.shown().text() + (value.entry().name().startsWith("peak") ? " at the peak" : "");
+    shown.add(value);
+    String text = value.shown().text() + (Meaning.PEAK.of(value) ? " at the peak" : "");
+    // A share, a time or a plain number does not explain itself.
+    Dimension dimension = value.quantity().dimension();
+    if (dimension.sameMeasures(Dimension.TIME)
+        || (dimension.isPlain() && dimension.thing().isEmpty())) {
+      text = Charts.words(entry) + " " + value.shown().text();
+    }
+    String interval = Ranges.interval(plan, value);
+    return interval.isEmpty() ? Stream.of(text) : Stream.of(text, "(" + interval + ")");
   }
 
   private void connect(Map<String, Node> nodes, String from, String to, String label) {
@@ -163,6 +195,20 @@ public final class Diagram {
     Node target = nodes.get(to);
     if (source == null || target == null) {
       throw new IllegalStateException("from=" + from + ", to=" + to + ", have no box");
+    }
+    List<String> labels = List.of();
+    if (!label.isEmpty()) {
+      Value value = plan.value(label);
+      shown.add(value);
+      String interval = Ranges.interval(plan, value);
+      labels =
+          interval.isEmpty()
+              ? List.of(value.shown().text())
+              : List.of(value.shown().text(), "(" + interval + ")");
+    }
+    if (rankOf(to) <= rankOf(from)) {
+      returns.add(new Edge(List.of(source, target), labels));
+      return;
     }
     List<Node> path = new ArrayList<>(List.of(source));
     for (int rank = rankOf(from) + 1; rank < rankOf(to); rank++) {
@@ -175,7 +221,7 @@ public final class Diagram {
       path.get(i - 1).after.add(path.get(i));
       path.get(i).before.add(path.get(i - 1));
     }
-    edges.add(new Edge(path, label.isEmpty() ? "" : plan.value(label).shown().text()));
+    edges.add(new Edge(path, labels));
   }
 
   private void measure() {
@@ -186,11 +232,8 @@ public final class Diagram {
           node.height = LINE;
           continue;
         }
-        int letters = Math.max(12, box.title().length() + 1);
-        for (String line : node.lines) {
-          letters = Math.max(letters, line.length());
-        }
-        node.width = letters * LETTER + 2 * PADDING;
+        node.width =
+            Math.max(Math.max(88, 1.1 * Svg.width(box.title())), widthOf(node.lines)) + 2 * PADDING;
         node.height = (node.lines.size() + 1) * LINE + 2 * PADDING;
       }
     }
@@ -210,7 +253,7 @@ public final class Diagram {
     }
   }
 
-  /** Centers the columns, then moves each node toward its neighbors as far as there is room. */
+  /** Centers the columns, then moves each node toward its neighbors as far as its column allows. */
   private void placeVertically() {
     double tallest = 0;
     for (List<Node> column : columns) {
@@ -245,16 +288,41 @@ public final class Diagram {
     return column.stream().mapToDouble(node -> node.height + GAP).sum() - GAP;
   }
 
-  /** Returns room for the longest label between a column and the next. */
+  /** {@return the space for the longest label between a column and the next} */
   private double gapAfter(int column) {
-    int letters = 4;
+    double widest = 30;
     for (Edge edge : edges) {
       Node last = edge.path().get(edge.path().size() - 2);
       if (columns.get(column).contains(last)) {
-        letters = Math.max(letters, edge.label().length());
+        widest = Math.max(widest, widthOf(edge.label()));
       }
     }
-    return letters * LETTER + 56;
+    return widest + 44;
+  }
+
+  private static double widthOf(List<String> lines) {
+    return 0.95 * lines.stream().mapToDouble(Svg::width).max().orElse(0);
+  }
+
+  /** Draws an arrow that leaves to the right, runs back in a lane and enters from the left. */
+  private static void drawReturn(Svg svg, Edge edge, double lane) {
+    Node source = edge.path().get(0);
+    Node target = edge.path().get(1);
+    double right = source.x + source.width;
+    double end = target.y + target.height - 9;
+    svg.path(
+        "edge",
+        "M%s %s h12 V%s H%s V%s h11"
+            .formatted(
+                Svg.at(right),
+                Svg.at(source.y + source.height - 9),
+                Svg.at(lane),
+                Svg.at(target.x - 18),
+                Svg.at(end)));
+    svg.path("tip", "M%s %s l-9 -4.5 v9 z".formatted(Svg.at(target.x), Svg.at(end)));
+    if (!edge.label().isEmpty()) {
+      svg.text("label", "middle", (right + target.x) / 2, lane + 4, String.join(" ", edge.label()));
+    }
   }
 
   private static void drawBox(Svg svg, Node node) {
@@ -308,9 +376,13 @@ public final class Diagram {
       Node before = edge.path().get(edge.path().size() - 2);
       double x = (before.x + before.width + last.x) / 2;
       double y = (before.middle() + last.middle()) / 2 + 4;
-      double width = edge.label().length() * LETTER + 4;
-      svg.rectangle("paper", x - width / 2, y - 13, width, 18, 3);
-      svg.text("soft", "middle", x, y, edge.label());
+      double width = widthOf(edge.label()) + 4;
+      y -= 7.5 * (edge.label().size() - 1);
+      svg.rectangle("paper", x - width / 2, y - 13, width, 3 + 15.0 * edge.label().size(), 3);
+      for (String line : edge.label()) {
+        svg.text("soft", "middle", x, y, line);
+        y += 15;
+      }
     }
   }
 }

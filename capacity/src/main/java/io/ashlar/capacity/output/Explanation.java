@@ -27,7 +27,8 @@ public final class Explanation {
   public static String of(Plan plan, String name) {
     Explanation explanation = new Explanation(plan);
     explanation.explain(plan.value(name), "");
-    return explanation.text.toString();
+    String remark = plan.priceRemark(explanation.shown.stream().map(plan::value).toList());
+    return explanation.text + (remark.isEmpty() ? "" : remark + "\n");
   }
 
   private void explain(Value value, String indent) {
@@ -45,6 +46,15 @@ public final class Explanation {
     }
     if (!value.entry().source().isEmpty()) {
       text.append(indent).append("  source: ").append(value.entry().source()).append('\n');
+    }
+    if (value.entry().range() != null) {
+      text.append(indent)
+          .append("  the median of ")
+          .append(PlanReader.print(value.entry()))
+          .append('\n');
+    }
+    if (!value.entry().growth().isEmpty()) {
+      explain(plan.value(value.entry().growth()), indent + "    ");
     }
     if (value.entry().isInput()) {
       return;

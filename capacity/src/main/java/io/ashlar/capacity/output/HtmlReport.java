@@ -29,7 +29,8 @@ public final class HtmlReport {
         gap: 12px; margin: 24px 0; }
       .tile { background: var(--card); border: 1px solid var(--line); border-radius: 10px;
         padding: 12px 16px; }
-      .tile b { display: block; font-size: 18px; white-space: nowrap; font-variant-numeric: tabular-nums; }
+      .tile b { display: block; font-size: 17px; line-height: 1.3; font-variant-numeric: tabular-nums; }
+      .tile small { display: block; font-size: 13px; font-variant-numeric: tabular-nums; }
       .tile span { color: var(--soft); font-size: 13px; }
       .wide { overflow-x: auto; }
       .wide svg { min-width: 760px; }
@@ -39,6 +40,7 @@ public final class HtmlReport {
         vertical-align: top; }
       th { color: var(--soft); font-weight: 600; font-size: 12.5px; }
       td:first-child { white-space: nowrap; }
+      td.n + td:not(.n), th.n + th:not(.n) { padding-left: 12px; }
       td.n, th.n { text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums; }
       tr.group td { font-weight: 600; padding-top: 18px; }
       tr.sum td { font-weight: 600; }
@@ -78,12 +80,14 @@ public final class HtmlReport {
     paragraph(plan.heading().about());
     List<String> features = plan.heading().features();
     paragraph(features.isEmpty() ? "" : "Features: " + String.join(", ", features));
+    paragraph(Ranges.legend(plan));
+    paragraph(plan.priceRemark(plan.values().values()));
     add("<div class=\"tiles\">");
     for (String name : plan.heading().summary()) {
       Value value = plan.value(name);
       add(
-          "<div class=\"tile\"><b>%s</b><span>%s</span></div>",
-          escape(value.shown().text()), escape(Charts.words(name)));
+          "<div class=\"tile\"><b>%s</b><small>%s</small><span>%s</span></div>",
+          escape(value.shown().text()), Ranges.interval(plan, value), escape(Charts.words(name)));
     }
     add("</div>");
   }
@@ -104,18 +108,43 @@ public final class HtmlReport {
     if (diagram != null) {
       add("<h2>Architecture</h2>\n<div class=\"wide\">%s</div>", diagram.inline());
     }
-    List<Svg> charts = Charts.draw(plan);
+    section("Charts", Charts.bars(plan));
+    section("Which inputs matter", Tornado.pictures(plan));
+    section("Month by month", Forecasts.pictures(plan));
+    List<List<String>> limits = Forecasts.limits(plan);
+    if (!limits.isEmpty()) {
+      add("<h2>Probability that a limit is reached</h2>\n<div class=\"wide\"><table>");
+      row("th", Forecasts.LIMIT_COLUMNS);
+      limits.forEach(limit -> row("td", limit));
+      add("</table></div>");
+    }
+  }
+
+  private void section(String title, List<Svg> charts) {
     if (!charts.isEmpty()) {
-      add("<h2>Charts</h2>");
+      add("<h2>%s</h2>", title);
       charts.forEach(chart -> add("%s", chart.inline()));
     }
   }
 
+  private void row(String tag, List<String> cells) {
+    body.append("<tr>");
+    cells.forEach(
+        cell -> body.append("<%1$s>%2$s</%1$s>".formatted(tag, escape(Charts.words(cell)))));
+    add("</tr>");
+  }
+
   private void entries(Plan plan, boolean isInput) {
+    // Without ranges, the format ignores the two arguments.
+    String ranges =
+        plan.isUncertain() ? "<%1$s class=\"n\">%2$s</%1$s><%1$s class=\"n\">%3$s</%1$s>" : "";
     add(
         "<h2>%s</h2>\n<div class=\"wide\"><table>\n<tr><th>name</th><th class=\"n\">value</th>"
-            + "<th>%s</th><th>%s</th></tr>",
-        isInput ? "Inputs" : "Results", isInput ? "note" : "formula", isInput ? "source" : "note");
+            + "%s<th>%s</th><th>%s</th></tr>",
+        isInput ? "Inputs" : "Results",
+        ranges.formatted("th", "median", "90 % interval"),
+        isInput ? "note" : "formula",
+        isInput ? "source" : "note");
     String group = "";
     for (Value value : plan.values().values()) {
       if (value.entry().isInput() != isInput) {
@@ -123,13 +152,16 @@ public final class HtmlReport {
       }
       if (!value.entry().group().equals(group)) {
         group = value.entry().group();
-        add("<tr class=\"group\"><td colspan=\"4\">%s</td></tr>", escape(group));
+        add(
+            "<tr class=\"group\"><td colspan=\"%s\">%s</td></tr>",
+            plan.isUncertain() ? "6" : "4", escape(group));
       }
       String note = escape(value.entry().note());
       add(
-          "<tr><td>%s</td><td class=\"n\">%s</td><td>%s</td><td>%s</td></tr>",
+          "<tr><td>%s</td><td class=\"n\">%s</td>%s<td>%s</td><td>%s</td></tr>",
           escape(Charts.words(value.entry().name())),
           escape(value.shown().text()),
+          ranges.formatted("td", Ranges.median(plan, value), Ranges.interval(plan, value)),
           isInput ? note : "<code>" + escape(PlanReader.print(value.entry())) + "</code>",
           isInput ? escape(value.entry().source()) : note);
     }
@@ -141,16 +173,11 @@ public final class HtmlReport {
       return;
     }
     add("<h2>Total cost of ownership</h2>");
-    paragraph(
-        "In "
-            + costs.currency()
-            + ", over "
-            + Figures.number(costs.months())
-            + " months."
-            + (costs.isExample() ? " With example prices, which are not offers." : ""));
+    paragraph(costs.caption());
     add(
-        "<div class=\"wide\"><table>\n<tr><th>item</th><th class=\"n\">a month</th>"
-            + "<th class=\"n\">over the period</th><th class=\"n\">share</th></tr>");
+        "<div class=\"wide\"><table>\n<tr><th>item</th><th class=\"n\">%s</th>"
+            + "<th class=\"n\">over the period</th><th class=\"n\">share</th></tr>",
+        costs.monthlyTitle());
     String group = "";
     for (Costs.Item item : costs.items()) {
       if (!item.group().equals(group)) {
@@ -171,12 +198,12 @@ public final class HtmlReport {
   private void costRow(String style, String name, String monthly, double amount, double total) {
     add(
         "<tr class=\"%s\"><td>%s</td><td class=\"n\">%s</td><td class=\"n\">%s</td>"
-            + "<td class=\"n\">%s %%</td></tr>",
+            + "<td class=\"n\">%s</td></tr>",
         style,
         name,
         monthly,
         Figures.money(amount),
-        Figures.number(Math.rint(1000 * amount / total) / 10));
+        total == 0 ? "" : Figures.number(Math.rint(1000 * amount / total) / 10) + " %");
   }
 
   private void prices(@Nullable PriceBook prices) {

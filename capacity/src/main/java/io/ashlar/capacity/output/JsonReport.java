@@ -4,9 +4,14 @@ import io.ashlar.capacity.Finding;
 import io.ashlar.capacity.plan.Linter;
 import io.ashlar.capacity.plan.Plan;
 import io.ashlar.capacity.plan.PlanReader;
+import io.ashlar.capacity.plan.Spread;
 import io.ashlar.capacity.plan.Value;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /** Writes a model as JSON, for other programs. {@code docs/outputs.md} describes the fields. */
 public final class JsonReport {
@@ -16,7 +21,7 @@ public final class JsonReport {
 
   public static String write(Plan plan) {
     StringJoiner values = new StringJoiner(",\n    ", "[\n    ", "\n  ]");
-    plan.values().values().forEach(value -> values.add(value(value)));
+    plan.values().values().forEach(value -> values.add(value(plan, value)));
     StringJoiner findings = new StringJoiner(",\n    ", "[\n    ", "\n  ]").setEmptyValue("[]");
     Linter.check(plan).forEach(finding -> findings.add(finding(finding)));
     return "{\n  \"schemaVersion\": "
@@ -27,12 +32,39 @@ public final class JsonReport {
         + quote(plan.heading().file())
         + ",\n  \"values\": "
         + values
+        + ",\n  \"examplePrices\": "
+        + !plan.priceRemark(plan.values().values()).isEmpty()
+        + ",\n  \"trials\": "
+        + plan.sampling().trials()
+        + ",\n  \"seed\": "
+        + plan.sampling().seed()
+        + ",\n  \"limits\": "
+        + limits(plan)
         + ",\n  \"findings\": "
         + findings
         + "\n}\n";
   }
 
-  private static String value(Value value) {
+  private static String limits(Plan plan) {
+    StringJoiner limits = new StringJoiner(",\n    ", "[\n    ", "\n  ]").setEmptyValue("[]");
+    plan.heading()
+        .timeline()
+        .limits()
+        .forEach((name, limit) ->
+            limits.add(
+                "{\"name\": %s, \"limit\": %s, \"probabilityByMonth\": %s}"
+                    .formatted(
+                        quote(name),
+                        quote(limit),
+                        numbers(Arrays.stream(plan.simulation().reached(name))))));
+    return limits.toString();
+  }
+
+  private static String numbers(DoubleStream values) {
+    return values.mapToObj(JsonReport::number).collect(Collectors.joining(", ", "[", "]"));
+  }
+
+  private static String value(Plan plan, Value value) {
     StringJoiner fields = new StringJoiner(", ", "{", "}");
     fields.add("\"name\": " + quote(value.entry().name()));
     fields.add("\"kind\": " + quote(value.entry().isInput() ? "input" : "result"));
@@ -42,6 +74,27 @@ public final class JsonReport {
     fields.add("\"baseValue\": " + number(value.quantity().value()));
     fields.add("\"baseUnit\": " + quote(value.quantity().dimension().baseUnit()));
     fields.add("\"text\": " + quote(value.shown().text()));
+    String name = value.entry().name();
+    double unit = value.shown().factor();
+    if (plan.isUncertain(name)) {
+      Spread spread = Ranges.spread(plan, value);
+      fields.add("\"p5\": " + number(spread.low() / unit));
+      fields.add("\"median\": " + number(spread.median() / unit));
+      fields.add("\"p95\": " + number(spread.high() / unit));
+      fields.add("\"mean\": " + number(spread.mean() / unit));
+      if (!(spread.low() <= spread.mean() && spread.mean() <= spread.high())
+          && spread.low() < spread.high()) {
+        fields.add(
+            "\"warning\": \"extreme trials dominate the mean; write shares in % to cap them\"");
+      }
+    }
+    if (plan.isGrowing(name)) {
+      fields.add(
+          "\"months\": "
+              + numbers(
+                  IntStream.range(0, plan.months())
+                      .mapToDouble(i -> plan.inMonth(name, i) / unit)));
+    }
     if (!value.entry().isInput()) {
       fields.add("\"formula\": " + quote(PlanReader.print(value.entry())));
     }
@@ -56,7 +109,7 @@ public final class JsonReport {
   }
 
   private static String finding(Finding finding) {
-    return "{\"rule\": %s, \"line\": %d, \"entry\": %s, \"message\": %s}"
+    return "{\"rule\": %s, \"line\": %s, \"entry\": %s, \"message\": %s}"
         .formatted(
             quote(finding.rule().title()),
             finding.line(),
@@ -64,8 +117,11 @@ public final class JsonReport {
             quote(finding.message()));
   }
 
-  /** Returns a number as JSON has it; all values of a plan are finite. */
+  /** {@return a number as JSON has it, which is null for the infinite end of an interval} */
   private static String number(double value) {
+    if (!Double.isFinite(value)) {
+      return "null";
+    }
     return value == Math.rint(value) && Math.abs(value) < 1e15
         ? String.valueOf((long) value)
         : String.valueOf(value);

@@ -24,9 +24,12 @@ public final class MarkdownReport {
     report.paragraph(plan.heading().about());
     List<String> features = plan.heading().features();
     report.paragraph(features.isEmpty() ? "" : "Features: " + String.join(", ", features) + ".");
+    report.paragraph(Ranges.legend(plan));
+    report.paragraph(plan.priceRemark(plan.values().values()));
     report.entries(plan, true);
     report.entries(plan, false);
     report.costs(Costs.of(plan));
+    report.limits(Forecasts.limits(plan));
     report.prices(plan.prices());
     report.findings(Linter.check(plan));
     return report.text.toString().stripTrailing() + "\n";
@@ -42,15 +45,45 @@ public final class MarkdownReport {
         group = value.entry().group();
         text.append(text.toString().endsWith("|\n") ? "\n" : "");
         text.append("## ").append(escape(group)).append("\n\n");
-        row("name", "value", isInput ? "note" : "formula", isInput ? "source" : "note");
-        row("---", "---:", "---", "---");
+        entryRow(
+            plan,
+            "name",
+            "value",
+            "median",
+            "90 % interval",
+            isInput ? "note" : "formula",
+            isInput ? "source" : "note");
+        entryRow(plan, "---", "---:", "---:", "---:", "---", "---");
       }
-      row(
+      entryRow(
+          plan,
           "`" + value.entry().name() + "`",
           escape(value.shown().text()),
+          Ranges.median(plan, value),
+          Ranges.interval(plan, value),
           isInput ? escape(value.entry().note()) : "`" + PlanReader.print(value.entry()) + "`",
           escape(isInput ? value.entry().source() : value.entry().note()));
     }
+    text.append('\n');
+  }
+
+  /** Adds a row, without its third and fourth cell if the plan has no ranges. */
+  private void entryRow(Plan plan, String... cells) {
+    if (plan.isUncertain()) {
+      row(cells);
+    } else {
+      row(cells[0], cells[1], cells[4], cells[5]);
+    }
+  }
+
+  private void limits(List<List<String>> limits) {
+    if (limits.isEmpty()) {
+      return;
+    }
+    text.append("## Probability that a limit is reached\n\n");
+    row(Forecasts.LIMIT_COLUMNS.toArray(String[]::new));
+    row("---", "---:", "---", "---", "---", "---:");
+    limits.forEach(limit -> row(limit.toArray(String[]::new)));
     text.append('\n');
   }
 
@@ -59,14 +92,8 @@ public final class MarkdownReport {
       return;
     }
     text.append("## Total cost of ownership\n\n");
-    paragraph(
-        "In "
-            + costs.currency()
-            + ", over "
-            + Figures.number(costs.months())
-            + " months."
-            + (costs.isExample() ? " With example prices, which are not offers." : ""));
-    row("item", "a month", "over the period");
+    paragraph(costs.caption());
+    row("item", costs.monthlyTitle(), "over the period");
     row("---", "---:", "---:");
     for (Costs.Item item : costs.items()) {
       row(
@@ -121,6 +148,11 @@ public final class MarkdownReport {
   }
 
   private static String escape(String plain) {
-    return plain.replace("\\", "\\\\").replace("|", "\\|").replace("<", "&lt;").replace("*", "\\*");
+    return plain
+        .replace('\n', ' ')
+        .replace("\\", "\\\\")
+        .replace("|", "\\|")
+        .replace("<", "&lt;")
+        .replace("*", "\\*");
   }
 }

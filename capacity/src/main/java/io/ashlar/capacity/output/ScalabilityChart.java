@@ -23,28 +23,32 @@ public final class ScalabilityChart {
 
   private final ScalabilityAnalysis analysis;
   private final ScalabilityFit fit;
-  private final double leastLoad;
-  private final double mostLoad;
+  private final double[] loads;
+  private final double[] throughputs;
+  private final double minLoad;
+  private final double maxLoad;
   private final boolean isLogarithmic;
-  private final double mostThroughput;
+  private final double maxThroughput;
 
   private ScalabilityChart(ScalabilityAnalysis analysis) {
     this.analysis = analysis;
     this.fit = analysis.best();
     List<LoadPoint> points = analysis.points();
     double measured = points.get(points.size() - 1).load();
-    this.leastLoad = points.get(0).load();
-    this.isLogarithmic = measured >= WIDE * leastLoad;
-    this.mostLoad =
+    this.isLogarithmic = measured >= WIDE * points.get(0).load();
+    this.loads =
         isLogarithmic
-            ? leastLoad * Math.pow(2, Math.ceil(log2(measured / leastLoad)))
-            : niceAbove(Math.min(2 * measured, Math.max(measured, fit.peakLoad().orElse(0))));
+            ? Axis.logarithmic(points.get(0).load(), measured)
+            : Axis.linear(Math.min(2 * measured, Math.max(measured, fit.peakLoad().orElse(0))));
+    this.minLoad = loads[0];
+    this.maxLoad = Axis.last(loads);
     double highest = points.stream().mapToDouble(LoadPoint::throughput).max().orElse(1);
-    double fitted = fit.throughput(Math.min(mostLoad, fit.peakLoad().orElse(mostLoad)));
-    this.mostThroughput = niceAbove(Math.max(highest, fitted));
+    double fitted = fit.throughput(Math.min(maxLoad, fit.peakLoad().orElse(maxLoad)));
+    this.throughputs = Axis.linear(Math.max(highest, fitted));
+    this.maxThroughput = Axis.last(throughputs);
   }
 
-  /** Returns the picture as a file. */
+  /** {@return the picture as a file} */
   public static String file(ScalabilityAnalysis analysis, String title) {
     return new ScalabilityChart(analysis).draw(title).file();
   }
@@ -52,26 +56,23 @@ public final class ScalabilityChart {
   private Svg draw(String title) {
     Svg svg = new Svg(WIDTH, HEIGHT, title);
     svg.text("strong", "start", LEFT, 20, title + ": " + fit.law().title());
-    double ticks = isLogarithmic ? Math.rint(log2(mostLoad / leastLoad)) : 4;
-    for (int i = 0; i <= ticks; i++) {
-      double load = isLogarithmic ? leastLoad * Math.pow(2, i) : mostLoad * i / ticks;
+    for (double load : loads) {
       svg.text("soft", "middle", x(load), BOTTOM + 20, Figures.number(load));
     }
-    for (int i = 0; i <= 4; i++) {
-      double throughput = mostThroughput * i / 4;
+    for (double throughput : throughputs) {
       svg.path("axis", "M%s %s H%s".formatted(Svg.at(LEFT), Svg.at(y(throughput)), Svg.at(RIGHT)));
       svg.text("soft", "end", LEFT - 8, y(throughput) + 4, Figures.number(throughput));
     }
     svg.text("soft", "middle", (LEFT + RIGHT) / 2, HEIGHT - 8, "load");
     svg.text("soft", "start", 4, TOP - 12, "throughput");
     double measured = analysis.points().get(analysis.points().size() - 1).load();
-    svg.path("curve", curve(isLogarithmic ? leastLoad : 0, Math.min(measured, mostLoad)));
-    if (mostLoad > measured) {
-      svg.path("curve beyond", curve(measured, mostLoad));
+    svg.path("curve", curve(isLogarithmic ? minLoad : 0, Math.min(measured, maxLoad)));
+    if (maxLoad > measured) {
+      svg.path("curve beyond", curve(measured, maxLoad));
     }
     fit.peakLoad()
         .ifPresent(peak -> {
-          if (peak <= mostLoad) {
+          if (peak >= minLoad && peak <= maxLoad) {
             double top = y(fit.throughput(peak));
             svg.path("mark", "M%s %s V%s".formatted(Svg.at(x(peak)), Svg.at(top), Svg.at(BOTTOM)));
             svg.text(
@@ -102,31 +103,19 @@ public final class ScalabilityChart {
   }
 
   private double x(double load) {
-    double share =
-        isLogarithmic ? log2(load / leastLoad) / log2(mostLoad / leastLoad) : load / mostLoad;
+    double share = isLogarithmic ? log2(load / minLoad) / log2(maxLoad / minLoad) : load / maxLoad;
     return LEFT + (RIGHT - LEFT) * share;
   }
 
   private double y(double throughput) {
-    return BOTTOM - (BOTTOM - TOP) * throughput / mostThroughput;
+    return BOTTOM - (BOTTOM - TOP) * Math.max(0, Math.min(1, throughput / maxThroughput));
   }
 
   private static String whole(double value) {
-    return Figures.number(Math.rint(value));
+    return value < 10 ? Figures.rounded(value, 2) : Figures.number(Math.rint(value));
   }
 
   private static double log2(double value) {
     return Math.log(value) / Math.log(2);
-  }
-
-  /** Returns the next of 1, 1.2, 1.6, 2, 2.4, 3.2, 4, 6, 8 times a power of ten. */
-  private static double niceAbove(double value) {
-    double power = Math.pow(10, Math.floor(Math.log10(value)));
-    for (double step : new double[] {1, 1.2, 1.6, 2, 2.4, 3.2, 4, 6, 8}) {
-      if (step * power >= value) {
-        return step * power;
-      }
-    }
-    return 10 * power;
   }
 }

@@ -36,13 +36,19 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
 
   /** Finds the cells that a formula refers to. */
   interface Cells {
-    /** Returns the cell of an entry, and what one unit of it is in base units. */
+    /** {@return the cell of an entry, and what one unit of it is in base units} */
     Scaled entry(String name);
 
-    /** Returns the cost of a quantity, which is given in base units, in money per second. */
+    /** {@return the cost of a quantity, which is given in base units, in money per second} */
     Scaled bill(String item, Scaled quantity);
 
-    /** Returns the value of an expression in base units. */
+    /**
+     * {@return the sum of an entry's rate up to the current month; {@code kept} is in seconds or
+     * ""}
+     */
+    Scaled accumulated(String name, String kept);
+
+    /** {@return the value of an expression in base units} */
     double value(Expression expression);
 
     /** Puts formulas into cells side by side, with their values, and returns their range. */
@@ -61,7 +67,7 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
       return new Scaled(text, factor, ATOM);
     }
 
-    /** Returns the formula for a value in another unit. */
+    /** {@return the formula for a value in another unit} */
     Scaled to(double unit) {
       double ratio = factor / unit;
       if (Math.abs(ratio - 1) < SAME) {
@@ -71,12 +77,12 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
       return new Scaled(within(times) + conversion(ratio), unit, times);
     }
 
-    /** Returns the text of the formula for a value in another unit. */
+    /** {@return the text of the formula for a value in another unit} */
     String in(double unit) {
       return to(unit).text;
     }
 
-    /** Returns the text, in parentheses if an operator of that precedence would tear it apart. */
+    /** {@return the text, in parentheses if an operator of that precedence would tear it apart} */
     String within(int operator) {
       return precedence < operator ? "(" + text + ")" : text;
     }
@@ -95,7 +101,7 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
     return formula.accept(new SheetFormula(cells)).in(unit);
   }
 
-  /** Returns {@code *1000000/86400} rather than {@code *11.5740740740741}, where that is exact. */
+  /** {@return {@code *1000000/86400} rather than {@code *11.5740740740741}, where that is exact} */
   private static String conversion(double ratio) {
     for (int known : KNOWN) {
       double above = ratio * known;
@@ -114,7 +120,7 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
     return value >= 1 - SAME && Math.abs(value - Math.rint(value)) < SAME * value;
   }
 
-  /** Returns a number with the 15 digits that spreadsheets keep. */
+  /** {@return a number with the 15 digits that spreadsheets keep} */
   static String number(double value) {
     BigDecimal exact = new BigDecimal(value).round(new MathContext(17));
     BigDecimal rounded = exact.round(new MathContext(15)).stripTrailingZeros();
@@ -176,6 +182,10 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
       arguments.add(argument.accept(this).in(1));
     }
     Function function = call.function();
+    if (function == Function.ACCUMULATED) {
+      String name = ((Reference) call.arguments().get(0)).name();
+      return cells.accumulated(name, arguments.size() > 1 ? arguments.get(1) : "");
+    }
     Function.Sample sample =
         last -> {
           List<Expression> sampled =
@@ -183,8 +193,18 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
           return cells.range(last, sampled.stream().map(cells::value).toList());
         };
     String text = function.toSheet(arguments, sample);
+    if (function.iterates()) {
+      return Scaled.atom(number(cells.value(call)), 1);
+    }
     // A call of one spreadsheet function stands alone; any other formula needs parentheses.
     return new Scaled(text, 1, isCall(text) ? ATOM : 0);
+  }
+
+  /** {@return whether a formula calls a function that spreadsheets cannot compute} */
+  static boolean hasFixedPart(Expression formula) {
+    return formula
+        .parts()
+        .anyMatch(part -> part instanceof Call call && call.function().iterates());
   }
 
   private static boolean isCall(String text) {

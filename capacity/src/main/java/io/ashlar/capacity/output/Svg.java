@@ -33,6 +33,8 @@ final class Svg {
       svg .beyond { stroke-dasharray: 5 5; }
       svg .point { fill: var(--warm); }
       svg .mark { stroke: var(--warm); stroke-width: 1.2; stroke-dasharray: 3 4; fill: none; }
+      svg .band { fill: var(--accent); opacity: 0.2; }
+      svg .whisker { stroke: var(--ink); stroke-width: 1.3; fill: none; }
       svg .paper { fill: var(--paper); }
       """;
 
@@ -52,13 +54,19 @@ final class Svg {
   }
 
   static String escape(String text) {
-    return text.replace("&", "&amp;")
+    return text.replaceAll("[\\p{Cntrl}&&[^\t\n]]", " ")
+        .replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")
         .replace("\"", "&quot;");
   }
 
-  /** Returns a coordinate with one decimal. */
+  /** Returns an estimate of a text's width in pixels. East Asian characters are twice as wide. */
+  static double width(String text) {
+    return 7.3 * text.codePoints().map(c -> c >= 0x2E80 ? 2 : 1).sum();
+  }
+
+  /** {@return a coordinate with one decimal} */
   static String at(double coordinate) {
     return BigDecimal.valueOf(coordinate).setScale(1, RoundingMode.HALF_UP).toPlainString();
   }
@@ -90,13 +98,13 @@ final class Svg {
     return this;
   }
 
-  /** Returns the picture for a page that has the styles already. */
+  /** {@return the picture for a page that has the styles already} */
   String inline() {
     return "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-label=\"%s\" viewBox=\"0 0 %s %s\" style=\"max-width:%spx\">\n%s</svg>\n"
         .formatted(escape(title), at(width), at(height), at(width), body);
   }
 
-  /** Returns the picture as a file of its own. */
+  /** {@return the picture as a file of its own} */
   String file() {
     return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%s\" height=\"%s\" viewBox=\"0 0 %s %s\">\n<title>%s</title>\n<style>\n%s%s</style>\n<rect class=\"paper\" width=\"100%%\" height=\"100%%\"/>\n%s</svg>\n"
         .formatted(

@@ -17,34 +17,72 @@ public final class TextTable {
   private final int name;
   private final int figure;
   private final int unit;
+  private final int rangeUnit;
+  private final Plan plan;
 
-  private TextTable(Collection<Value> values) {
+  private TextTable(Plan plan, Collection<Value> values) {
+    this.plan = plan;
+    this.rangeUnit = longest(values, value -> hasColumns(value) ? unit(value).length() : 0);
     this.name = Math.min(MAX_NAME, longest(values, value -> value.entry().name().length()));
     this.figure = longest(values, value -> value.shown().figure().length());
     this.unit = longest(values, value -> unit(value).length());
   }
 
-  /** Returns all inputs and results, by group. */
+  /** {@return all inputs and results, by group} */
   public static String all(Plan plan) {
-    TextTable table = new TextTable(plan.values().values());
+    TextTable table = new TextTable(plan, plan.values().values());
     table.heading(plan);
     String group = "";
     for (Value value : plan.values().values()) {
       if (!value.entry().group().equals(group)) {
         group = value.entry().group();
-        table.text.append('\n').append(group).append('\n');
+        boolean hasRanges =
+            plan.values().values().stream()
+                .anyMatch(other ->
+                    other.entry().group().equals(value.entry().group()) && table.hasColumns(other));
+        table
+            .text
+            .append('\n')
+            .append(hasRanges ? table.withColumnTitles("  ", group) : group)
+            .append('\n');
       }
       table.row("  ", value);
     }
+    if (!plan.heading().timeline().limits().isEmpty()) {
+      table.text.append('\n').append(Forecasts.limitsText(plan));
+    }
+    String remarks = (Ranges.legend(plan) + " " + plan.priceRemark(plan.values().values())).strip();
+    table.text.append(remarks.isEmpty() ? "" : "\n");
+    table.wrap(remarks);
     return table.text.toString();
   }
 
-  /** Returns the entries that stand for the whole, a line for each. */
+  /** {@return the entries that stand for the whole, a line for each} */
   public static String summary(Plan plan) {
     List<Value> values = plan.heading().summary().stream().map(plan::value).toList();
-    TextTable table = new TextTable(values);
+    TextTable table = new TextTable(plan, values);
+    if (values.stream().anyMatch(table::hasColumns)) {
+      table.text.append(table.withColumnTitles("", "")).append('\n');
+    }
     values.forEach(value -> table.row("", value));
+    table.wrap(plan.priceRemark(values));
     return table.text.toString();
+  }
+
+  /** {@return whether a row shows percentiles instead of a remark} */
+  private boolean hasColumns(Value value) {
+    return !value.entry().isInput() && Ranges.varies(plan, value);
+  }
+
+  private String withColumnTitles(String indent, String title) {
+    int start = indent.length() + name + 2 + figure + 1 + rangeUnit;
+    return title
+        + " ".repeat(Math.max(0, start - title.length()))
+        + columns(List.of("5 %", "median", "95 %"));
+  }
+
+  private static String columns(List<String> figures) {
+    return " %8s %8s %8s".formatted(figures.toArray());
   }
 
   private void heading(Plan plan) {
@@ -73,14 +111,19 @@ public final class TextTable {
   private void row(String indent, Value value) {
     String title = value.entry().name();
     String number = value.shown().figure();
-    String line =
+    String start =
         indent
             + title
             + blanks(name - title.length() + 2 + figure - number.length())
             + number
             + " "
-            + unit(value)
-            + blanks(unit - unit(value).length() + 2);
+            + unit(value);
+    if (hasColumns(value)) {
+      text.append(start).append(" ".repeat(rangeUnit - unit(value).length()));
+      text.append(columns(Ranges.spread(plan, value).figures(value.shown()))).append('\n');
+      return;
+    }
+    String line = start + blanks(unit - unit(value).length() + 2);
     text.append((line + remark(value, WIDTH - line.length())).stripTrailing()).append('\n');
   }
 
@@ -88,17 +131,20 @@ public final class TextTable {
     return " ".repeat(Math.max(2, count));
   }
 
-  /** Returns the note, cut if it must be, or else the formula if there is room for all of it. */
-  private static String remark(Value value, int room) {
-    String note = value.entry().note();
+  /** {@return the note, cut if it must be, or else the formula if all of it fits} */
+  private String remark(Value value, int space) {
+    String note = value.entry().note().replaceAll("\\s+", " ");
+    if (value.entry().range() != null) {
+      note = Ranges.interval(plan, value) + (note.isEmpty() ? "" : "; " + note);
+    }
     if (note.isEmpty() && !value.entry().isInput()) {
       String formula = "= " + PlanReader.print(value.entry());
-      return formula.length() <= room ? formula : "";
+      return formula.length() <= space ? formula : "";
     }
-    if (note.length() <= room) {
+    if (note.length() <= space) {
       return note;
     }
-    int end = note.lastIndexOf(' ', room - CUT.length());
+    int end = note.lastIndexOf(' ', space - CUT.length());
     return end > 0 ? note.substring(0, end) + CUT : "";
   }
 

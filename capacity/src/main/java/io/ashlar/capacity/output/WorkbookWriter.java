@@ -3,19 +3,24 @@ package io.ashlar.capacity.output;
 import io.ashlar.capacity.cost.Price;
 import io.ashlar.capacity.cost.PriceBook;
 import io.ashlar.capacity.expression.Expression;
+import io.ashlar.capacity.expression.Operator;
 import io.ashlar.capacity.expression.Unit;
 import io.ashlar.capacity.output.SheetFormula.Scaled;
 import io.ashlar.capacity.plan.Costs;
+import io.ashlar.capacity.plan.Entry;
 import io.ashlar.capacity.plan.Plan;
 import io.ashlar.capacity.plan.PlanReader;
+import io.ashlar.capacity.plan.Spread;
 import io.ashlar.capacity.plan.Value;
 import io.ashlar.capacity.text.Figures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,6 +41,8 @@ public final class WorkbookWriter {
   private static final String RESULTS = "Results";
   private static final String COSTS = "Costs";
   private static final String PRICES = "Prices";
+  private static final String MONTHS = "Months";
+  private static final String RANGES = "Ranges";
   private static final String SAMPLES = "Samples";
   private static final String HEAD = "FF1F3A5F";
   private static final String GROUP = "FFE8EEF5";
@@ -46,7 +53,10 @@ public final class WorkbookWriter {
   private final Workbook workbook;
   private final Map<String, String> names = new HashMap<>();
   private final Map<String, Tiers> tiers = new HashMap<>();
-  private final Cells cells = new Cells();
+
+  /** The columns of the sheet of months, by the name of the growing entry. */
+  private final Map<String, Integer> columns = new LinkedHashMap<>();
+
   private int samples;
   private @Nullable Worksheet sampleSheet;
 
@@ -59,6 +69,9 @@ public final class WorkbookWriter {
     Set<String> taken = new HashSet<>();
     for (String name : plan.values().keySet()) {
       names.put(name, cellName(name, taken));
+      if (plan.isGrowing(name)) {
+        columns.put(name, columns.size() + 2);
+      }
     }
   }
 
@@ -102,11 +115,109 @@ public final class WorkbookWriter {
     if (prices != null) {
       writePrices(workbook.newWorksheet(PRICES), prices);
     }
+    if (plan.isGrowing()) {
+      writeMonths(workbook.newWorksheet(MONTHS));
+    }
+    if (plan.isUncertain() || !plan.heading().timeline().limits().isEmpty()) {
+      writeRanges(workbook.newWorksheet(RANGES));
+    }
     writeEntries(inputs, true);
     writeEntries(results, false);
     if (cost != null) {
       writeCosts(cost, costs);
     }
+  }
+
+  /** Writes a row of live formulas for each month, with a column for each growing entry. */
+  private void writeMonths(Worksheet sheet) {
+    title(
+        sheet,
+        "Month by month",
+        "With every input at its median. " + plan.priceRemark(plan.values().values()));
+    List<String> titles = new ArrayList<>(List.of("Month", "Date"));
+    columns.forEach((name, column) -> {
+      String unit = plan.value(name).shown().unit();
+      titles.add(name + (unit.isEmpty() ? "" : " (" + unit + ")"));
+      sheet.width(column, titles.get(column).length() + 3);
+    });
+    head(sheet, FIRST_ROW, titles.toArray(String[]::new));
+    for (int month = 0; month < plan.months(); month++) {
+      int row = FIRST_ROW + 1 + month;
+      sheet.value(row, 0, month + 1);
+      sheet.value(row, 1, plan.heading().timeline().month(month));
+      for (Map.Entry<String, Integer> column : columns.entrySet()) {
+        Value value = plan.value(column.getKey());
+        double unit = value.shown().factor();
+        String text =
+            value.entry().isInput()
+                ? grown(value.entry(), row)
+                : SheetFormula.translate(value.entry().formula(), unit, new Cells(month));
+        formula(sheet, row, column.getValue(), text, plan.inMonth(column.getKey(), month) / unit);
+        sheet.style(row, column.getValue()).format(format(value.shown().figure())).set();
+      }
+    }
+    alignRight(sheet, 2, titles.size() - 1);
+    sheet.freezePane(2, FIRST_ROW + 1);
+  }
+
+  private String grown(Entry input, int row) {
+    Plan.Growth growth = plan.growthOf(input);
+    double perPeriod = plan.value(input.growth()).shown().factor() * growth.period();
+    return "%s*(1+%s)^((A%s-1)/%s)"
+        .formatted(
+            names.get(input.name()),
+            scaled(names.getOrDefault(input.growth(), ""), perPeriod),
+            row + 1,
+            SheetFormula.number(1 / growth.periodsPerMonth()));
+  }
+
+  /** {@return the cell of a growing entry in a month from 0} */
+  private String monthCell(String name, int month) {
+    StringBuilder letters = new StringBuilder();
+    for (int rest = columns.getOrDefault(name, 0) + 1; rest > 0; rest = (rest - 1) / 26) {
+      letters.insert(0, (char) ('A' + (rest - 1) % 26));
+    }
+    return letters.toString() + (FIRST_ROW + 2 + month);
+  }
+
+  private void writeRanges(Worksheet sheet) {
+    title(
+        sheet,
+        "Ranges",
+        "Fixed values: run the model again after a change. " + Ranges.legend(plan));
+    head(sheet, FIRST_ROW, "Name", "5 %", "Median", "95 %", "Mean", "Unit");
+    int row = FIRST_ROW + 1;
+    for (Value value : plan.values().values()) {
+      if (plan.isUncertain(value.entry().name())) {
+        Spread spread = Ranges.spread(plan, value);
+        double[] numbers = {spread.low(), spread.median(), spread.high(), spread.mean()};
+        sheet.value(row, 0, value.entry().name());
+        for (int i = 0; i < numbers.length; i++) {
+          if (Double.isFinite(numbers[i])) {
+            sheet.value(row, i + 1, numbers[i] / value.shown().factor());
+            sheet.style(row, i + 1).format(format(value.shown().figure())).set();
+          } else {
+            sheet.value(row, i + 1, Figures.number(numbers[i]));
+          }
+        }
+        sheet.value(row, 5, value.shown().unit());
+        sheet.style(row++, 5).indent(1).set();
+      }
+    }
+    List<List<String>> limits = Forecasts.limits(plan);
+    if (!limits.isEmpty()) {
+      group(sheet, ++row, "Probability that a limit is reached", 6);
+      head(sheet, ++row, Forecasts.LIMIT_COLUMNS.toArray(String[]::new));
+      for (List<String> limit : limits) {
+        row++;
+        for (int column = 0; column < limit.size(); column++) {
+          sheet.value(row, column, limit.get(column));
+        }
+      }
+    }
+    alignRight(sheet, 1, 4);
+    widths(sheet, 30, 16, 16, 16, 16, 20);
+    sheet.freezePane(0, FIRST_ROW + 1);
   }
 
   private void writeEntries(Worksheet sheet, boolean isInput) {
@@ -147,15 +258,27 @@ public final class WorkbookWriter {
     if (value.entry().isInput()) {
       sheet.value(row, 1, Double.valueOf(SheetFormula.number(value.shown().number())));
       sheet.style(row, 1).fontColor(INPUT).format(format(value.shown().figure())).set();
-      sheet.value(row, 3, value.entry().note());
+      String range =
+          value.entry().range() == null
+              ? ""
+              : "Median of " + PlanReader.print(value.entry()) + ". ";
+      sheet.value(row, 3, (range + value.entry().note()).strip());
       sheet.value(row, 4, value.entry().source());
     } else {
+      int month = plan.reportedMonth(name);
       String formula =
-          SheetFormula.translate(value.entry().formula(), value.shown().factor(), cells);
+          month > 0
+              ? MONTHS + "!" + monthCell(name, month)
+              : SheetFormula.translate(
+                  value.entry().formula(), value.shown().factor(), new Cells(Cells.NAMED));
       formula(sheet, row, 1, formula, value.shown().number());
       sheet.style(row, 1).format(format(value.shown().figure())).set();
       sheet.value(row, 3, PlanReader.print(value.entry()));
-      sheet.value(row, 4, value.entry().note());
+      String fixed =
+          SheetFormula.hasFixedPart(value.entry().formula())
+              ? "FIXED VALUE: spreadsheets lack this function; run the model again after a change. "
+              : "";
+      sheet.value(row, 4, (fixed + value.entry().note()).strip());
     }
     Range cell = sheet.range(row, 1, row, 1);
     cell.setName(names.getOrDefault(name, name));
@@ -163,21 +286,19 @@ public final class WorkbookWriter {
   }
 
   private void writeCosts(Worksheet sheet, Costs costs) {
-    title(
+    title(sheet, "Total cost of ownership", costs.caption());
+    head(
         sheet,
-        "Total cost of ownership",
-        "In "
-            + costs.currency()
-            + ", "
-            + Figures.number(costs.months())
-            + " months"
-            + (costs.isExample()
-                ? ". With example prices: replace them on the sheet Prices."
-                : ""));
-    head(sheet, FIRST_ROW, "Item", "Per month", "Per year", "Over the period", "Share");
+        FIRST_ROW,
+        "Item",
+        costs.isGrowing() ? "First month" : "Per month",
+        costs.isGrowing() ? "Average year" : "Per year",
+        "Over the period",
+        "Share");
     int row = FIRST_ROW + 1;
     int first = row;
-    int total = row + costs.groups().size() + costs.items().size();
+    double yearly = 0;
+    int total = row + costs.groups() + costs.items().size();
     String group = "";
     for (Costs.Item item : costs.items()) {
       if (!item.group().equals(group)) {
@@ -187,20 +308,39 @@ public final class WorkbookWriter {
       sheet.value(row, 0, item.name());
       Value value = plan.value(item.name());
       String cell = names.getOrDefault(item.name(), item.name());
+      boolean grows = plan.isGrowing(item.name());
+      String last = grows ? monthCell(item.name(), plan.months() - 1) : "";
       if (item.isOnce()) {
-        formula(sheet, row, 3, scaled(cell, value.shown().factor()), item.total());
+        formula(
+            sheet,
+            row,
+            3,
+            scaled(grows ? MONTHS + "!" + last : cell, value.shown().factor()),
+            item.total());
       } else {
         double monthly = value.shown().factor() * plan.units().month();
-        formula(sheet, row, 1, scaled(cell, monthly), item.monthly());
-        formula(sheet, row, 2, "B" + (row + 1) + "*12", item.monthly() * 12);
         String months = SheetFormula.number(costs.months());
-        formula(sheet, row, 3, "B" + (row + 1) + "*" + months, item.total());
+        String sum =
+            grows
+                ? scaled(
+                    "SUM(%s!%s:%s)".formatted(MONTHS, monthCell(item.name(), 0), last), monthly)
+                : "B" + (row + 1) + "*" + months;
+        formula(sheet, row, 1, scaled(cell, monthly), item.monthly());
+        formula(
+            sheet, row, 2, "D" + (row + 1) + "*12/" + months, item.total() * 12 / costs.months());
+        formula(sheet, row, 3, sum, item.total());
+        yearly += item.total() * 12 / costs.months();
       }
-      formula(sheet, row, 4, "D" + (row + 1) + "/D" + (total + 1), item.total() / costs.total());
+      formula(
+          sheet,
+          row,
+          4,
+          "IF(D%1$s=0,0,D%2$s/D%1$s)".formatted(total + 1, row + 1),
+          costs.total() == 0 ? 0 : item.total() / costs.total());
       row++;
     }
     sheet.value(total, 0, "Total");
-    double[] sums = {costs.monthly(), costs.monthly() * 12, costs.total(), 1};
+    double[] sums = {costs.monthly(), yearly, costs.total(), costs.total() == 0 ? 0 : 1};
     for (int column = 1; column <= 4; column++) {
       String letter = String.valueOf((char) ('A' + column));
       formula(
@@ -252,7 +392,14 @@ public final class WorkbookWriter {
         String step = "C" + (row + 1) + (tier.from().signum() == 0 ? "" : "-C" + row);
         formula(sheet, row, 3, step, monthly - before);
         before = monthly;
-        sheet.value(row, 4, price.currency() + " per " + price.unit().replace("1", "machine"));
+        sheet.value(
+            row,
+            4,
+            price.currency()
+                + " per "
+                + (price.unit().equals("1")
+                    ? "machine"
+                    : price.unit().replaceFirst("^1/", "use/")));
         sheet.value(row, 5, kind(price));
         sheet.value(row, 6, price.label().date().toString());
         sheet.value(row, 7, price.label().region());
@@ -322,7 +469,7 @@ public final class WorkbookWriter {
     }
   }
 
-  /** Returns a number format with as many decimals as the figure has. */
+  /** {@return a number format with as many decimals as the figure has} */
   private static String format(String figure) {
     int point = figure.indexOf('.');
     if (figure.contains("e")) {
@@ -333,9 +480,44 @@ public final class WorkbookWriter {
 
   /** The cells of this workbook. */
   private final class Cells implements SheetFormula.Cells {
+    /** Stands for the named cells, which hold the first month. */
+    static final int NAMED = -1;
+
+    /** The row of the sheet of months, from 0, or {@link #NAMED}. */
+    private final int month;
+
+    Cells(int month) {
+      this.month = month;
+    }
+
     @Override
     public Scaled entry(String name) {
-      return Scaled.atom(names.getOrDefault(name, name), plan.value(name).shown().factor());
+      String cell =
+          month != NAMED && plan.isGrowing(name)
+              ? monthCell(name, month)
+              : names.getOrDefault(name, name);
+      return Scaled.atom(cell, plan.value(name).shown().factor());
+    }
+
+    /** Weighs the rate of each month with the share of that month that is still kept. */
+    @Override
+    public Scaled accumulated(String name, String kept) {
+      double step = plan.units().step();
+      double factor = plan.value(name).shown().factor() * step;
+      String keptMonths = "(" + kept + ")/" + SheetFormula.number(step);
+      if (month == NAMED || !plan.isGrowing(name)) {
+        String elapsed = month == NAMED ? "1" : "A" + (FIRST_ROW + 2 + month);
+        String time = kept.isEmpty() ? elapsed : "MIN(" + elapsed + "," + keptMonths + ")";
+        return new Scaled(entry(name).text() + "*" + time, factor, Operator.TIMES.precedence());
+      }
+      String rates = monthCell(name, 0) + ":" + monthCell(name, month);
+      if (kept.isEmpty()) {
+        return Scaled.atom("SUM(" + rates + ")", factor);
+      }
+      String left =
+          "(%s-%s+A%s:A%s)".formatted(keptMonths, month + 1, FIRST_ROW + 2, FIRST_ROW + 2 + month);
+      return Scaled.atom(
+          "SUMPRODUCT(%1$s*((%2$s>=1)+(%2$s>0)*(%2$s<1)*%2$s))".formatted(rates, left), factor);
     }
 
     /** Sums, for each tier, what exceeds its start times what its price adds to the one before. */
@@ -356,7 +538,9 @@ public final class WorkbookWriter {
       }
       if (!rows.price().isGraduated()) {
         return new Scaled(
-            "(" + amount + ")*LOOKUP(" + amount + "," + from + "," + price + ")", perSecond, 2);
+            "(" + amount + ")*LOOKUP((" + amount + ")*(1-1E-12)," + from + "," + price + ")",
+            perSecond,
+            2);
       }
       String step = range('D', rows.first(), rows.last());
       String excess = "((" + amount + ")-" + from + ")";
@@ -370,7 +554,7 @@ public final class WorkbookWriter {
 
     @Override
     public double value(Expression expression) {
-      return plan.evaluate(expression).value();
+      return plan.evaluate(expression, Math.max(0, month));
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.ashlar.capacity.plan;
 
 import io.ashlar.capacity.cost.PriceBook;
-import io.ashlar.capacity.expression.Dimension;
+import io.ashlar.capacity.text.Figures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The costs of a plan, by item.
@@ -11,14 +12,19 @@ import java.util.List;
  * @param currency the currency of all items; empty if there are none
  * @param months length of the period, for example 36
  * @param isExample whether example prices are behind them
+ * @param isGrowing whether they change from month to month
  * @param items the entries under {@code costs}
  */
-public record Costs(String currency, double months, boolean isExample, List<Item> items) {
+public record Costs(
+    String currency, double months, boolean isExample, boolean isGrowing, List<Item> items) {
   /** The result that a model with costs has beside its own: the sum of a month. */
   public static final String MONTHLY = "monthly_cost";
 
   /** The sum over the period, with what is paid once. */
   public static final String TOTAL = "cost_of_ownership";
+
+  /** Accompanies every output that shows money computed from made-up prices. */
+  public static final String EXAMPLE_REMARK = "With example prices, which are not offers.";
 
   /**
    * One cost.
@@ -26,7 +32,7 @@ public record Costs(String currency, double months, boolean isExample, List<Item
    * @param name name of the entry
    * @param group its heading, such as Compute
    * @param isOnce whether it is paid once rather than every month
-   * @param monthly amount a month; 0 if paid once
+   * @param monthly amount of the first month; 0 if paid once
    * @param total amount over the period
    */
   public record Item(String name, String group, boolean isOnce, double monthly, double total) {}
@@ -35,33 +41,43 @@ public record Costs(String currency, double months, boolean isExample, List<Item
     items = List.copyOf(items);
   }
 
-  /** Returns the costs of a plan. */
+  /** {@return the costs of a plan} */
   public static Costs of(Plan plan) {
     PriceBook prices = plan.prices();
     double month = plan.units().month();
-    double months = plan.heading().ownership();
+    double months = plan.heading().timeline().bills();
     List<Item> items = new ArrayList<>();
     String currency = "";
     for (String name : plan.heading().costs()) {
       Value value = plan.value(name);
       currency = value.quantity().dimension().currency();
-      double amount = value.quantity().value();
-      boolean isOnce = isOnce(value);
+      double first = plan.inMonth(name, 0);
+      double sum = first * months;
+      if (plan.isGrowing(name)) {
+        sum = IntStream.range(0, plan.months()).mapToDouble(i -> plan.inMonth(name, i)).sum();
+      }
+      boolean isOnce = value.quantity().dimension().isAmount();
       items.add(
           new Item(
               name,
               value.entry().group(),
               isOnce,
-              isOnce ? 0 : amount * month,
-              isOnce ? amount : amount * month * months));
+              isOnce ? 0 : first * month,
+              isOnce ? plan.inMonth(name, plan.months() - 1) : sum * month));
     }
-    return new Costs(currency, months, prices != null && prices.isExample(), items);
+    boolean isGrowing = plan.heading().costs().stream().anyMatch(plan::isGrowing);
+    return new Costs(currency, months, prices != null && prices.isExample(), isGrowing, items);
   }
 
-  /** Returns whether a value is an amount rather than an amount for each second. */
-  static boolean isOnce(Value value) {
-    Dimension dimension = value.quantity().dimension();
-    return dimension.sameMeasures(Dimension.measure(dimension.currency()));
+  /** {@return the currency, the period and any remark on the prices, as sentences} */
+  public String caption() {
+    return "In %s, over %s months.%s"
+        .formatted(currency, Figures.number(months), isExample ? " " + EXAMPLE_REMARK : "");
+  }
+
+  /** {@return the title of the monthly amounts} */
+  public String monthlyTitle() {
+    return isGrowing ? "first month" : "a month";
   }
 
   public boolean isEmpty() {
@@ -76,8 +92,11 @@ public record Costs(String currency, double months, boolean isExample, List<Item
     return items.stream().mapToDouble(Item::total).sum();
   }
 
-  /** Returns the headings in their order. */
-  public List<String> groups() {
-    return items.stream().map(Item::group).distinct().toList();
+  /** {@return the number of headings, each of which begins a run of items} */
+  public int groups() {
+    return (int)
+        IntStream.range(0, items.size())
+            .filter(i -> i == 0 || !items.get(i).group().equals(items.get(i - 1).group()))
+            .count();
   }
 }

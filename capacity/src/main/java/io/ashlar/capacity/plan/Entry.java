@@ -1,7 +1,9 @@
 package io.ashlar.capacity.plan;
 
+import io.ashlar.capacity.InputFileException;
 import io.ashlar.capacity.expression.Expression;
 import io.ashlar.capacity.expression.Unit;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param source where the value comes from; may be empty
  * @param isContext whether it is given for readers only, so that no result needs it
  * @param allowed names of the lint rules that do not apply to it
+ * @param range the uncertainty of an input, or null
+ * @param growth name of the input that holds this input's growth; empty if it is constant
  * @param line its line in the file
+ * @param column the column of its value
  */
 public record Entry(
     String name,
@@ -29,15 +34,40 @@ public record Entry(
     String source,
     boolean isContext,
     Set<String> allowed,
-    int line) {
+    @Nullable Range range,
+    String growth,
+    int line,
+    int column) {
 
   public Entry {
     allowed = Set.copyOf(allowed);
   }
 
-  /** Returns this entry with another value. */
-  Entry with(Expression value, @Nullable Unit valueUnit) {
+  /** {@return this entry with another value} */
+  Entry with(InputValue value) {
     return new Entry(
-        name, isInput, group, value, valueUnit, note, source, isContext, allowed, line);
+        name,
+        isInput,
+        group,
+        value.formula(),
+        value.unit(),
+        note,
+        source,
+        isContext,
+        allowed,
+        value.range(),
+        growth,
+        line,
+        column);
+  }
+
+  /** {@return the entries that must be computed before this one} */
+  List<String> operands() {
+    return growth.isEmpty() ? formula.references() : List.of(growth);
+  }
+
+  /** {@return an exception about this entry} */
+  InputFileException error(String file, String problem) {
+    return new InputFileException(file, line, column, problem);
   }
 }

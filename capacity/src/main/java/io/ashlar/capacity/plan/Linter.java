@@ -2,59 +2,58 @@ package io.ashlar.capacity.plan;
 
 import io.ashlar.capacity.Finding;
 import io.ashlar.capacity.LintRule;
+import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.expression.Dimension;
 import io.ashlar.capacity.expression.Quantity;
 import io.ashlar.capacity.expression.Unit.Prefixes;
 import io.ashlar.capacity.expression.Units;
 import io.ashlar.capacity.text.Figures;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Finds likely mistakes in a model.
  *
  * <p>The rules look at formulas, dimensions and values. Where those do not tell, they look at
- * names: an input named {@code ...peak...} is a peak factor, one named {@code ...hit...} a cache's
- * hit ratio, one named {@code ...utilization...} a target; an entry named {@code ...cache...} is a
- * cache. {@code docs/linter.md} lists these words.
+ * names, see {@link Meaning}. {@code docs/linter.md} lists the words.
  */
 public final class Linter {
-  private static final Pattern PEAK = Pattern.compile("peak|burst|busy");
-  private static final Pattern FACTOR = Pattern.compile("factor|multipl");
-  private static final Pattern CACHE = Pattern.compile("cache|redis|valkey");
-  private static final Pattern ALL_DATA =
-      Pattern.compile(
-          "(^|_)(data|dataset|database|db|storage|stored|history|archive|catalog|library|total|all|disks?)(_|$)");
-  private static final Pattern HOT =
-      Pattern.compile("(^|_)(hot|warm|recent|popular|active)(_|$)|working");
-  private static final Pattern HIT = Pattern.compile("hit|miss");
-  private static final Pattern TARGET = Pattern.compile("utili[sz]ation");
-  private static final Pattern DATABASE =
-      Pattern.compile("(^|_)(db|database|sql|postgres|mysql|replicas?)(_|$)");
-  private static final Pattern PERCENTILE = Pattern.compile("(^|_)(p[0-9]{2,}|percentile)(_|$)");
-  private static final Pattern WRITES = Pattern.compile("write|primar|master|insert|update");
+  /** The utilization above which a fleet has no headroom for a failure or a wrong estimate. */
+  private static final double MAX_UTILIZATION = 0.9;
+
+  /** In a smaller fleet, rounding up to whole machines decides the utilization. */
+  private static final int MIN_FLEET = 10;
+
+  /** A store that fills faster than in half a year is nearly full for the whole period. */
+  private static final double MIN_FILLING_SECONDS = 180 * 86_400;
+
   private static final double SAME = 0.01;
 
-  /** A cache with more copies of the data than this is made of something else. */
-  private static final double MOST_COPIES = 10;
+  /** A cache with more replicas of the data than this is made of something else. */
+  private static final double MAX_REPLICAS = 10;
 
   private final Plan plan;
   private final Map<String, Value> values;
   private final Structure structure;
+  private final Conversions conversions;
   private final List<Finding> findings = new ArrayList<>();
 
   private Linter(Plan plan) {
     this.plan = plan;
     this.values = plan.values();
     this.structure = new Structure(plan);
+    this.conversions = new Conversions(plan);
   }
 
-  /** Returns the findings in the order of the file. */
+  /** {@return the findings in the order of the file} */
   public static List<Finding> check(Plan plan) {
     Linter linter = new Linter(plan);
     for (Value value : plan.values().values()) {
@@ -75,21 +74,104 @@ public final class Linter {
       mixedUnits(value);
       averagedPercentiles(value);
       cacheForAllData(value);
+      storageBilledEarly(value);
       structure.sizing(value.entry()).ifPresent(sizing -> checkSizing(value, sizing));
     }
+    conversions
+        .in(value.entry())
+        .ifPresent(found -> add(LintRule.DOUBLE_CONVERSION, value, found.describe()));
     undefinedCapacity(value);
     peakBelowMean(value);
   }
 
   private void checkSizing(Value value, Structure.Sizing sizing) {
+    int before = findings.size();
     meanForPeak(value, sizing);
     cacheIgnored(value, sizing);
     utilization(value, sizing);
+    // Headroom means nothing while the load itself is in doubt.
+    if (findings.size() == before && sizing.load().dimension().sameMeasures(Dimension.RATE)) {
+      headroom(value, sizing);
+    }
+  }
+
+  private void headroom(Value value, Structure.Sizing sizing) {
+    double machines = structure.planned(value);
+    double used = sizing.load().value() / sizing.limit().value() / machines;
+    String fleet = value.entry().name() + " = " + value.shown().text();
+    boolean hasTarget = structure.dependsOn(value.entry().name(), Meaning.TARGET);
+    if (machines >= MIN_FLEET && used > MAX_UTILIZATION && !hasTarget) {
+      add(
+          LintRule.NO_HEADROOM,
+          value,
+          ("%s run at %s utilization, without a spare machine or zone: give a target utilization,"
+                  + " such as 70 %%, and use with_spare_zone")
+              .formatted(fleet, new Percent(used)));
+      return;
+    }
+    OptionalDouble zones =
+        values.values().stream()
+            .filter(input -> input.entry().isInput() && Meaning.ZONES.of(input))
+            .mapToDouble(input -> input.quantity().value())
+            .findFirst();
+    // A primary fails over to a replica, so spare primaries would not help.
+    if (zones.isPresent() && machines > 0 && !isAbout(Meaning.WRITES, value, sizing)) {
+      double afterLoss = used * zones.getAsDouble() / (zones.getAsDouble() - 1);
+      if (afterLoss > 1 + 1e-9) {
+        add(
+            LintRule.NO_SPARE_ZONE,
+            value,
+            "%s would need %s of their limit after the loss of one of %s zones: use with_spare_zone"
+                .formatted(fleet, new Percent(afterLoss), Figures.number(zones.getAsDouble())));
+      }
+    }
+  }
+
+  private void storageBilledEarly(Value cost) {
+    String name = cost.entry().name();
+    if (!plan.heading().costs().contains(name) || cost.quantity().dimension().isAmount()) {
+      return;
+    }
+    List<Entry> stores = new ArrayList<>(List.of(cost.entry()));
+    // Machines are bought ahead, so the search does not continue behind a number of them.
+    Deque<String> open = new ArrayDeque<>(structure.references(name));
+    Set<String> seen = new HashSet<>();
+    while (!open.isEmpty()) {
+      Value operand = plan.value(open.remove());
+      if (!operand.quantity().dimension().isPlain() && seen.add(operand.entry().name())) {
+        stores.add(operand.entry());
+        open.addAll(structure.references(operand.entry().name()));
+      }
+    }
+    for (Entry store : stores) {
+      double time = structure.fillingTime(store);
+      if (time >= MIN_FILLING_SECONDS) {
+        add(
+            LintRule.STORAGE_BILLED_EARLY,
+            cost,
+            "%s bills %s from the first month, but it takes %s to fill: use accumulated(rate, kept)"
+                .formatted(name, store.name(), Figures.seconds(time)));
+        return;
+      }
+    }
+  }
+
+  /** {@return whether the name of a fleet, or of its limit, has a meaning} */
+  private boolean isAbout(Meaning meaning, Value fleet, Structure.Sizing sizing) {
+    return meaning.of(fleet) || sizing.limitNames().stream().map(plan::value).anyMatch(meaning::of);
+  }
+
+  /** {@return whether an input is the growth or the limit of an entry} */
+  private boolean isPartOfForecast(String name) {
+    return plan.heading().timeline().limits().containsValue(name)
+        || values.values().stream().anyMatch(other -> other.entry().growth().equals(name));
   }
 
   private void unusedInput(Value value) {
     Entry entry = value.entry();
-    if (!entry.isContext() && structure.users(entry.name()).isEmpty()) {
+    if (!entry.isContext()
+        && structure.users(entry.name()).isEmpty()
+        && !isPartOfForecast(entry.name())) {
       add(
           LintRule.UNUSED_INPUT,
           value,
@@ -147,10 +229,7 @@ public final class Linter {
   /** Finds a peak factor that makes the peak lower than the average. */
   private void peakBelowMean(Value value) {
     String name = value.entry().name();
-    if (PEAK.matcher(name).find()
-        && FACTOR.matcher(name).find()
-        && value.quantity().dimension().isPlain()
-        && value.quantity().value() < 1) {
+    if (Meaning.PEAK.of(value) && Meaning.FACTOR.of(value) && value.quantity().value() < 1) {
       add(
           LintRule.MISSING_PEAK,
           value,
@@ -161,7 +240,7 @@ public final class Linter {
     }
   }
 
-  /** Returns whether the value is shown per second, as loads of machines and links are. */
+  /** {@return whether the value is shown per second, as loads of machines and links are} */
   private static boolean isLoad(Value value) {
     Dimension dimension = value.quantity().dimension();
     String unit = value.shown().unit();
@@ -186,13 +265,12 @@ public final class Linter {
 
   private void cacheIgnored(Value value, Structure.Sizing sizing) {
     Entry entry = value.entry();
-    String words = entry.name() + " " + String.join(" ", sizing.limitNames());
-    boolean hasCache = values.keySet().stream().anyMatch(Linter::isCache);
+    boolean hasCache = values.values().stream().anyMatch(Meaning.CACHE::of);
     if (hasCache
         && sizing.load().dimension().sameMeasures(Dimension.RATE)
-        && Pattern.compile(" ").splitAsStream(words).anyMatch(word -> DATABASE.matcher(word).find())
-        && !WRITES.matcher(words).find()
-        && !structure.dependsOn(entry.name(), HIT)) {
+        && isAbout(Meaning.DATABASE, value, sizing)
+        && !isAbout(Meaning.WRITES, value, sizing)
+        && !structure.dependsOn(entry.name(), Meaning.HIT)) {
       add(
           LintRule.CACHE_IGNORED,
           value,
@@ -212,7 +290,7 @@ public final class Linter {
     List<String> limit = sizing.map(Structure.Sizing::limitNames).orElse(List.of());
     boolean isCache =
         isCache(entry.name())
-            || limit.stream().anyMatch(Linter::isCache)
+            || limit.stream().anyMatch(this::isCache)
             || Structure.sizesCache(entry);
     if (!isCache
         || !held.dimension().sameMeasures(Dimension.BYTES)
@@ -227,7 +305,7 @@ public final class Linter {
         .max(Comparator.comparingDouble(data -> data.quantity().value()))
         .filter(data -> {
           double copies = held.value() / data.quantity().value();
-          return copies >= 1 - 1e-9 && copies <= MOST_COPIES;
+          return copies >= 1 - 1e-9 && copies <= MAX_REPLICAS;
         })
         .ifPresent(data ->
             add(
@@ -243,16 +321,12 @@ public final class Linter {
                     + "): multiply it by the share that most requests are about"));
   }
 
-  private static boolean isCache(String name) {
-    return CACHE.matcher(name).find();
+  private boolean isCache(String name) {
+    return Meaning.CACHE.of(plan.value(name));
   }
 
   private static boolean isAllData(Value value) {
-    String name = value.entry().name();
-    return value.quantity().dimension().sameMeasures(Dimension.BYTES)
-        && ALL_DATA.matcher(name).find()
-        && !HOT.matcher(name).find()
-        && !isCache(name);
+    return Meaning.ALL_DATA.of(value) && !Meaning.HOT.of(value) && !Meaning.CACHE.of(value);
   }
 
   private void undefinedCapacity(Value value) {
@@ -260,6 +334,7 @@ public final class Linter {
     String thing = value.quantity().dimension().thing();
     if (!entry.isContext()
         && Units.isMachine(thing)
+        && !isPartOfForecast(entry.name())
         && structure.isStated(entry)
         && structure.users(entry.name()).stream()
             .noneMatch(user -> structure.hasLimit(user, entry.name()))) {
@@ -343,7 +418,7 @@ public final class Linter {
     Entry entry = value.entry();
     List<String> percentiles =
         entry.formula().references().stream()
-            .filter(name -> PERCENTILE.matcher(name).find())
+            .filter(name -> Meaning.PERCENTILE.of(plan.value(name)))
             .toList();
     if (percentiles.size() > 1 && structure.isMean(entry)) {
       add(
@@ -363,13 +438,13 @@ public final class Linter {
     double used = sizing.load().value() / sizing.limit().value() / value.quantity().value();
     double target =
         values.values().stream()
-            .filter(input -> input.entry().isInput() && TARGET.matcher(input.entry().name()).find())
+            .filter(input -> input.entry().isInput() && Meaning.TARGET.of(input))
             .mapToDouble(input -> input.quantity().value())
             .min()
             .orElse(1);
     boolean keptLater =
         structure.dependents(value.entry().name()).stream()
-            .anyMatch(user -> structure.dependsDirectly(user, TARGET));
+            .anyMatch(user -> structure.dependsDirectly(user, Meaning.TARGET));
     if (used > target * (1 + 1e-9) && !keptLater) {
       add(
           LintRule.UTILIZATION,
@@ -390,10 +465,5 @@ public final class Linter {
     if (!entry.allowed().contains(rule.title())) {
       findings.add(new Finding(rule, plan.heading().file(), entry.line(), entry.name(), message));
     }
-  }
-
-  /** Returns whether a name is that of a peak. */
-  static boolean isPeakName(String name) {
-    return PEAK.matcher(name).find();
   }
 }

@@ -6,31 +6,51 @@ import io.ashlar.capacity.cost.PriceBook;
 import io.ashlar.capacity.expression.Dimension;
 import io.ashlar.capacity.expression.Evaluator;
 import io.ashlar.capacity.expression.Expression;
-import io.ashlar.capacity.expression.Expression.Literal;
+import io.ashlar.capacity.expression.Expression.Call;
 import io.ashlar.capacity.expression.ExpressionException;
-import io.ashlar.capacity.expression.ExpressionParser;
+import io.ashlar.capacity.expression.Function;
 import io.ashlar.capacity.expression.Quantity;
 import io.ashlar.capacity.expression.Similar;
 import io.ashlar.capacity.expression.Tariff;
 import io.ashlar.capacity.expression.Unit;
 import io.ashlar.capacity.expression.Units;
+import io.ashlar.capacity.text.Figures;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A model that has been read and computed: every entry has a value, and all dimensions agree.
  * Immutable.
+ *
+ * <p>Values are those of the first month, with every input at its median. The exception is the cost
+ * of ownership, which covers all months. {@link #simulation} adds the ranges.
  */
 public final class Plan {
+  private static final int MAX_MONTHS = 600;
+
   private final Heading heading;
   private final Units units;
   private final @Nullable PriceBook prices;
   private final Map<String, Entry> entries;
-  private final Map<String, Value> values;
+  private final Sampling sampling;
+  private final List<Entry> order;
+  private final Set<String> uncertain = new HashSet<>();
+  private final Set<String> growing = new HashSet<>();
+  private final Map<String, Value> values = new LinkedHashMap<>();
+  private final Map<String, double[]> series = new HashMap<>();
+
+  /** Computed on first use. Threads that race compute equal results. */
+  private volatile @Nullable Simulation simulation;
 
   /**
    * The title of a model, and how it is to be shown.
@@ -42,8 +62,9 @@ public final class Plan {
    * @param summary names of the entries that stand for the whole
    * @param boxes the architecture
    * @param charts entries to compare as bars, by the chart's title
+   * @param tornadoes names of the entries that get a tornado chart; empty for the default
    * @param costs names of the entries under {@code costs}
-   * @param ownership number of monthly bills over which costs are added up
+   * @param timeline the period
    */
   public record Heading(
       String file,
@@ -53,28 +74,58 @@ public final class Plan {
       List<String> summary,
       List<Box> boxes,
       Map<String, List<String>> charts,
+      List<String> tornadoes,
       List<String> costs,
-      double ownership) {
-
-    /** Returns the heading of a model that is computed but not shown. */
-    static Heading untitled(String file) {
-      return new Heading(file, file, "", List.of(), List.of(), List.of(), Map.of(), List.of(), 0);
+      Timeline timeline) {
+    /** {@return the heading of a model that is computed but not shown} */
+    static Heading untitled(String file, Timeline timeline) {
+      return new Heading(
+          file, file, "", List.of(), List.of(), List.of(), Map.of(), List.of(), List.of(),
+          timeline);
     }
   }
 
-  Plan(Heading heading, Units units, @Nullable PriceBook prices, Map<String, Entry> entries) {
+  /** The size and the seed of a simulation. */
+  public record Sampling(int trials, long seed) {
+    static final Sampling DEFAULT = new Sampling(10_000, 1);
+
+    public Sampling {
+      if (trials < 100) {
+        throw new IllegalArgumentException("trials=" + trials + ", must be at least 100");
+      }
+    }
+  }
+
+  Plan(
+      Heading heading,
+      Units units,
+      @Nullable PriceBook prices,
+      Map<String, Entry> entries,
+      Sampling sampling) {
     this.heading = heading;
     this.units = units;
     this.prices = prices;
     this.entries = Collections.unmodifiableMap(new LinkedHashMap<>(entries));
-    Map<String, Value> computed = new LinkedHashMap<>();
-    for (Entry entry : entries.values()) {
-      compute(entry, computed, new ArrayList<>());
+    this.sampling = sampling;
+    entries.values().forEach(this::checkNames);
+    this.order = Order.of(heading.file(), entries);
+    for (Entry entry : order) {
+      values.put(entry.name(), compute(entry));
+      if (entry.range() != null || entry.operands().stream().anyMatch(uncertain::contains)) {
+        uncertain.add(entry.name());
+      }
+      if (!entry.growth().isEmpty()
+          || entry.formula().calls(Function.ACCUMULATED)
+          || entry.operands().stream().anyMatch(growing::contains)) {
+        growing.add(entry.name());
+      }
     }
-    // In the order of the file, not of the computation.
-    Map<String, Value> ordered = new LinkedHashMap<>();
-    entries.keySet().forEach(name -> ordered.put(name, known(computed, name)));
-    this.values = Collections.unmodifiableMap(ordered);
+    heading.timeline().limits().forEach(this::checkLimit);
+    if (!growing.isEmpty()) {
+      computeMonths();
+    }
+    // From now on in the order of the file, not of the computation.
+    entries.keySet().forEach(name -> values.put(name, Objects.requireNonNull(values.remove(name))));
   }
 
   public Heading heading() {
@@ -89,8 +140,12 @@ public final class Plan {
     return prices;
   }
 
+  public Sampling sampling() {
+    return sampling;
+  }
+
   public Map<String, Value> values() {
-    return values;
+    return Collections.unmodifiableMap(values);
   }
 
   /**
@@ -111,44 +166,107 @@ public final class Plan {
     return value;
   }
 
+  /** {@return whether any input is a range} */
+  public boolean isUncertain() {
+    return !uncertain.isEmpty();
+  }
+
+  /** {@return whether an entry depends on a range} */
+  public boolean isUncertain(String name) {
+    return uncertain.contains(name);
+  }
+
+  /** {@return whether any entry changes from month to month} */
+  public boolean isGrowing() {
+    return !growing.isEmpty();
+  }
+
+  /** {@return whether an entry changes from month to month} */
+  public boolean isGrowing(String name) {
+    return growing.contains(name);
+  }
+
+  /** {@return the number of months that are computed, which is 1 if nothing grows} */
+  public int months() {
+    return isGrowing() ? (int) Math.rint(heading.timeline().bills()) : 1;
+  }
+
+  /** {@return the index of the month for which an entry's value and range are reported} */
+  public int reportedMonth(String name) {
+    return name.equals(Costs.TOTAL) && isGrowing(name) ? months() - 1 : 0;
+  }
+
+  /** {@return an entry's value in base units in a month from 0, with all inputs at their median} */
+  public double inMonth(String name, int month) {
+    double[] months = series.get(name);
+    return months == null ? value(name).quantity().value() : months[month];
+  }
+
+  /** {@return how an entry is shown if it has another value, given in base units} */
+  public Shown shown(Value value, double other) {
+    return Double.isFinite(other)
+        ? valueOf(value.entry(), value.quantity().with(other)).shown()
+        : value.shown();
+  }
+
+  /** {@return the ranges of all entries, and the forecast of the monthly cost and of the limits} */
+  public Simulation simulation() {
+    Simulation result = simulation;
+    if (result == null) {
+      result = Simulation.of(this, forecasts());
+      simulation = result;
+    }
+    return result;
+  }
+
+  /** {@return the entries that reports follow month by month: the cost and those with a limit} */
+  public List<String> forecasts() {
+    Set<String> names = new LinkedHashSet<>(List.of(Costs.MONTHLY));
+    names.addAll(heading.timeline().limits().keySet());
+    names.retainAll(growing);
+    return List.copyOf(names);
+  }
+
+  /** {@return a remark if any of the values is money and the prices are made up, or else ""} */
+  public String priceRemark(Collection<Value> shown) {
+    boolean hasMoney = shown.stream().anyMatch(value -> value.shown().isMoney());
+    return hasMoney && prices != null && prices.isExample() ? Costs.EXAMPLE_REMARK : "";
+  }
+
+  /** {@return this plan with another size or seed of its simulation} */
+  public Plan with(Sampling other) {
+    return new Plan(heading, units, prices, entries, other);
+  }
+
   /**
    * Returns this plan with another value for an input.
    *
-   * @param value number and unit; a plain number has the unit of the input
+   * @param value a number or a range; without a unit, it has that of the input
    * @throws IllegalArgumentException if there is no such input, or the value does not fit
    */
   public Plan with(String name, String value) {
     Value before = value(name);
     if (!before.entry().isInput()) {
       throw new IllegalArgumentException(
-          "'"
-              + name
-              + "' is a result, computed as "
-              + PlanReader.print(before.entry())
-              + "; only inputs can be set");
+          "'%s' is a result, computed as %s; only inputs can be set"
+              .formatted(name, PlanReader.print(before.entry())));
     }
     try {
-      Expression formula = ExpressionParser.parse(value, units, entries.keySet());
-      Unit unit = before.entry().unit();
-      if (formula instanceof Literal literal && literal.unit().text().isEmpty() && unit != null) {
-        String text = value + (unit.text().startsWith("/") ? "" : " ") + unit.text();
-        formula = new Literal(literal.value() * unit.factor(), unit, text);
-      } else {
-        unit = PlanReader.unitOf(formula);
-      }
-      Quantity changed = formula.accept(new Evaluator(this::noReference, this::tariff));
+      InputValue input =
+          InputValue.replacing(before.entry(), value.strip(), units, entries.keySet());
+      Quantity changed =
+          input.formula().accept(new Evaluator(Plan::noReference, this::tariff, units.step()));
       if (!changed.dimension().sameMeasures(before.quantity().dimension())) {
         throw new ExpressionException(
-            "must be "
-                + before.quantity().dimension().describe()
-                + ", as "
-                + before.shown().text()
-                + " is, not "
-                + changed.dimension().describe());
+            "must be %s, as %s is, not %s"
+                .formatted(
+                    before.quantity().dimension().describe(),
+                    before.shown().text(),
+                    changed.dimension().describe()));
       }
       Map<String, Entry> changedEntries = new LinkedHashMap<>(entries);
-      changedEntries.put(name, before.entry().with(formula, unit));
-      return new Plan(heading, units, prices, changedEntries);
+      changedEntries.put(name, before.entry().with(input));
+      return new Plan(heading, units, prices, changedEntries, sampling);
     } catch (ExpressionException e) {
       throw new IllegalArgumentException(name + "=" + value + ": " + e.problem(), e);
     }
@@ -156,10 +274,21 @@ public final class Plan {
 
   /** Computes an expression with the values of this plan. */
   public Quantity evaluate(Expression expression) {
-    return expression.accept(new Evaluator(name -> value(name).quantity(), this::tariff));
+    return expression.accept(
+        new Evaluator(name -> value(name).quantity(), this::tariff, units.step()));
   }
 
-  /** Returns the tariff of an item of the price book. */
+  /** Computes an expression with the values of a month from 0, in base units. */
+  public double evaluate(Expression expression, int month) {
+    Evaluator evaluator =
+        new Evaluator(
+            name -> value(name).quantity().with(inMonth(name, month)),
+            this::tariff,
+            units.step() * (month + 1));
+    return expression.accept(evaluator).value();
+  }
+
+  /** {@return the tariff of an item of the price book} */
   public Tariff tariff(String item) {
     if (prices == null) {
       throw new ExpressionException(
@@ -172,7 +301,37 @@ public final class Plan {
     }
   }
 
-  /** Returns a price with quantities in base units and amounts for each second. */
+  /** Returns how an input grows. The period of compounding is that of the growth's unit. */
+  public Growth growthOf(Entry input) {
+    Entry growth = value(input.growth()).entry();
+    Unit unit = growth.unit();
+    List<Units.Term> terms = unit == null ? List.of() : units.terms(unit.text());
+    if (unit == null
+        || terms.size() != 2
+        || !terms.get(0).unit().isPercent()
+        || !unit.dimension().sameMeasures(Dimension.RATE)) {
+      throw growth.error(
+          heading.file(), growth.name() + " is a growth: write it as 20 %/year or 2 %/month");
+    }
+    double period = terms.get(0).unit().factor() / unit.factor();
+    boolean isInMonths = terms.get(1).unit().text().startsWith("mo");
+    return new Growth(period, (isInMonths ? units.month() : Units.MONTH_OF_YEAR) / period);
+  }
+
+  /**
+   * The compounding of a growth.
+   *
+   * @param period seconds in which the input grows by the stated percentage
+   * @param periodsPerMonth a twelfth for a growth per year
+   */
+  public record Growth(double period, double periodsPerMonth) {}
+
+  /** {@return the entries, each after its operands} */
+  List<Entry> order() {
+    return order;
+  }
+
+  /** {@return a price with quantities in base units and amounts for each second} */
   private Tariff tariff(Price price) {
     Unit sold = units.parse(price.unit());
     Dimension money = Dimension.measure(price.currency().getCurrencyCode()).over(Dimension.TIME);
@@ -187,82 +346,112 @@ public final class Plan {
         price.label().name(), steps, price.isGraduated(), sold.dimension().measuresOnly(), money);
   }
 
-  private Quantity noReference(String name) {
-    throw new ExpressionException("'" + name + "' is no number; an input cannot refer to others");
+  private static Quantity noReference(String name) {
+    throw new ExpressionException(
+        "'" + name + "' is not a number; an input cannot refer to others");
   }
 
-  private Value compute(Entry entry, Map<String, Value> computed, List<String> path) {
-    Value done = computed.get(entry.name());
-    if (done != null) {
-      return done;
+  private void checkNames(Entry entry) {
+    for (String name : entry.formula().references()) {
+      if (entry.isInput()) {
+        throw error(
+            entry,
+            "an input is a value, but '" + name + "' is a name; write formulas under `results`");
+      }
+      if (!entries.containsKey(name)) {
+        String hint =
+            units.isUnit(name)
+                ? "; a unit follows a number, without blanks around its slashes"
+                : Similar.suggestion(name, entries.keySet());
+        throw error(entry, "there is no entry '" + name + "'" + hint);
+      }
     }
-    if (path.contains(entry.name())) {
-      List<String> circle = path.subList(path.indexOf(entry.name()), path.size());
+  }
+
+  private void checkLimit(String name, String limit) {
+    Dimension dimension = value(name).quantity().dimension();
+    if (!value(limit).quantity().dimension().sameMeasures(dimension)) {
       throw error(
-          entry,
-          "the formulas form a cycle: " + String.join(" -> ", circle) + " -> " + entry.name());
+          value(limit).entry(), "the limit of " + name + " must be " + dimension.describe());
     }
-    path.add(entry.name());
-    Quantity quantity;
-    try {
-      quantity =
-          entry
-              .formula()
-              .accept(
-                  new Evaluator(
-                      name -> compute(entry(entry, name), computed, path).quantity(),
-                      this::tariff));
-      check(entry, quantity);
-    } catch (ExpressionException e) {
-      throw error(entry, entry.name() + " = " + PlanReader.print(entry) + ": " + e.problem());
-    }
-    path.remove(path.size() - 1);
-    Unit unit = entry.unit() == null ? inherited(entry, quantity, computed) : entry.unit();
-    Value value = new Value(entry, quantity, Shown.of(quantity, unit, units.month()));
-    computed.put(entry.name(), value);
-    return value;
   }
 
-  /** Returns bits for a bandwidth that is made of one in bits, and B/day for one of GB/day. */
-  private @Nullable Unit inherited(Entry entry, Quantity quantity, Map<String, Value> computed) {
+  private Value compute(Entry entry) {
+    try {
+      Quantity quantity = evaluate(entry.formula());
+      check(entry, quantity);
+      return valueOf(entry, quantity);
+    } catch (ExpressionException e) {
+      throw error(entry, e.problem());
+    }
+  }
+
+  private Value valueOf(Entry entry, Quantity quantity) {
+    Unit unit = entry.unit() == null ? inherited(entry, quantity) : entry.unit();
+    return new Value(entry, quantity, Shown.of(quantity, unit, units.month()));
+  }
+
+  private void computeMonths() {
+    double bills = heading.timeline().bills();
+    if (Math.abs(bills - months()) > 1e-9 || months() < 1 || months() > MAX_MONTHS) {
+      Entry first =
+          order.stream().filter(entry -> isGrowing(entry.name())).findFirst().orElseThrow();
+      throw first.error(
+          heading.file(),
+          "%s changes by the month, so `ownership` must be 1 to %s whole months, not %s"
+              .formatted(first.name(), MAX_MONTHS, Figures.number(bills)));
+    }
+    growing.forEach(name -> series.put(name, new double[months()]));
+    Trials trials = new Trials(this, growing, 1);
+    trials.run(
+        1,
+        month ->
+            series.forEach((name, months) -> {
+              months[month] = trials.column(name)[0];
+              if (Double.isInfinite(months[month])) {
+                throw error(value(name).entry(), "the value is infinite in month " + (month + 1));
+              }
+            }));
+    if (isGrowing(Costs.TOTAL)) {
+      Value total = value(Costs.TOTAL);
+      Quantity sum = total.quantity().with(inMonth(Costs.TOTAL, months() - 1));
+      values.put(Costs.TOTAL, valueOf(total.entry(), sum));
+    }
+  }
+
+  /**
+   * Returns the unit that the formula implies: percent for a function that gives a share, bits for
+   * a bandwidth that is made of one in bits, and B/day for one of GB/day.
+   */
+  private @Nullable Unit inherited(Entry entry, Quantity quantity) {
+    if (isShare(entry.formula())) {
+      return units.parse("%");
+    }
     if (!quantity.dimension().sameMeasures(Dimension.BANDWIDTH)) {
       return null;
     }
     for (String name : entry.formula().references()) {
-      Value operand = computed.get(name);
-      if (operand != null && operand.quantity().dimension().sameMeasures(Dimension.BANDWIDTH)) {
+      Value operand = value(name);
+      if (operand.quantity().dimension().sameMeasures(Dimension.BANDWIDTH)) {
         return units.parse(operand.shown().unit().replaceFirst("^[kMGTPE](?=B|bit|bps)", ""));
       }
     }
     return null;
   }
 
-  private Entry entry(Entry user, String name) {
-    if (user.isInput()) {
-      return noEntry(name);
-    }
-    Entry entry = entries.get(name);
-    if (entry == null) {
-      throw new ExpressionException(
-          "there is no entry '" + name + "'" + Similar.suggestion(name, entries.keySet()));
-    }
-    return entry;
-  }
-
-  private static Entry noEntry(String name) {
-    throw new ExpressionException(
-        "an input is a value, but '" + name + "' is a name; write formulas under `results`");
+  private static boolean isShare(Expression formula) {
+    return formula instanceof Call call && call.function().isShare();
   }
 
   private static void check(Entry entry, Quantity quantity) {
     double value = quantity.value();
-    if (Double.isNaN(value) || Double.isInfinite(value)) {
+    Unit unit = entry.unit();
+    if (!Double.isFinite(value) || (unit != null && !Double.isFinite(value / unit.factor()))) {
       throw new ExpressionException("the value is " + value + ", must be finite");
     }
     if (entry.isInput() && value < 0) {
       throw new ExpressionException("an input must not be negative");
     }
-    Unit unit = entry.unit();
     if (unit != null && !unit.dimension().sameMeasures(quantity.dimension())) {
       throw new ExpressionException(
           "the value is "
@@ -272,15 +461,9 @@ public final class Plan {
     }
   }
 
-  private InputFileException error(Entry entry, String problem) {
-    return new InputFileException(heading.file(), entry.line(), problem);
-  }
-
-  private static Value known(Map<String, Value> values, String name) {
-    Value value = values.get(name);
-    if (value == null) {
-      throw new IllegalStateException("entry=" + name + ", has no value");
-    }
-    return value;
+  /** {@return an exception that shows an entry's formula} */
+  InputFileException error(Entry entry, String problem) {
+    return entry.error(
+        heading.file(), entry.name() + " = " + PlanReader.print(entry) + ": " + problem);
   }
 }

@@ -5,6 +5,7 @@ import io.ashlar.capacity.LintRule;
 import io.ashlar.capacity.cost.PriceBook;
 import io.ashlar.capacity.expression.Dimension;
 import io.ashlar.capacity.expression.Expression;
+import io.ashlar.capacity.expression.Expression.Call;
 import io.ashlar.capacity.expression.Expression.Literal;
 import io.ashlar.capacity.expression.ExpressionException;
 import io.ashlar.capacity.expression.ExpressionParser;
@@ -14,11 +15,13 @@ import io.ashlar.capacity.expression.Unit;
 import io.ashlar.capacity.expression.Units;
 import io.ashlar.capacity.yaml.YamlValue;
 import java.math.BigDecimal;
+import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -38,22 +41,25 @@ public final class PlanReader {
           "results",
           "costs",
           "ownership",
+          "start",
+          "limits",
           "summary",
+          "tornado",
           "architecture",
           "charts");
   private static final List<String> ATTRIBUTES =
-      List.of("value", "formula", "note", "source", "context", "allow");
+      List.of("value", "formula", "note", "source", "context", "allow", "distribution", "growth");
   private static final List<String> BOX_ATTRIBUTES = List.of("title", "shows", "calls");
   private static final int MAX_ENTRIES = 2_000;
-
-  /** Seconds of a twelfth of 365 days. */
-  private static final double MONTH_OF_YEAR = 365 * 86_400 / 12.0;
 
   private final String file;
   private final UnaryOperator<String> files;
   private final Map<String, Entry> entries = new LinkedHashMap<>();
   private Units units = new Units(List.of(), 0);
-  private Set<String> names = Set.of();
+  private final Set<String> names = new HashSet<>();
+
+  /** The growths that are given by the name of an input. */
+  private final List<YamlValue> namedGrowths = new ArrayList<>();
 
   private PlanReader(String file, UnaryOperator<String> files) {
     this.file = file;
@@ -72,12 +78,12 @@ public final class PlanReader {
     return new PlanReader(file, files).read(YamlValue.parse(file, text));
   }
 
-  /** Returns the formula of an entry as text. */
+  /** {@return the formula of an entry as text} */
   public static String print(Entry entry) {
     return entry.formula().accept(new Printer(UnaryOperator.identity()));
   }
 
-  /** Returns the unit of a value that is written as one number, or null. */
+  /** {@return the unit of a value that is written as one number, or null} */
   static @Nullable Unit unitOf(Expression formula) {
     return formula instanceof Literal literal && !literal.unit().text().isEmpty()
         ? literal.unit()
@@ -96,7 +102,6 @@ public final class PlanReader {
     YamlValue inputs = sections.get("inputs");
     YamlValue results = sections.get("results");
     YamlValue costSection = sections.get("costs");
-    names = new HashSet<>();
     for (String section : List.of("inputs", "results", "costs")) {
       YamlValue entriesOfSection = sections.get(section);
       if (entriesOfSection != null) {
@@ -106,6 +111,7 @@ public final class PlanReader {
     if (inputs != null) {
       readEntries(inputs, true, "Inputs");
     }
+    Map<String, String> limits = limits(sections.get("limits"));
     if (results != null) {
       readEntries(results, false, "Results");
     }
@@ -114,10 +120,24 @@ public final class PlanReader {
       throw root.error("the model has no `results`");
     }
     String ownership = textOr(sections.get("ownership"), "3 years");
-    Plan computed = new Plan(Plan.Heading.untitled(file), units, prices, entries);
+    for (YamlValue growth : namedGrowths) {
+      Entry rate = entries.get(growth.text());
+      if (rate == null || !rate.isInput() || !rate.growth().isEmpty()) {
+        throw growth.error(
+            "growth: " + growth.text() + " must be an input that does not grow itself");
+      }
+    }
     double period = ownership(sections.get("ownership"), ownership);
+    YearMonth start = start(sections.get("start"));
+    Plan.Heading untitled = Plan.Heading.untitled(file, new Timeline(period, start, Map.of()));
+    Plan computed = new Plan(untitled, units, prices, entries, Plan.Sampling.DEFAULT);
+    Conversions.rejectCertainMistakes(computed);
     if (!costs.isEmpty()) {
       addTotals(computed, costs, ownership, period);
+    }
+    YamlValue limitSection = sections.get("limits");
+    if (limitSection != null) {
+      limitSection.map().forEach((name, value) -> known("entry", name, entries.keySet(), value));
     }
     Plan.Heading heading =
         new Plan.Heading(
@@ -128,9 +148,38 @@ public final class PlanReader {
             summary(sections.get("summary")),
             boxes(sections.get("architecture")),
             charts(sections.get("charts"), computed),
+            entryNames(sections.get("tornado")),
             costs,
-            period);
-    return new Plan(heading, units, prices, entries);
+            new Timeline(period, start, limits));
+    return new Plan(heading, units, prices, entries, Plan.Sampling.DEFAULT);
+  }
+
+  private static @Nullable YearMonth start(@Nullable YamlValue value) {
+    if (value == null) {
+      return null;
+    }
+    if (!value.text().matches("\\d{4}-(0[1-9]|1[0-2])")) {
+      throw value.error("start is '" + value.text() + "', must be a month, such as 2027-01");
+    }
+    return YearMonth.parse(value.text());
+  }
+
+  /** Reads the limits. One that is given as a value becomes an input, so that it can be set. */
+  private Map<String, String> limits(@Nullable YamlValue section) {
+    Map<String, String> limits = new LinkedHashMap<>();
+    if (section != null) {
+      section
+          .map()
+          .forEach((name, value) -> {
+            if (value.isText() && names.contains(value.text())) {
+              limits.put(name, value.text());
+            } else {
+              addEntry(name + "_limit", value, true, "Limits of the forecast");
+              limits.put(name, name + "_limit");
+            }
+          });
+    }
+    return limits;
   }
 
   /**
@@ -139,11 +188,10 @@ public final class PlanReader {
    */
   private double ownership(@Nullable YamlValue where, String text) {
     try {
-      if (ExpressionParser.parse(text, units, Set.of()) instanceof Literal time
-          && time.unit().dimension().equals(Dimension.TIME)
-          && time.value() > 0) {
-        boolean isInMonths = time.unit().text().startsWith("month");
-        return time.value() / (isInMonths ? units.month() : MONTH_OF_YEAR);
+      Literal time = ExpressionParser.literal(text, units);
+      if (time.unit().dimension().equals(Dimension.TIME) && time.value() > 0) {
+        boolean isInMonths = time.unit().text().startsWith("mo");
+        return time.value() / (isInMonths ? units.month() : Units.MONTH_OF_YEAR);
       }
     } catch (ExpressionException e) {
       throw error(where, "ownership: " + e.problem());
@@ -152,7 +200,7 @@ public final class PlanReader {
   }
 
   private InputFileException error(@Nullable YamlValue where, String problem) {
-    return where == null ? new InputFileException(file, 0, problem) : where.error(problem);
+    return where == null ? new InputFileException(file, 1, 1, problem) : where.error(problem);
   }
 
   private List<String> costs(@Nullable YamlValue section) {
@@ -172,24 +220,28 @@ public final class PlanReader {
       Value value = computed.value(name);
       currency = value.quantity().dimension().currency();
       if (currency.isEmpty()) {
-        throw new InputFileException(
-            file,
-            value.entry().line(),
-            name
-                + " is "
-                + value.quantity().dimension().describe()
-                + "; costs are amounts of money, for each month or once");
+        throw value
+            .entry()
+            .error(
+                file,
+                name
+                    + " is "
+                    + value.quantity().dimension().describe()
+                    + "; costs are amounts of money, for each month or once");
       }
-      (Costs.isOnce(value) ? once : monthly).add(name);
+      (value.quantity().dimension().isAmount() ? once : monthly).add(name);
     }
     Entry last = computed.value(costs.get(costs.size() - 1)).entry();
     if (monthly.isEmpty()) {
       monthly.add("0 " + currency + "/day");
     }
     String months = BigDecimal.valueOf(bills).stripTrailingZeros().toPlainString();
-    once.add(0, Costs.MONTHLY + " * " + months + " months");
-    names.add(Costs.MONTHLY);
-    addTotal(Costs.MONTHLY, String.join(" + ", monthly), currency + "/month", "", last);
+    boolean grows = monthly.stream().anyMatch(computed::isGrowing);
+    once.add(
+        0,
+        grows ? "accumulated(" + Costs.MONTHLY + ")" : Costs.MONTHLY + " * " + months + " months");
+    String note = grows ? "in the first month" : "";
+    addTotal(Costs.MONTHLY, String.join(" + ", monthly), currency + "/month", note, last);
     addTotal(Costs.TOTAL, String.join(" + ", once), currency, "over " + ownership, last);
   }
 
@@ -207,9 +259,12 @@ public final class PlanReader {
               "",
               false,
               Set.of(),
-              last.line()));
+              null,
+              "",
+              last.line(),
+              last.column()));
     } catch (ExpressionException e) {
-      throw new InputFileException(file, last.line(), "costs: " + formula + ": " + e.problem());
+      throw last.error(file, "costs: " + formula + ": " + e.problem());
     }
   }
 
@@ -246,7 +301,7 @@ public final class PlanReader {
     return computed.value(name).quantity().dimension();
   }
 
-  /** Returns the seconds of a month: the model's own, or else those of its price book. */
+  /** {@return the seconds of a month: the model's own, or else those of its price book} */
   private static double month(@Nullable YamlValue value, @Nullable PriceBook prices) {
     double billed = prices == null ? 0 : prices.monthHours() * 3_600;
     if (value == null) {
@@ -268,7 +323,7 @@ public final class PlanReader {
     try {
       return Units.hoursOfMonth(month.text());
     } catch (ExpressionException e) {
-      throw month.error(e.problem());
+      throw month.error(e.index(), e.problem());
     }
   }
 
@@ -304,9 +359,25 @@ public final class PlanReader {
           if (isGroup(value)) {
             readEntries(value, isInput, name);
           } else {
-            add(readEntry(name, value, isInput, group), value);
+            addEntry(name, value, isInput, group);
           }
         });
+  }
+
+  /** Adds an entry. A growth that is given as a value becomes an input, so that it can be set. */
+  private void addEntry(String name, YamlValue value, boolean isInput, String group) {
+    YamlValue growth = value.isMap() ? value.map().get("growth") : null;
+    if (growth == null) {
+      add(readEntry(name, value, isInput, group, ""), value);
+    } else if (!isInput) {
+      throw growth.error("only an input has a `growth`; results follow their inputs");
+    } else if (growth.isText() && names.contains(growth.text())) {
+      namedGrowths.add(growth);
+      add(readEntry(name, value, true, group, growth.text()), value);
+    } else {
+      add(readEntry(name, value, true, group, name + "_growth"), value);
+      addEntry(name + "_growth", growth, true, group);
+    }
   }
 
   private void add(Entry entry, YamlValue value) {
@@ -324,13 +395,17 @@ public final class PlanReader {
     return value.isMap() && value.map().keySet().stream().noneMatch(ATTRIBUTES::contains);
   }
 
-  private Entry readEntry(String name, YamlValue value, boolean isInput, String group) {
+  private Entry readEntry(
+      String name, YamlValue value, boolean isInput, String group, String growth) {
     if (!name.matches("[A-Za-z_][A-Za-z0-9_]*") || name.equals("in")) {
       throw value.error(
-          "'" + name + "' is no name: use letters, digits and underscores, as in peak_reads");
+          "'" + name + "' is not a name: use letters, digits and underscores, as in peak_reads");
     }
     Map<String, YamlValue> attributes = value.isMap() ? value.map() : Map.of("formula", value);
     attributes.forEach((attribute, inner) -> known("attribute", attribute, ATTRIBUTES, inner));
+    if (attributes.containsKey("value") && attributes.containsKey("formula")) {
+      throw value.error(name + " has both a `value` and a `formula`");
+    }
     YamlValue formula = attributes.getOrDefault("value", attributes.get("formula"));
     if (formula == null) {
       throw value.error(name + " has no " + (isInput ? "`value`" : "`formula`"));
@@ -346,9 +421,23 @@ public final class PlanReader {
         unit = units.parse(text.substring(in + " in ".length()));
         text = text.substring(0, in);
       }
-      Expression parsed = ExpressionParser.parse(text, units, names);
+      YamlValue shape = attributes.get("distribution");
+      Range range = null;
+      Expression parsed;
+      if (isInput) {
+        InputValue input = InputValue.parse(text, distribution(shape), units, names);
+        parsed = input.formula();
+        range = input.range();
+      } else {
+        parsed = ExpressionParser.parse(text, units, names);
+      }
+      if (shape != null && !text.contains(" to ")) {
+        throw shape.error(name + " has a `distribution` but no range, such as 150 KB to 300 KB");
+      }
       if (unit == null) {
         unit = unitOf(parsed);
+      } else {
+        parsed = roundedIn(unit, parsed);
       }
       YamlValue context = attributes.get("context");
       return new Entry(
@@ -361,10 +450,36 @@ public final class PlanReader {
           textOr(attributes.get("source"), ""),
           context != null && context.flag(),
           allowed(attributes.get("allow")),
-          formula.line());
+          range,
+          growth,
+          formula.line(),
+          formula.column());
     } catch (ExpressionException e) {
-      throw formula.error(name + ": " + formula.text() + ": " + e.problem());
+      throw formula.error(e.index(), name + ": " + formula.text() + ": " + e.problem());
     }
+  }
+
+  /** Makes {@code ceil(size) in GiB} round to whole GiB instead of whole bytes. */
+  private static Expression roundedIn(Unit unit, Expression formula) {
+    if (formula instanceof Call call
+        && call.function().lacksStep(call.arguments().size())
+        && !(unit.dimension().isPlain() && unit.factor() == 1)) {
+      List<Expression> arguments = new ArrayList<>(call.arguments());
+      arguments.add(new Literal(unit.factor(), unit, Unit.join("1", unit.text())));
+      return new Call(call.function(), List.copyOf(arguments));
+    }
+    return formula;
+  }
+
+  private static Range.Distribution distribution(@Nullable YamlValue value) {
+    if (value == null) {
+      return Range.Distribution.LOGNORMAL;
+    }
+    List<String> known = List.of("lognormal", "normal", "uniform");
+    if (!known.contains(value.text())) {
+      throw value.error("distribution is '" + value.text() + "', must be one of " + known);
+    }
+    return Range.Distribution.valueOf(value.text().toUpperCase(Locale.ROOT));
   }
 
   private static Set<String> allowed(@Nullable YamlValue value) {
@@ -382,11 +497,11 @@ public final class PlanReader {
     if (value == null) {
       return entries.values().stream().filter(entry -> !entry.isInput()).map(Entry::name).toList();
     }
-    List<String> summary = new ArrayList<>();
-    for (YamlValue name : value.list()) {
-      summary.add(entryName(name));
-    }
-    return summary;
+    return entryNames(value);
+  }
+
+  private List<String> entryNames(@Nullable YamlValue value) {
+    return value == null ? List.of() : value.list().stream().map(this::entryName).toList();
   }
 
   private List<Box> boxes(@Nullable YamlValue section) {
@@ -441,10 +556,7 @@ public final class PlanReader {
   }
 
   private static void known(String kind, String word, Collection<String> known, YamlValue where) {
-    if (word.matches("\\d{3}\\b.*")) {
-      throw where.error(
-          "within braces a comma ends the value: write 1_000 or put \"1,000\" in quotation marks");
-    }
+
     if (!known.contains(word)) {
       throw where.error("unknown " + kind + " '" + word + "'" + Similar.suggestion(word, known));
     }

@@ -52,7 +52,7 @@ public record Shown(double number, String unit, double factor, boolean isMoney) 
       return new Shown(value, (thing.isEmpty() ? "" : Units.plural(thing)) + "/s", 1, false);
     }
     String currency = dimension.currency();
-    if (dimension.sameMeasures(Dimension.measure(currency))) {
+    if (dimension.isAmount()) {
       return new Shown(value, currency, 1, true);
     }
     if (dimension.sameMeasures(Dimension.measure(currency).over(Dimension.TIME))) {
@@ -60,18 +60,25 @@ public record Shown(double number, String unit, double factor, boolean isMoney) 
       return new Shown(
           value * period, currency + (month > 0 ? "/month" : "/day"), 1 / period, true);
     }
-    return new Shown(value, dimension.baseUnit(), 1, false);
+    return new Shown(value, dimension.baseUnit(), 1, !currency.isEmpty());
   }
 
-  /** Returns number and unit, such as {@code 694,444 reads/s}. */
+  /** {@return number and unit, such as {@code 694,444 reads/s}} */
   public String text() {
-    String figure = figure();
-    return unit.isEmpty() ? figure : figure + (unit.startsWith("/") ? "" : " ") + unit;
+    return Unit.join(figure(), unit);
   }
 
-  /** Returns the number alone, as readers see it. */
+  /** {@return the number alone, as readers see it} */
   public String figure() {
+    if (unit.equals("%") || unit.equals("percent")) {
+      return Figures.percent(number);
+    }
     return isMoney ? Figures.money(number) : Figures.number(number);
+  }
+
+  /** {@return another value, given in base units, in this unit} */
+  public Shown with(double value) {
+    return new Shown(value / factor, unit, factor, isMoney);
   }
 
   private static Shown inUnit(double value, Unit unit) {

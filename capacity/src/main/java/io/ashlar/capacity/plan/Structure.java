@@ -17,6 +17,7 @@ import io.ashlar.capacity.expression.Units;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /** Which entries a model's entries are made of, and how. The linter's view of a plan. */
 final class Structure {
@@ -35,6 +35,7 @@ final class Structure {
   private final Map<String, Set<String>> references = new LinkedHashMap<>();
   private final Map<String, List<Entry>> users = new HashMap<>();
   private final Map<String, Map<String, Integer>> factors = new HashMap<>();
+  private final Set<String> peaks = new HashSet<>();
   private final Map<String, Set<String>> closures = new HashMap<>();
   private final Map<String, Set<Prefixes>> prefixes = new HashMap<>();
 
@@ -49,18 +50,29 @@ final class Structure {
       names.forEach(
           name -> users.computeIfAbsent(name, key -> new ArrayList<>()).add(value.entry()));
     }
+    // Operands first, so that a long chain of entries needs no deep recursion later.
+    for (Entry entry : plan.order()) {
+      closure(entry.name());
+      factors(entry.name());
+      prefixes(entry.name());
+      if (Meaning.PEAK.of(plan.value(entry.name()))
+          || entry.formula().calls(Function.PEAK_RATE)
+          || references(entry.name()).stream().anyMatch(peaks::contains)) {
+        peaks.add(entry.name());
+      }
+    }
   }
 
   Set<String> references(String name) {
     return references.getOrDefault(name, Set.of());
   }
 
-  /** Returns the entries whose formulas name an entry. */
+  /** {@return the entries whose formulas name an entry} */
   List<Entry> users(String name) {
     return users.getOrDefault(name, List.of());
   }
 
-  /** Returns all entries that an entry is made of, itself included. */
+  /** {@return all entries that an entry is made of, itself included} */
   private Set<String> closure(String name) {
     Set<String> known = closures.get(name);
     if (known == null) {
@@ -73,32 +85,71 @@ final class Structure {
     return known;
   }
 
-  /** Returns all entries that an entry is made of, without itself. */
+  /** {@return all entries that an entry is made of, without itself} */
   Set<String> operands(String name) {
     Set<String> operands = new LinkedHashSet<>(closure(name));
     operands.remove(name);
     return operands;
   }
 
-  /** Returns the names of all entries that depend on an entry. */
+  /** {@return the names of all entries that depend on an entry} */
   List<String> dependents(String name) {
     return references.keySet().stream()
         .filter(other -> !other.equals(name) && closure(other).contains(name))
         .toList();
   }
 
-  boolean dependsOn(String name, Pattern word) {
-    return closure(name).stream().anyMatch(part -> word.matcher(part).find());
+  boolean dependsOn(String name, Meaning meaning) {
+    return closure(name).stream().map(plan::value).anyMatch(meaning::of);
   }
 
-  boolean dependsDirectly(String name, Pattern word) {
-    return references(name).stream().anyMatch(part -> word.matcher(part).find());
+  boolean dependsDirectly(String name, Meaning meaning) {
+    return references(name).stream().map(plan::value).anyMatch(meaning::of);
   }
 
-  /** Returns whether a value is, or is made of, a peak. */
+  /** {@return whether a value is, or is made of, a peak} */
   boolean isPeak(String name) {
-    return closure(name).stream()
-        .anyMatch(part -> Linter.isPeakName(part) || calls(formula(part), Function.PEAK_RATE));
+    return peaks.contains(name);
+  }
+
+  /**
+   * {@return the machines that are planned: those of an entry, or more if a later one adds spares}
+   */
+  double planned(Value fleet) {
+    String name = fleet.entry().name();
+    String thing = fleet.quantity().dimension().thing();
+    return dependents(name).stream()
+        .filter(other -> operands(other).stream().allMatch(part -> isOnlyPartOf(part, name)))
+        .map(other -> plan.value(other).quantity())
+        .filter(count -> count.dimension().isPlain() && count.dimension().thing().equals(thing))
+        .mapToDouble(Quantity::value)
+        .reduce(fleet.quantity().value(), Math::max);
+  }
+
+  /** {@return whether an entry is an input, or is computed before or from a fleet} */
+  private boolean isOnlyPartOf(String part, String fleet) {
+    return plan.value(part).entry().isInput()
+        || closure(fleet).contains(part)
+        || closure(part).contains(fleet);
+  }
+
+  /** {@return the longest time over which a formula fills a store at a bandwidth, in seconds} */
+  double fillingTime(Entry entry) {
+    double longest = 0;
+    for (Expression part : entry.formula().parts().toList()) {
+      if (part instanceof Call call && call.function() == Function.STORAGE) {
+        longest = Math.max(longest, value(call.arguments().get(1)).value());
+      } else if (part instanceof Operation product && product.operator() == Operator.TIMES) {
+        for (Expression factor : product.operands()) {
+          Quantity time = value(factor);
+          if (time.dimension().sameMeasures(Dimension.TIME)
+              && value(entry.formula()).dimension().hasBytes()) {
+            longest = Math.max(longest, time.value());
+          }
+        }
+      }
+    }
+    return longest;
   }
 
   /**
@@ -122,17 +173,13 @@ final class Structure {
     return inputs;
   }
 
-  private static boolean calls(Expression formula, Function function) {
-    return formula.parts().anyMatch(part -> part instanceof Call c && c.function() == function);
-  }
-
-  /** Returns whether the entry's formula asks for the size of a cache. */
+  /** {@return whether the entry's formula asks for the size of a cache} */
   static boolean sizesCache(Entry entry) {
-    return calls(entry.formula(), Function.CACHE_SIZE)
-        || calls(entry.formula(), Function.CACHE_NODES);
+    return entry.formula().calls(Function.CACHE_SIZE)
+        || entry.formula().calls(Function.CACHE_NODES);
   }
 
-  /** Returns whether the entry's value is rounded to fewer digits, not up to whole machines. */
+  /** {@return whether the entry's value is rounded to fewer digits, not up to whole machines} */
   boolean isRounded(Entry entry) {
     return isRounding(entry.formula());
   }
@@ -159,7 +206,7 @@ final class Structure {
     return !operation.left().references().isEmpty() && !operation.right().references().isEmpty();
   }
 
-  /** Returns whether an entry's formula adds an entry to others; whole machines may be added. */
+  /** {@return whether an entry's formula adds an entry to others; whole machines may be added} */
   boolean adds(Entry entry, String name) {
     return sizing(plan.value(name).entry()).isEmpty()
         && entry
@@ -172,17 +219,17 @@ final class Structure {
                     && combinesEntries(sum));
   }
 
-  /** Returns whether an entry's formula multiplies or divides the value of another. */
+  /** {@return whether an entry's formula multiplies or divides the value of another} */
   boolean multiplies(Entry entry, String name) {
     return factorsOf(entry.formula(), false).containsKey(name);
   }
 
-  /** Returns whether the entry is a number that follows from nothing. */
+  /** {@return whether the entry is a number that follows from nothing} */
   boolean isStated(Entry entry) {
     return entry.formula().references().isEmpty() && sizing(entry).isEmpty();
   }
 
-  /** Returns whether a sum is divided by a plain number. */
+  /** {@return whether a sum is divided by a plain number} */
   boolean isMean(Entry entry) {
     return entry.formula().parts().anyMatch(this::isMean);
   }
@@ -195,7 +242,7 @@ final class Structure {
         && value(quotient.right()).dimension().isPlain();
   }
 
-  /** Returns whether the user's formula combines a count with a rate, size or bandwidth. */
+  /** {@return whether the user's formula combines a count with a rate, size or bandwidth} */
   boolean hasLimit(Entry user, String count) {
     Dimension dimension = plan.value(user.name()).quantity().dimension();
     return multiplies(user, count) && !dimension.isPlain() && dimension.currency().isEmpty();
@@ -241,12 +288,12 @@ final class Structure {
     return known;
   }
 
-  /** Returns the load and the limit if the entry's formula finds a number of machines. */
+  /** {@return the load and the limit if the entry's formula finds a number of machines} */
   Optional<Sizing> sizing(Entry entry) {
     Expression formula = entry.formula();
     boolean rounds = false;
     while (formula instanceof Call call && !call.function().isSizing()) {
-      rounds |= ROUNDING.contains(call.function()) || call.function() == Function.CEIL;
+      rounds |= call.function().isRounding() || call.function() == Function.WITH_SPARE_ZONE;
       if (!rounds) {
         return Optional.empty();
       }
@@ -300,7 +347,7 @@ final class Structure {
     return plan.evaluate(expression);
   }
 
-  /** Returns how often each input multiplies an entry; negative if it divides. */
+  /** {@return how often each input multiplies an entry; negative if it divides} */
   private Map<String, Integer> factors(String name) {
     Map<String, Integer> known = factors.get(name);
     if (known == null) {
@@ -354,6 +401,12 @@ final class Structure {
       Function function = call.function();
       List<Expression> arguments = call.arguments();
       Map<String, Integer> result = arguments.get(0).accept(this);
+      if (function.isShare() || function.name().startsWith("QUEUE")) {
+        return Map.of(); // These are not products of their arguments.
+      }
+      if (function.isRounding() || function == Function.WITH_SPARE_ZONE) {
+        return result;
+      }
       if (function == Function.MIN || function == Function.MAX) {
         for (Expression argument : arguments) {
           result = most(result, argument.accept(this));
@@ -366,7 +419,8 @@ final class Structure {
               || function == Function.THROUGHPUT
               || function == Function.RESPONSE_TIME;
       for (int i = 1; i < arguments.size(); i++) {
-        boolean isShare = i == 1 && arguments.size() == 3 && function != Function.SERVERS;
+        boolean isShare =
+            i == 1 && (function == Function.DATABASE_REPLICAS || function == Function.CACHE_NODES);
         result = sum(result, arguments.get(i).accept(this), divides && !isShare ? -1 : 1);
       }
       return result;

@@ -116,7 +116,7 @@ public final class Erlang {
     return load * blocking / (servers + load * blocking);
   }
 
-  /** Returns Erlang C from Erlang B of the same servers and load. */
+  /** {@return Erlang C from Erlang B of the same servers and load} */
   static double waiting(int servers, double load, double blocking) {
     double utilization = load / servers;
     return utilization >= 1 ? 1 : blocking / (1 - utilization * (1 - blocking));

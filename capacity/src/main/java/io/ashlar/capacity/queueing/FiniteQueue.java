@@ -1,7 +1,12 @@
 package io.ashlar.capacity.queueing;
 
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.text.Seconds;
+import java.time.Duration;
+
 /**
- * M/M/c/K: a queue with a bounded number of places. An arrival that finds them all taken is lost.
+ * M/M/c/K: a bounded queue. An arrival that finds it full is rejected.
  *
  * <p>The states with a free server weigh {@code 1 / B} together, relative to the state in which all
  * servers are busy and no request waits, B being Erlang's blocking probability; each further
@@ -15,15 +20,15 @@ public final class FiniteQueue implements QueueModel {
   private final double lossProbability;
   private final double meanQueue;
 
-  FiniteQueue(double arrivals, double service, int servers, int places) {
+  FiniteQueue(double arrivals, double service, int servers, int capacity) {
     Numbers.atLeast("servers", servers, 1);
-    Numbers.atLeast("places", places, servers);
+    Numbers.atLeast("capacity", capacity, servers);
     this.arrivals = Numbers.positive("arrivals", arrivals);
     this.service = Numbers.positive("service", service);
     this.servers = servers;
     double load = arrivals / service;
     double ratio = load / servers;
-    int room = places - servers;
+    int slots = capacity - servers;
     double free = 1 / Erlang.blocking(servers, load) - 1;
 
     boolean falling = ratio <= 1;
@@ -32,9 +37,9 @@ public final class FiniteQueue implements QueueModel {
     double sum = 0;
     double queued = 0;
     double last = 1;
-    for (int i = 0; i <= room; i++) {
+    for (int i = 0; i <= slots; i++) {
       sum += weight;
-      queued += weight * (falling ? i : room - i);
+      queued += weight * (falling ? i : slots - i);
       last = weight;
       weight *= step;
     }
@@ -44,32 +49,43 @@ public final class FiniteQueue implements QueueModel {
     this.meanQueue = queued / total;
   }
 
-  /**
-   * Returns the probability that an arrival is lost.
-   *
-   * @return between 0 and 1
-   */
+  /** {@return the probability that an arrival is rejected} */
   public double lossProbability() {
     return lossProbability;
   }
 
   @Override
-  public double throughput() {
-    return arrivals * (1 - lossProbability);
+  public Rate throughput() {
+    return Rate.perSecond(served());
   }
 
   @Override
   public double utilization() {
-    return throughput() / (service * servers);
+    return served() / (service * servers);
   }
 
   @Override
-  public double meanWait() {
-    return meanQueue / throughput();
+  public Duration meanWait() {
+    return Seconds.toDuration(meanQueue / served());
   }
 
   @Override
-  public double meanResponse() {
-    return meanWait() + 1 / service;
+  public Duration meanResponse() {
+    return Seconds.toDuration(meanQueue / served() + 1 / service);
+  }
+
+  @Override
+  public double meanInSystem() {
+    return meanQueue + served() / service;
+  }
+
+  @Override
+  public String toString() {
+    return "M/M/%s/K with %s, of which %s are rejected"
+        .formatted(servers, Rate.perSecond(arrivals), new Percent(lossProbability));
+  }
+
+  private double served() {
+    return arrivals * (1 - lossProbability);
   }
 }

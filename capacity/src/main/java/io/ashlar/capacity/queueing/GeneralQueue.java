@@ -1,39 +1,38 @@
 package io.ashlar.capacity.queueing;
 
-/** A queue known by the means of its formula only. */
-record GeneralQueue(
-    double utilization,
-    double meanWait,
-    double meanResponse,
-    double throughput,
-    boolean isApproximate)
-    implements QueueModel {
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.text.Seconds;
+import java.time.Duration;
 
-  static GeneralQueue mg1(double arrivals, double meanService, double secondMoment) {
-    Numbers.positive("meanService", meanService);
-    Numbers.stable(arrivals, 1 / meanService, 1);
-    if (!(secondMoment >= meanService * meanService * (1 - 1e-12))) {
-      throw new IllegalArgumentException(
-          "secondMoment="
-              + secondMoment
-              + ", must be at least the squared mean "
-              + meanService * meanService);
-    }
-    double utilization = arrivals * meanService;
-    double wait = arrivals * secondMoment / (2 * (1 - utilization));
-    return new GeneralQueue(utilization, wait, wait + meanService, arrivals, false);
+/** A queue whose mean wait is a multiple of that of M/M/c. */
+record GeneralQueue(MultiServerQueue exponential, double waitFactor, boolean isApproximate)
+    implements QueueModel {
+  @Override
+  public double utilization() {
+    return exponential.utilization();
   }
 
-  static GeneralQueue ggc(
-      double arrivals,
-      double service,
-      int servers,
-      double arrivalVariation,
-      double serviceVariation) {
-    Numbers.notNegative("arrivalVariation", arrivalVariation);
-    Numbers.notNegative("serviceVariation", serviceVariation);
-    QueueModel random = QueueModel.mmc(arrivals, service, servers);
-    double wait = random.meanWait() * (arrivalVariation + serviceVariation) / 2;
-    return new GeneralQueue(random.utilization(), wait, wait + 1 / service, arrivals, true);
+  @Override
+  public Duration meanWait() {
+    return Seconds.toDuration(exponential.waitSeconds() * waitFactor);
+  }
+
+  @Override
+  public Duration meanResponse() {
+    return Seconds.toDuration(responseSeconds());
+  }
+
+  @Override
+  public Rate throughput() {
+    return exponential.throughput();
+  }
+
+  @Override
+  public double meanInSystem() {
+    return throughput().perSecond() * responseSeconds();
+  }
+
+  private double responseSeconds() {
+    return exponential.waitSeconds() * waitFactor + exponential.serviceSeconds();
   }
 }

@@ -1,5 +1,11 @@
 package io.ashlar.capacity.queueing;
 
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.text.Figures;
+import io.ashlar.capacity.text.Seconds;
+import java.time.Duration;
+
 /**
  * M/M/c: random arrivals, exponential service times, one queue in front of equal servers. M/M/1 is
  * the case of one server.
@@ -23,30 +29,30 @@ public final class MultiServerQueue implements QueueModel {
   }
 
   /**
-   * Returns how many servers keep a promise. Takes time proportional to the result, about 3 ns a
-   * server.
+   * Returns how many servers meet a service level. Takes time proportional to the result, about 3
+   * ns a server.
    *
-   * @param arrivals arrival rate
-   * @param service rate at which one server works
-   * @param level the promise
+   * @param rate arrival rate
+   * @param serviceTime mean time to serve one request
+   * @param level the objective
    * @return the smallest number of servers
    * @throws IllegalArgumentException if no number of servers is enough, since serving a request
    *     takes too long without any wait
    */
-  public static int serversFor(double arrivals, double service, ServiceLevel level) {
-    Numbers.positive("arrivals", arrivals);
-    Numbers.positive("service", service);
-    double allowed = 1 - level.share();
+  public static int serversFor(Rate rate, Duration serviceTime, ServiceLevel level) {
+    double arrivals = Numbers.positive("rate", rate.perSecond());
+    double service = Numbers.serviceRate(serviceTime);
+    double allowed = 1 - level.share().fraction();
+    double limit = Seconds.of(level.limit());
     boolean wait = level.measured() == ServiceLevel.Measured.WAIT;
-    if (!wait && Math.exp(-service * level.limit()) > allowed) {
+    if (!wait && Math.exp(-service * limit) > allowed) {
       throw new IllegalArgumentException(
-          "limit="
-              + level.limit()
-              + ", must be at least "
-              + -Math.log(allowed) / service
-              + " for share="
-              + level.share()
-              + " with any number of servers: serving a request takes that long without any wait");
+          ("limit=%s is too short for any number of servers: serving %s of the requests takes up to"
+                  + " %s without any wait")
+              .formatted(
+                  Figures.seconds(limit),
+                  level.share(),
+                  Figures.seconds(-Math.log(allowed) / service)));
     }
     double load = arrivals / service;
     double blocking = 1;
@@ -60,20 +66,14 @@ public final class MultiServerQueue implements QueueModel {
       double waiting = Erlang.waiting(servers, load, blocking);
       double spare = servers * service - arrivals;
       double late =
-          wait
-              ? waiting * Math.exp(-spare * level.limit())
-              : responseAbove(level.limit(), service, spare, waiting);
+          wait ? waiting * Math.exp(-spare * limit) : responseAbove(limit, service, spare, waiting);
       if (late <= allowed) {
         return servers;
       }
     }
   }
 
-  /**
-   * Returns the probability that a request waits at all (Erlang C).
-   *
-   * @return between 0 and 1
-   */
+  /** {@return the probability that a request waits at all (Erlang C)} */
   public double waitingProbability() {
     return waitingProbability;
   }
@@ -81,24 +81,26 @@ public final class MultiServerQueue implements QueueModel {
   /**
    * Returns a percentile of the time in the queue.
    *
-   * @param share 0.99 for the 99th percentile, at least 0 and below 1
+   * @param percentile below 100 %
    * @return the time; 0 if fewer requests wait
    */
-  public double waitPercentile(double share) {
-    checkShare(share);
-    double late = 1 - share;
-    return late >= waitingProbability ? 0 : Math.log(waitingProbability / late) / spare();
+  public Duration waitPercentile(Percent percentile) {
+    double late = tail(percentile);
+    return Seconds.toDuration(
+        late >= waitingProbability ? 0 : Math.log(waitingProbability / late) / spare());
   }
 
   /**
    * Returns a percentile of the time in the queue and in service.
    *
-   * @param share 0.99 for the 99th percentile, at least 0 and below 1
+   * @param percentile below 100 %
    * @return the time
    */
-  public double responsePercentile(double share) {
-    checkShare(share);
-    double late = 1 - share;
+  public Duration responsePercentile(Percent percentile) {
+    double late = tail(percentile);
+    if (late == 1) {
+      return Duration.ZERO;
+    }
     double low = 0;
     double high = 1 / service;
     while (responseAbove(high, service, spare(), waitingProbability) > late) {
@@ -113,7 +115,7 @@ public final class MultiServerQueue implements QueueModel {
         high = middle;
       }
     }
-    return share == 0 ? 0 : high;
+    return Seconds.toDuration(high);
   }
 
   @Override
@@ -122,25 +124,44 @@ public final class MultiServerQueue implements QueueModel {
   }
 
   @Override
-  public double meanWait() {
+  public Duration meanWait() {
+    return Seconds.toDuration(waitSeconds());
+  }
+
+  @Override
+  public Duration meanResponse() {
+    return Seconds.toDuration(waitSeconds() + serviceSeconds());
+  }
+
+  @Override
+  public Rate throughput() {
+    return Rate.perSecond(arrivals);
+  }
+
+  @Override
+  public double meanInSystem() {
+    return arrivals * (waitSeconds() + serviceSeconds());
+  }
+
+  @Override
+  public String toString() {
+    return "M/M/%s with %s at %s utilization"
+        .formatted(servers, throughput(), new Percent(utilization()));
+  }
+
+  double waitSeconds() {
     return waitingProbability / spare();
   }
 
-  @Override
-  public double meanResponse() {
-    return meanWait() + 1 / service;
-  }
-
-  @Override
-  public double throughput() {
-    return arrivals;
+  double serviceSeconds() {
+    return 1 / service;
   }
 
   private double spare() {
     return service * servers - arrivals;
   }
 
-  /** Returns P(R > time), without a cancellation where the two rates are close or equal. */
+  /** {@return P(R > time), without a cancellation where the two rates are close or equal} */
   private static double responseAbove(double time, double service, double spare, double waiting) {
     double slower = Math.min(service, spare);
     double difference = Math.abs(spare - service);
@@ -149,9 +170,10 @@ public final class MultiServerQueue implements QueueModel {
     return Math.exp(-service * time) + waiting * service * Math.exp(-slower * time) * between;
   }
 
-  private static void checkShare(double share) {
-    if (!(share >= 0 && share < 1)) {
-      throw new IllegalArgumentException("share=" + share + ", must be at least 0 and below 1");
+  private static double tail(Percent percentile) {
+    if (percentile.fraction() >= 1) {
+      throw new IllegalArgumentException("percentile=" + percentile + ", must be below 100 %");
     }
+    return 1 - percentile.fraction();
   }
 }

@@ -1,5 +1,9 @@
 package io.ashlar.capacity.queueing;
 
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.text.Seconds;
+import java.time.Duration;
+
 /** Checks of arguments, which name the value. */
 final class Numbers {
   private Numbers() {}
@@ -24,10 +28,15 @@ final class Numbers {
     }
   }
 
-  static void atLeast(String name, int value, int least) {
-    if (value < least) {
-      throw new IllegalArgumentException(name + "=" + value + ", must be at least " + least);
+  static void atLeast(String name, int value, int min) {
+    if (value < min) {
+      throw new IllegalArgumentException(name + "=" + value + ", must be at least " + min);
     }
+  }
+
+  /** {@return the rate at which one server works, per second} */
+  static double serviceRate(Duration serviceTime) {
+    return 1 / positive("serviceTime", Seconds.of(serviceTime));
   }
 
   /** Checks that a queue does not grow without bound. */
@@ -35,15 +44,10 @@ final class Numbers {
     positive("arrivals", arrivals);
     positive("service", service);
     atLeast("servers", servers, 1);
-    if (arrivals >= service * servers) {
+    if (arrivals >= service * servers * (1 - 1e-15)) {
       throw new IllegalArgumentException(
-          "arrivals="
-              + arrivals
-              + ", must be below the capacity of "
-              + servers
-              + " x "
-              + service
-              + ": the queue grows without bound");
+          "arrivals=%s, must be below the capacity of %s x %s: the queue grows without bound"
+              .formatted(Rate.perSecond(arrivals), servers, Rate.perSecond(service)));
     }
   }
 }

@@ -1,54 +1,34 @@
 package io.ashlar.capacity.queueing;
 
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.text.Seconds;
+import java.time.Duration;
+
 /**
  * A queue in the steady state: requests arrive, wait for a free server and are served in order.
  *
- * <p>Names follow Kendall: arrivals / service times / servers / places. M stands for random
- * arrivals or exponential times, G for any. Implementations are immutable.
+ * <p>Names follow Kendall: arrivals / service times / servers / capacity. M stands for Poisson
+ * arrivals or exponential times, G for any distribution. Implementations are immutable. The
+ * factories throw an {@link IllegalArgumentException} if a rate or a service time is zero, or if
+ * the queue would grow without bound.
  */
 public interface QueueModel {
-  /**
-   * Returns the share of time that a server is busy.
-   *
-   * @return between 0 and 1
-   */
+  /** {@return the share of time that a server is busy, between 0 and 1} */
   double utilization();
 
-  /**
-   * Returns the mean time in the queue, before service.
-   *
-   * @return the time, in the unit of the rates
-   */
-  double meanWait();
+  /** {@return the mean time in the queue, before service} */
+  Duration meanWait();
 
-  /**
-   * Returns the mean time in the system: the wait and the service.
-   *
-   * @return the time, in the unit of the rates
-   */
-  double meanResponse();
+  /** {@return the mean time in the system: the wait and the service} */
+  Duration meanResponse();
 
-  /**
-   * Returns the rate at which requests are served. Less than the arrivals only if some are lost.
-   *
-   * @return requests per unit of time
-   */
-  double throughput();
+  /** {@return the rate at which requests are served: the arrivals that are not rejected} */
+  Rate throughput();
 
-  /**
-   * Returns the mean number of requests in the queue and in service, by Little's law.
-   *
-   * @return the mean number
-   */
-  default double meanInSystem() {
-    return throughput() * meanResponse();
-  }
+  /** {@return the mean number of requests in the queue and in service, by Little's law} */
+  double meanInSystem();
 
-  /**
-   * Returns whether the figures are an approximation rather than the model's exact solution.
-   *
-   * @return false for the queues with random arrivals
-   */
+  /** {@return whether the results are an approximation, as those of G/G/c are} */
   default boolean isApproximate() {
     return false;
   }
@@ -57,69 +37,75 @@ public interface QueueModel {
    * Describes M/M/1: one server.
    *
    * @param arrivals arrival rate
-   * @param service rate at which the server works, above the arrival rate
+   * @param serviceTime mean time to serve one request
    * @return the queue
    */
-  static MultiServerQueue mm1(double arrivals, double service) {
-    return new MultiServerQueue(arrivals, service, 1);
+  static MultiServerQueue mm1(Rate arrivals, Duration serviceTime) {
+    return mmc(arrivals, serviceTime, 1);
   }
 
   /**
    * Describes M/M/c: a queue in front of several equal servers.
    *
    * @param arrivals arrival rate
-   * @param service rate at which one server works
-   * @param servers enough for the arrivals
+   * @param serviceTime mean time to serve one request
+   * @param servers more than the arrival rate times the service time
    * @return the queue
    */
-  static MultiServerQueue mmc(double arrivals, double service, int servers) {
-    return new MultiServerQueue(arrivals, service, servers);
+  static MultiServerQueue mmc(Rate arrivals, Duration serviceTime, int servers) {
+    return new MultiServerQueue(arrivals.perSecond(), Numbers.serviceRate(serviceTime), servers);
   }
 
   /**
-   * Describes M/M/c/K: arrivals that find all places taken are lost, so any load is stable.
+   * Describes M/M/c/K: arrivals that find the system full are rejected, so any load is stable.
    *
    * @param arrivals arrival rate
-   * @param service rate at which one server works
+   * @param serviceTime mean time to serve one request
    * @param servers at least 1
-   * @param places requests in the queue and in service together, at least the number of servers
+   * @param capacity requests in the queue and in service together, at least the number of servers
    * @return the queue
    */
-  static FiniteQueue mmck(double arrivals, double service, int servers, int places) {
-    return new FiniteQueue(arrivals, service, servers, places);
+  static FiniteQueue mmck(Rate arrivals, Duration serviceTime, int servers, int capacity) {
+    return new FiniteQueue(
+        arrivals.perSecond(), Numbers.serviceRate(serviceTime), servers, capacity);
   }
 
   /**
-   * Describes M/G/1: one server with service times of any distribution, by Pollaczek and
-   * Khinchine's formula.
+   * Describes M/G/1: one server with service times of any distribution, by the Pollaczek-Khinchine
+   * formula.
    *
    * @param arrivals arrival rate
-   * @param meanService mean service time; less than the mean time between arrivals
-   * @param secondMoment mean of the squared service time, at least the square of the mean
+   * @param serviceTime mean time to serve one request
+   * @param standardDeviation of the service time; zero if all requests take equally long
    * @return the queue
    */
-  static QueueModel mg1(double arrivals, double meanService, double secondMoment) {
-    return GeneralQueue.mg1(arrivals, meanService, secondMoment);
+  static QueueModel mg1(Rate arrivals, Duration serviceTime, Duration standardDeviation) {
+    double deviation = Numbers.notNegative("standardDeviation", Seconds.of(standardDeviation));
+    double variation = deviation * Numbers.serviceRate(serviceTime);
+    return new GeneralQueue(mm1(arrivals, serviceTime), (1 + variation * variation) / 2, false);
   }
 
   /**
-   * Describes G/G/c by Allen and Cunneen's approximation: the wait of M/M/c, scaled by the mean of
-   * the two squared coefficients of variation. Good at high utilization, which is where it matters.
+   * Describes G/G/c by the Allen-Cunneen approximation: the wait of M/M/c, scaled by the mean of
+   * the two squared coefficients of variation. It is most accurate at high utilization.
    *
    * @param arrivals arrival rate
-   * @param service rate at which one server works
-   * @param servers enough for the arrivals
+   * @param serviceTime mean time to serve one request
+   * @param servers more than the arrival rate times the service time
    * @param arrivalVariation variance of the times between arrivals over their squared mean; 1 for
-   *     random arrivals
+   *     Poisson arrivals
    * @param serviceVariation the same of the service times; 0 if all take equally long
    * @return the queue, which is {@linkplain #isApproximate approximate}
    */
   static QueueModel ggc(
-      double arrivals,
-      double service,
+      Rate arrivals,
+      Duration serviceTime,
       int servers,
       double arrivalVariation,
       double serviceVariation) {
-    return GeneralQueue.ggc(arrivals, service, servers, arrivalVariation, serviceVariation);
+    Numbers.notNegative("arrivalVariation", arrivalVariation);
+    Numbers.notNegative("serviceVariation", serviceVariation);
+    return new GeneralQueue(
+        mmc(arrivals, serviceTime, servers), (arrivalVariation + serviceVariation) / 2, true);
   }
 }

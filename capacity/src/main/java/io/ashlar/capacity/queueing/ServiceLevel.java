@@ -1,14 +1,17 @@
 package io.ashlar.capacity.queueing;
 
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.text.Seconds;
+import java.time.Duration;
+
 /**
- * A promise about time: a share of all requests stays within a limit.
+ * A latency objective: a share of all requests stays within a limit.
  *
- * @param share the share, above 0 and below 1; 0.99 for the 99th percentile
- * @param limit the longest time, in the unit of the rates, above 0
+ * @param share above 0 % and below 100 %; 99 % for the 99th percentile
+ * @param limit the longest time, above zero
  * @param measured which time counts
  */
-public record ServiceLevel(double share, double limit, Measured measured) {
-
+public record ServiceLevel(Percent share, Duration limit, Measured measured) {
   /** The time that a service level is about. */
   public enum Measured {
     /** The time in the queue. */
@@ -26,31 +29,31 @@ public record ServiceLevel(double share, double limit, Measured measured) {
    * @throws IllegalArgumentException if a value is out of range
    */
   public ServiceLevel {
-    if (!(share > 0 && share < 1)) {
-      throw new IllegalArgumentException("share=" + share + ", must be above 0 and below 1");
+    if (!(share.fraction() > 0 && share.fraction() < 1)) {
+      throw new IllegalArgumentException("share=" + share + ", must be above 0 % and below 100 %");
     }
-    Numbers.positive("limit", limit);
+    Numbers.positive("limit", Seconds.of(limit));
   }
 
   /**
-   * Creates a promise about the time in the queue.
+   * Creates an objective for the time in the queue.
    *
-   * @param share 0.99 for the 99th percentile
+   * @param share 99 % for the 99th percentile
    * @param limit the longest wait
    * @return the service level
    */
-  public static ServiceLevel ofWait(double share, double limit) {
+  public static ServiceLevel ofWait(Percent share, Duration limit) {
     return new ServiceLevel(share, limit, Measured.WAIT);
   }
 
   /**
-   * Creates a promise about the whole time of a request.
+   * Creates an objective for the response time.
    *
-   * @param share 0.99 for the 99th percentile
-   * @param limit the longest time
+   * @param share 99 % for the 99th percentile
+   * @param limit the longest response time
    * @return the service level
    */
-  public static ServiceLevel ofResponse(double share, double limit) {
+  public static ServiceLevel ofResponse(Percent share, Duration limit) {
     return new ServiceLevel(share, limit, Measured.RESPONSE);
   }
 }

@@ -3,8 +3,7 @@
  *
  * <p>{@link io.ashlar.capacity.queueing.Erlang} has the two loss formulas and their inverses; a
  * {@link io.ashlar.capacity.queueing.QueueModel} describes one queue in front of one or more
- * servers. Times and rates are plain numbers in one unit of the caller's choice: rates per second
- * give times in seconds.
+ * servers. Times are rounded to nanoseconds.
  */
 @NullMarked
 package io.ashlar.capacity.queueing;

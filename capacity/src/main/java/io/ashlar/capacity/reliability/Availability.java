@@ -1,8 +1,7 @@
 package io.ashlar.capacity.reliability;
 
 import io.ashlar.capacity.text.Figures;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
+import io.ashlar.capacity.text.Seconds;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,7 +21,6 @@ public record Availability(double unavailability) implements Comparable<Availabi
   public static final Availability ALWAYS = new Availability(0);
 
   private static final double HUNDRED = 100;
-  private static final double NANOS = 1e9;
 
   /**
    * Creates an availability.
@@ -117,15 +115,10 @@ public record Availability(double unavailability) implements Comparable<Availabi
    * @return the downtime, to the nanosecond
    */
   public Duration downtime(Duration window) {
-    double seconds = unavailability * (window.getSeconds() + window.getNano() / NANOS);
-    return Duration.ofSeconds((long) seconds, Math.round((seconds - (long) seconds) * NANOS));
+    return Seconds.toDuration(unavailability * Seconds.of(window));
   }
 
-  /**
-   * Returns the value in percent.
-   *
-   * @return 99.9 for three nines
-   */
+  /** {@return the value in percent: 99.9 for three nines} */
   public double percent() {
     return HUNDRED - unavailability * HUNDRED;
   }
@@ -135,19 +128,9 @@ public record Availability(double unavailability) implements Comparable<Availabi
     return Double.compare(other.unavailability, unavailability);
   }
 
-  /** Returns the value with three digits of what is missing, such as {@code 99.9975 %}. */
+  /** {@return the value with three digits of what is missing, such as {@code 99.9975 %}} */
   @Override
   public String toString() {
-    double missing = unavailability * HUNDRED;
-    if (missing == 0 || missing >= 10) {
-      return Figures.number(percent()) + " %";
-    }
-    int decimals = 2 - (int) Math.floor(Math.log10(missing));
-    return BigDecimal.valueOf(HUNDRED)
-            .subtract(BigDecimal.valueOf(missing))
-            .setScale(decimals, RoundingMode.HALF_EVEN)
-            .stripTrailingZeros()
-            .toPlainString()
-        + " %";
+    return Figures.percentBelowHundred(unavailability * HUNDRED) + " %";
   }
 }

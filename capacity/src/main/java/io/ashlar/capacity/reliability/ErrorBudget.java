@@ -28,11 +28,7 @@ public record ErrorBudget(Availability objective, Duration window) {
     }
   }
 
-  /**
-   * Returns the whole budget.
-   *
-   * @return the time that the service may be down
-   */
+  /** {@return the whole budget: the time that the service may be down} */
   public Duration allowed() {
     return objective.downtime(window);
   }

@@ -2,173 +2,122 @@ package io.ashlar.capacity.scalability;
 
 import io.ashlar.capacity.InputFileException;
 import io.ashlar.capacity.text.TextFile;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Reads load tests from CSV files: any table with a column of load and one of throughput, such as
- * the summary of a series of k6, JMeter or wrk runs.
+ * Reads load tests from the files that load generators write. The format is recognized by the
+ * content:
  *
- * <p>Columns are separated by commas, semicolons or tabs and found by their names. Numbers may have
- * a unit behind them ({@code 995.9/sec}) and marks between thousands ({@code 1,064.9} or {@code
- * 1.064,9}); with semicolons, a single comma is a decimal comma. Lines that begin with {@code #}
- * are comments.
+ * <ul>
+ *   <li>wrk and hey: the text of one or more runs;
+ *   <li>k6: {@code --out csv}, {@code --out json}, or one JSON summary for each run;
+ *   <li>JMeter: the CSV log of samples, with its column {@code allThreads};
+ *   <li>Locust: {@code stats_history.csv};
+ *   <li>JMH: {@code -rf csv} or {@code -rf json};
+ *   <li>any CSV table or JSON array of objects with a column of load and one of throughput.
+ * </ul>
+ *
+ * <p>A cell is read completely or rejected: {@code 1.72k}, {@code 1,064.9} and {@code 12.5/min} are
+ * numbers. A file in which several columns could be the load, or whose rows compare several
+ * systems, is rejected with the candidates. Logs of samples are streamed, so they may be larger
+ * than the heap.
  */
 public final class LoadTestFile {
-  private static final Pattern LOAD =
-      Pattern.compile(
-          "load|n|vus(_max)?|(virtual)?users|threads|clients|connections|concurrency|cpus?|cores|"
-              + "processors|nodes|workers|servers|size");
-  private static final Pattern THROUGHPUT =
-      Pattern.compile(
-          "throughput|x|(http)?(requests|reqs|ops|operations|transactions|queries)?(/|per)s(ec|econd)?|"
-              + "rps|qps|tps|ops|rate|(http)?reqs(rate)?");
-  private static final Pattern NUMBER = Pattern.compile("^[+-]?[0-9.,]*[0-9]([eE][+-]?[0-9]+)?");
-  private static final Pattern THOUSANDS = Pattern.compile("(?<=\\d)[\\h'](?=\\d{3}(?!\\d))");
+  /** Characters that are inspected to recognize a format. */
+  private static final int HEAD = 1 << 16;
 
-  private final String file;
-  private final List<String> lines;
-
-  private LoadTestFile(String file, List<String> lines) {
-    this.file = file;
-    this.lines = lines;
-  }
+  private LoadTestFile() {}
 
   /**
-   * Reads a file whose columns have common names, such as {@code vus}, {@code threads} or {@code
-   * connections}, and {@code throughput}, {@code rps} or {@code requests/s}.
+   * Reads a file, and finds its columns by their names.
    *
-   * @param file a CSV file with a heading
+   * @param file the output of a load generator
    * @return the measurements in the order of the file
    * @throws IOException if the file cannot be read
-   * @throws InputFileException if a column is missing or a value is no number
+   * @throws InputFileException if a column is missing or ambiguous, or a value is not a number
    */
   public static List<LoadPoint> read(Path file) throws IOException {
-    return read(file, Optional.empty(), Optional.empty());
+    return read(List.of(file), Selection.ALL).points();
   }
 
   /**
    * Reads a file.
    *
-   * @param file a CSV file with a heading
+   * @param file the output of a load generator
    * @param loadColumn name of the column with the load, or empty to find it
    * @param throughputColumn name of the column with the throughput, or empty to find it
    * @return the measurements in the order of the file
    * @throws IOException if the file cannot be read
-   * @throws InputFileException if a column is missing or a value is no number
+   * @throws InputFileException if a column is missing or ambiguous, or a value is not a number
    */
   public static List<LoadPoint> read(
       Path file, Optional<String> loadColumn, Optional<String> throughputColumn)
       throws IOException {
-    return new LoadTestFile(file.toString(), TextFile.read(file).lines().toList())
-        .points(loadColumn, throughputColumn);
+    return read(List.of(file), new Selection(loadColumn, throughputColumn, Map.of())).points();
   }
 
-  private List<LoadPoint> points(Optional<String> loadColumn, Optional<String> throughputColumn) {
-    int heading = 0;
-    while (heading < lines.size() && isSkipped(lines.get(heading))) {
-      heading++;
+  /**
+   * Reads the files of one load test, such as one for each load, and reports what it assumed.
+   *
+   * @param files at least one, all written by the same tool
+   * @param selection the columns and rows to use
+   * @return the measurements, with the columns that were chosen
+   * @throws IOException if a file cannot be read
+   * @throws InputFileException if a column is missing or ambiguous, or a value is not a number
+   * @throws IllegalArgumentException if there is no file
+   */
+  public static LoadTest read(List<Path> files, Selection selection) throws IOException {
+    if (files.isEmpty()) {
+      throw new IllegalArgumentException("files=[], must name at least one");
     }
-    if (heading == lines.size()) {
-      throw new InputFileException(file, 0, "the file has no heading");
+    Table table = table(files.get(0));
+    for (Path file : files.subList(1, files.size())) {
+      table.addAll(table(file));
     }
-    char separator = separator(lines.get(heading));
-    List<String> names = split(lines.get(heading), separator);
-    int load = column(names, loadColumn, LOAD, "load", heading);
-    int throughput = column(names, throughputColumn, THROUGHPUT, "throughput", heading);
-    List<LoadPoint> points = new ArrayList<>();
-    for (int i = heading + 1; i < lines.size(); i++) {
-      if (!isSkipped(lines.get(i))) {
-        List<String> cells = split(lines.get(i), separator);
-        try {
-          points.add(
-              new LoadPoint(
-                  number(cells, load, separator, i), number(cells, throughput, separator, i)));
-        } catch (IllegalArgumentException e) {
-          throw new InputFileException(file, i + 1, String.valueOf(e.getMessage()));
-        }
+    return new Selector(table, selection).select();
+  }
+
+  private static Table table(Path file) throws IOException {
+    try (BufferedReader reader = TextFile.open(file)) {
+      String name = file.toString();
+      String head = head(reader);
+      if (TextReports.isWrk(head)) {
+        return TextReports.wrk(name, reader);
       }
-    }
-    return points;
-  }
-
-  private int column(
-      List<String> names, Optional<String> wanted, Pattern common, String kind, int heading) {
-    for (int i = 0; i < names.size(); i++) {
-      String name = names.get(i);
-      String letters = name.toLowerCase(Locale.ROOT).replaceAll("[\\s_.#-]", "");
-      if (wanted.map(name::equals).orElse(common.matcher(letters).matches())) {
-        return i;
+      if (TextReports.isHey(head)) {
+        return TextReports.hey(name, reader);
       }
-    }
-    throw new InputFileException(
-        file,
-        heading + 1,
-        (wanted.isPresent()
-                ? "there is no column '" + wanted.get() + "'"
-                : "no column has a known name for the " + kind + "; name it with --" + kind)
-            + " (columns: "
-            + String.join(", ", names)
-            + ")");
-  }
-
-  private double number(List<String> cells, int column, char separator, int line) {
-    String cell = column < cells.size() ? cells.get(column) : "";
-    Matcher number = NUMBER.matcher(THOUSANDS.matcher(cell).replaceAll(""));
-    String digits = number.find() ? withPoint(number.group(), separator) : "";
-    try {
-      return Double.parseDouble(digits);
-    } catch (NumberFormatException e) {
-      throw new InputFileException(file, line + 1, "'" + cell + "' is no number");
-    }
-  }
-
-  /** Returns a number with a decimal point and without marks between thousands. */
-  private static String withPoint(String number, char separator) {
-    int comma = number.lastIndexOf(',');
-    int point = number.lastIndexOf('.');
-    boolean isSingle = comma >= 0 && number.indexOf(',') == comma;
-    boolean isThousand = number.length() - comma == 4;
-    if (isSingle && comma > point && (point >= 0 || separator == ';' || !isThousand)) {
-      return number.replace(".", "").replace(',', '.');
-    }
-    return number.indexOf('.') < point ? number.replace(".", "") : number.replace(",", "");
-  }
-
-  private static boolean isSkipped(String line) {
-    return line.isBlank() || line.startsWith("#");
-  }
-
-  private static char separator(String heading) {
-    if (heading.indexOf('\t') >= 0) {
-      return '\t';
-    }
-    return heading.indexOf(';') >= 0 ? ';' : ',';
-  }
-
-  /** Splits a line; a separator between quotation marks belongs to the cell. */
-  private static List<String> split(String line, char separator) {
-    List<String> cells = new ArrayList<>();
-    StringBuilder cell = new StringBuilder();
-    boolean isQuoted = false;
-    for (int i = 0; i < line.length(); i++) {
-      char c = line.charAt(i);
-      if (c == '"') {
-        isQuoted = !isQuoted;
-      } else if (c == separator && !isQuoted) {
-        cells.add(cell.toString().strip());
-        cell.setLength(0);
-      } else if (c != '\uFEFF') {
-        cell.append(c);
+      String start = head.stripLeading();
+      return start.startsWith("[") || start.startsWith("{")
+          ? JsonResults.read(name, reader)
+          : CsvResults.read(name, head, reader);
+    } catch (CharacterCodingException e) {
+      throw TextFile.notUtf8(file);
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof CharacterCodingException) {
+        throw TextFile.notUtf8(file);
       }
+      throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
     }
-    cells.add(cell.toString().strip());
-    return cells;
+  }
+
+  private static String head(BufferedReader reader) throws IOException {
+    char[] head = new char[HEAD];
+    reader.mark(HEAD + 1);
+    int length = 0;
+    for (int count = 0;
+        count >= 0 && length < HEAD;
+        count = reader.read(head, length, HEAD - length)) {
+      length += count;
+    }
+    reader.reset();
+    return new String(head, 0, length);
   }
 }

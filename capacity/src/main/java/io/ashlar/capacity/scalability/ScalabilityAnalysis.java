@@ -1,40 +1,52 @@
 package io.ashlar.capacity.scalability;
 
+import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.text.Figures;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Random;
 import java.util.function.ToDoubleFunction;
 
 /**
  * Fits three laws to a load test and chooses between them by AICc, which prefers the simpler law
- * unless the measurements speak clearly for the other.
+ * unless the measurements clearly favor the other. With few measurements AICc charges too much for
+ * a coefficient, so a law is excluded if it misses them by much more than another law does.
  *
- * <p>Intervals come from 1,000 samples of the residuals (a bootstrap with fixed loads), drawn with
- * a fixed seed: the same measurements give the same intervals. They cover the scatter of the
- * measurements, not a wrong law.
+ * <p>Intervals come from simulated repetitions of the test with a fixed seed, so the same
+ * measurements give the same intervals. Unless the caller chooses a law, they are those of the
+ * Universal Scalability Law, which includes the other two: the choice of a simpler law is itself
+ * uncertain. They cover the scatter of independent measurements, not a system that follows none of
+ * the laws. Immutable.
  */
 public final class ScalabilityAnalysis {
-  private static final int SAMPLES = 1_000;
-  private static final int LEAST_POINTS = 3;
-  private static final long SEED = 20_070_701;
+  private static final int MIN_LOADS = 3;
+
+  /** A law is eligible if its typical error is at most twice the smallest one, plus this. */
+  private static final double TOLERANCE = 0.03;
+
+  /** A typical error above this is more than the noise of a load test. */
+  private static final double MAX_ERROR = 0.15;
 
   private final List<LoadPoint> points;
   private final List<ScalabilityFit> fits;
   private final ScalabilityFit best;
-  private final List<ScalabilityFit> samples;
+
+  /** The plausible curves for each kind of errors; empty if the data allow no interval. */
+  private final List<List<ScalabilityFit>> samples = new ArrayList<>();
 
   private ScalabilityAnalysis(
       List<LoadPoint> points,
       List<ScalabilityFit> fits,
       ScalabilityFit best,
-      List<ScalabilityFit> samples) {
+      ScalabilityFit general) {
     this.points = points;
     this.fits = fits;
     this.best = best;
-    this.samples = samples;
+    if (points.size() > general.law().parameters()) {
+      for (Bootstrap.Errors errors : Bootstrap.Errors.values()) {
+        samples.add(Bootstrap.sample(general, points, errors));
+      }
+    }
   }
 
   /**
@@ -50,9 +62,14 @@ public final class ScalabilityAnalysis {
     for (ScalabilityLaw law : ScalabilityLaw.values()) {
       fits.add(ScalabilityFit.of(law, points));
     }
+    double smallest =
+        fits.stream().mapToDouble(fit -> typicalError(fit, points)).min().orElseThrow();
     ScalabilityFit best =
-        fits.stream().min(Comparator.comparingDouble(ScalabilityFit::aicc)).orElseThrow();
-    return new ScalabilityAnalysis(points, List.copyOf(fits), best, resample(points, best));
+        fits.stream()
+            .filter(fit -> !(typicalError(fit, points) > 2 * smallest + TOLERANCE))
+            .min(Comparator.comparingDouble(ScalabilityFit::aicc))
+            .orElseThrow();
+    return new ScalabilityAnalysis(points, List.copyOf(fits), best, fits.get(fits.size() - 1));
   }
 
   /**
@@ -66,56 +83,83 @@ public final class ScalabilityAnalysis {
   public static ScalabilityAnalysis of(List<LoadPoint> measurements, ScalabilityLaw law) {
     List<LoadPoint> points = checked(measurements);
     ScalabilityFit fit = ScalabilityFit.of(law, points);
-    return new ScalabilityAnalysis(points, List.of(fit), fit, resample(points, fit));
+    return new ScalabilityAnalysis(points, List.of(fit), fit, fit);
   }
 
-  /**
-   * Returns the measurements.
-   *
-   * @return the measurements by load
-   */
+  /** {@return the measurements, sorted by load} */
   public List<LoadPoint> points() {
     return points;
   }
 
-  /**
-   * Returns the fit of each law.
-   *
-   * @return the fits, the simplest law first
-   */
+  /** {@return the fit of each law, the simplest first} */
   public List<ScalabilityFit> fits() {
     return fits;
   }
 
-  /**
-   * Returns the chosen fit.
-   *
-   * @return the fit with the lowest AICc
-   */
+  /** {@return the fit with the lowest AICc among those that describe the measurements} */
   public ScalabilityFit best() {
     return best;
   }
 
-  /**
-   * Returns the 95 % interval of anything that follows from the best fit.
-   *
-   * @param figure for example {@code ScalabilityFit::alpha}
-   * @return the interval
-   */
-  public Interval interval(ToDoubleFunction<ScalabilityFit> figure) {
-    double[] values = samples.stream().mapToDouble(figure).sorted().toArray();
-    return new Interval(
-        values[(int) (0.025 * (values.length - 1))],
-        values[(int) Math.ceil(0.975 * (values.length - 1))]);
+  /** {@return the share of the measurements' variance that the best fit explains, at most 1} */
+  public double rSquared() {
+    double mean = points.stream().mapToDouble(LoadPoint::throughput).average().orElseThrow();
+    double variance =
+        points.stream().mapToDouble(point -> Math.pow(point.throughput() - mean, 2)).sum();
+    return variance == 0 ? 0 : 1 - best.squaredError() / variance;
+  }
+
+  /** {@return the root mean square of the best fit's errors, relative to the fitted throughput} */
+  public Percent typicalError() {
+    return new Percent(typicalError(best, points));
+  }
+
+  /** {@return whether there are more measurements than coefficients, as intervals require} */
+  public boolean hasIntervals() {
+    return !samples.isEmpty();
   }
 
   /**
-   * Returns what a reader must know before using the fit.
+   * Returns the 95 % interval of anything that follows from the fit.
    *
-   * @return sentences; empty if nothing speaks against it
+   * @param figure for example {@code ScalabilityFit::alpha}, or {@code fit -> fit.throughput(200)}
+   *     for a prediction. It also receives fits without a peak or a limit.
+   * @return the interval; infinite at both ends unless {@link #hasIntervals}
    */
+  public Interval interval(ToDoubleFunction<ScalabilityFit> figure) {
+    if (!hasIntervals()) {
+      return new Interval(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
+    }
+    double low = figure.applyAsDouble(best);
+    double high = low;
+    for (List<ScalabilityFit> curves : samples) {
+      double[] values = curves.stream().mapToDouble(figure).sorted().toArray();
+      int tail = values.length / 40 - 1;
+      double upper = values[values.length - 1 - tail];
+      low = Math.min(low, values[tail]);
+      high = Math.max(high, Double.isNaN(upper) ? Double.POSITIVE_INFINITY : upper);
+    }
+    return new Interval(low, high);
+  }
+
+  /** {@return sentences that a reader must know before using the fit; empty if there are none} */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
+    if (typicalError(best, points) > MAX_ERROR) {
+      warnings.add(
+          ("The law does not describe the measurements: it typically misses them by %s %%. Check that"
+                  + " they are of one system in a steady state.")
+              .formatted(Figures.rounded(100 * typicalError(best, points), 2)));
+    }
+    if (!hasIntervals()) {
+      warnings.add(
+          "The data allow no intervals: three coefficients need at least four measurements.");
+    }
+    if (points.get(0).load() > 2) {
+      warnings.add(
+          "The lowest load is %s, so the throughput at load 1 and the contention are extrapolated."
+              .formatted(Figures.number(points.get(0).load())));
+    }
     double measured = points.get(points.size() - 1).load();
     best.peakLoad()
         .ifPresent(peak -> {
@@ -153,9 +197,9 @@ public final class ScalabilityAnalysis {
     List<LoadPoint> points =
         measurements.stream().sorted(Comparator.comparingDouble(LoadPoint::load)).toList();
     long loads = points.stream().mapToDouble(LoadPoint::load).distinct().count();
-    if (loads < LEAST_POINTS) {
+    if (loads < MIN_LOADS) {
       throw new IllegalArgumentException(
-          "loads=" + loads + ", at least " + LEAST_POINTS + " different ones are needed");
+          "loads=" + loads + ", at least " + MIN_LOADS + " different ones are needed");
     }
     if (points.stream().allMatch(point -> point.throughput() == 0)) {
       throw new IllegalArgumentException("throughput=0 at every load, nothing to fit");
@@ -163,30 +207,11 @@ public final class ScalabilityAnalysis {
     return points;
   }
 
-  private static List<ScalabilityFit> resample(List<LoadPoint> points, ScalabilityFit fit) {
-    int count = points.size();
-    double[] predicted = new double[count];
-    double[] residuals = new double[count];
-    // Residuals are smaller than the errors, since the fit followed the errors.
-    double widen = Math.sqrt((double) count / Math.max(1, count - fit.law().parameters()));
-    for (int i = 0; i < count; i++) {
-      predicted[i] = fit.throughput(points.get(i).load());
-      residuals[i] = (points.get(i).throughput() - predicted[i]) * widen;
+  private static double typicalError(ScalabilityFit fit, List<LoadPoint> points) {
+    double sum = 0;
+    for (LoadPoint point : points) {
+      sum += Math.pow(point.throughput() / fit.throughput(point.load()) - 1, 2);
     }
-    double mean = Arrays.stream(residuals).average().orElse(0);
-    double[] near = {fit.alpha(), fit.beta(), fit.gamma()};
-    Random random = new Random(SEED);
-    List<ScalabilityFit> samples = new ArrayList<>(SAMPLES);
-    LoadPoint[] drawn = new LoadPoint[count];
-    for (int sample = 0; sample < SAMPLES; sample++) {
-      for (int i = 0; i < count; i++) {
-        double error = residuals[random.nextInt(count)] - mean;
-        drawn[i] = new LoadPoint(points.get(i).load(), Math.max(0, predicted[i] + error));
-      }
-      List<LoadPoint> measured = Arrays.asList(drawn);
-      double[] c = LeastSquares.refit(fit.law(), measured, near);
-      samples.add(new ScalabilityFit(fit.law(), c[0], c[1], c[2], 0, count));
-    }
-    return samples;
+    return Math.sqrt(sum / points.size());
   }
 }

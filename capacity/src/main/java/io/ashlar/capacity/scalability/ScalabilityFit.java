@@ -7,7 +7,7 @@ import java.util.OptionalDouble;
  * A law with coefficients: {@code X(N) = gamma N / (1 + alpha (N - 1) + beta N (N - 1))}.
  *
  * @param law the law; Amdahl's has beta 0, the linear one also alpha 0
- * @param alpha contention: the share of work that is serial, not negative
+ * @param alpha contention: the share of work that is serial, from 0 to 1
  * @param beta coherency: the cost of keeping two workers consistent, not negative
  * @param gamma throughput at load 1
  * @param squaredError sum of the squared residuals
@@ -19,7 +19,7 @@ public record ScalabilityFit(
   /**
    * Returns the throughput at a load.
    *
-   * @param load at least 1 for a meaningful answer
+   * @param load at least 1 for a meaningful result
    * @return the throughput
    */
   public double throughput(double load) {
@@ -27,30 +27,27 @@ public record ScalabilityFit(
   }
 
   /**
-   * Returns the load with the highest throughput: {@code sqrt((1 - alpha) / beta)}.
-   *
-   * @return the load; empty if throughput never falls
+   * {@return the load with the highest throughput: {@code sqrt((1 - alpha) / beta)}; empty if
+   * throughput never falls}
    */
   public OptionalDouble peakLoad() {
-    return beta > 0 && alpha < 1
+    return beta > 0
         ? OptionalDouble.of(Math.max(1, Math.sqrt((1 - alpha) / beta)))
         : OptionalDouble.empty();
   }
 
   /**
-   * Returns the throughput that contention alone would allow: {@code gamma / alpha}.
-   *
-   * @return the throughput that no load exceeds; empty if there is no contention
+   * {@return the throughput that contention alone would allow: {@code gamma / alpha}; empty if
+   * there is no contention}
    */
   public OptionalDouble limit() {
     return alpha > 0 ? OptionalDouble.of(gamma / alpha) : OptionalDouble.empty();
   }
 
   /**
-   * Returns the load beyond which more load mostly adds waiting: {@code 1 / alpha}, where the line
-   * of perfect scaling meets the limit.
-   *
-   * @return the load; empty if there is no contention, or if throughput peaks before
+   * {@return the load beyond which more load mostly adds waiting: {@code 1 / alpha}, where the line
+   * of perfect scaling meets the limit; empty if there is no contention, or if throughput peaks
+   * before}
    */
   public OptionalDouble knee() {
     double knee = Math.max(1, 1 / alpha);
@@ -60,10 +57,9 @@ public record ScalabilityFit(
   }
 
   /**
-   * Returns Akaike's information criterion, corrected for small samples: the lower, the better the
-   * law explains the measurements for its number of coefficients.
-   *
-   * @return the criterion; infinite if there are too few measurements for the law
+   * {@return Akaike's information criterion, corrected for small samples: the lower, the better the
+   * law explains the measurements for its number of coefficients; infinite if there are too few
+   * measurements for the law}
    */
   public double aicc() {
     int count = law.parameters();
@@ -77,8 +73,9 @@ public record ScalabilityFit(
   }
 
   static ScalabilityFit of(ScalabilityLaw law, List<LoadPoint> points) {
-    double[] coefficients = LeastSquares.fit(law, points);
-    double squares = LeastSquares.squares(points, coefficients);
+    LeastSquares problem = LeastSquares.unweighted(law, points);
+    double[] coefficients = problem.fit();
+    double squares = problem.squares(coefficients);
     return new ScalabilityFit(
         law, coefficients[0], coefficients[1], coefficients[2], squares, points.size());
   }

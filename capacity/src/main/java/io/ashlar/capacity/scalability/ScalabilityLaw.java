@@ -20,11 +20,7 @@ public enum ScalabilityLaw {
     this.parameters = parameters;
   }
 
-  /**
-   * Returns the name for readers.
-   *
-   * @return the name
-   */
+  /** {@return the name for readers} */
   public String title() {
     return title;
   }

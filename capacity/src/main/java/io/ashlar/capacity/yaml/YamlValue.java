@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,10 +14,12 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -29,11 +32,13 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 /**
  * A value of a YAML file: a text, a list or a map.
  *
- * <p>Aliases of lists and maps are refused. A few of them, each repeating the one before, describe
+ * <p>Aliases of lists and maps are rejected. A few of them, each repeating the one before, describe
  * more values than fit into memory (the "billion laughs"), and no file of this module needs them.
  */
 public final class YamlValue {
   private static final int MAX_CHARACTERS = 1 << 20;
+
+  private static final int MAX_DEPTH = 32;
 
   private final String file;
   private final Node node;
@@ -52,16 +57,13 @@ public final class YamlValue {
    */
   public static YamlValue parse(String file, String text) {
     LoadSettings settings =
-        LoadSettings.builder()
-            .setLabel(file)
-            .setCodePointLimit(MAX_CHARACTERS)
-            .setMaxAliasesForCollections(0)
-            .build();
+        LoadSettings.builder().setLabel(file).setCodePointLimit(MAX_CHARACTERS).build();
     try {
+      checkStructure(file, new ParserImpl(settings, new StreamReader(settings, text)));
       Node root =
           new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
               .getSingleNode()
-              .orElseThrow(() -> new InputFileException(file, 0, "the file is empty"));
+              .orElseThrow(() -> new InputFileException(file, 1, 1, "the file is empty"));
       return new YamlValue(file, root);
     } catch (MarkedYamlEngineException e) {
       // Some problems are the second half of a sentence.
@@ -69,30 +71,50 @@ public final class YamlValue {
           e.getProblem().startsWith("but ")
               ? e.getContext() + ", " + e.getProblem()
               : e.getProblem();
-      throw new InputFileException(file, line(e.getProblemMark()), problem);
-    } catch (YamlEngineException e) {
-      String problem = String.valueOf(e.getMessage());
-      if (problem.contains("aliases")) {
-        throw new InputFileException(
-            file, aliasLine(settings, text), "aliases of lists and maps are not supported");
-      }
-      throw new InputFileException(file, 0, problem);
+      throw error(file, e.getProblemMark(), 0, problem);
+    } catch (ReaderException e) {
+      int index = Math.max(0, text.indexOf(e.getCodePoint()));
+      throw new InputFileException(
+          file,
+          (int) (text.substring(0, index) + " ").lines().count(),
+          index - text.lastIndexOf('\n', index),
+          String.format(Locale.ROOT, "the character U+%04X is not allowed", e.getCodePoint()));
+    } catch (YamlEngineException | IllegalArgumentException | IndexOutOfBoundsException e) {
+      // The library lets the last two escape for malformed escapes and surrogates.
+      throw new InputFileException(file, 1, 1, "the file is not valid YAML: " + e.getMessage());
     }
   }
 
-  /** Returns the line of the first alias of a list or map, which the library does not report. */
-  private static int aliasLine(LoadSettings settings, String text) {
+  /** Rejects aliases of collections, and nesting that would overflow the composer's stack. */
+  private static void checkStructure(String file, Iterator<Event> events) {
     Set<Anchor> collections = new HashSet<>();
-    Iterator<Event> events = new ParserImpl(settings, new StreamReader(settings, text));
+    int depth = 0;
     while (events.hasNext()) {
       Event event = events.next();
       if (event instanceof CollectionStartEvent start) {
         start.getAnchor().ifPresent(collections::add);
+        if (++depth > MAX_DEPTH) {
+          throw error(file, event.getStartMark(), 0, "more than " + MAX_DEPTH + " nested levels");
+        }
+      } else if (event instanceof CollectionEndEvent) {
+        depth--;
       } else if (event instanceof AliasEvent alias && collections.contains(alias.getAlias())) {
-        return line(event.getStartMark());
+        throw error(file, event.getStartMark(), 0, "aliases of lists and maps are not supported");
       }
     }
-    return 0;
+  }
+
+  private static InputFileException error(
+      String file, Optional<Mark> start, int offset, String problem) {
+    return new InputFileException(file, line(start), column(start) + offset, problem);
+  }
+
+  public int column() {
+    return column(node.getStartMark());
+  }
+
+  private static int column(Optional<Mark> start) {
+    return start.map(mark -> mark.getColumn() + 1).orElse(1);
   }
 
   public int line() {
@@ -100,7 +122,7 @@ public final class YamlValue {
   }
 
   private static int line(Optional<Mark> start) {
-    return start.map(mark -> mark.getLine() + 1).orElse(0);
+    return start.map(mark -> mark.getLine() + 1).orElse(1);
   }
 
   public boolean isText() {
@@ -111,9 +133,17 @@ public final class YamlValue {
     return node instanceof MappingNode;
   }
 
-  /** Returns an exception about this value. */
+  /** {@return an exception about this value} */
   public InputFileException error(String problem) {
-    return new InputFileException(file, line(), problem);
+    return error(file, node.getStartMark(), 0, problem);
+  }
+
+  /** {@return an exception about a character of this text, or its start if it spans lines} */
+  public InputFileException error(int index, String problem) {
+    if (node instanceof ScalarNode scalar && line(node.getEndMark()) == line()) {
+      return error(file, node.getStartMark(), index + (scalar.isPlain() ? 0 : 1), problem);
+    }
+    return error(problem);
   }
 
   public String text() {
@@ -123,7 +153,7 @@ public final class YamlValue {
     throw error("a single value is expected here, not a " + (isMap() ? "map" : "list"));
   }
 
-  /** Returns whether the text is {@code true}. */
+  /** {@return whether the text is {@code true}} */
   public boolean flag() {
     String value = text();
     if (!value.equals("true") && !value.equals("false")) {
@@ -132,7 +162,7 @@ public final class YamlValue {
     return value.equals("true");
   }
 
-  /** Returns the values of a list; a single value is a list of one. */
+  /** {@return the values of a list; a single value is a list of one} */
   public List<YamlValue> list() {
     if (node instanceof SequenceNode sequence) {
       List<YamlValue> values = new ArrayList<>();
@@ -161,6 +191,10 @@ public final class YamlValue {
     for (NodeTuple tuple : mapping.getValue()) {
       YamlValue key = new YamlValue(file, tuple.getKeyNode());
       YamlValue value = new YamlValue(file, tuple.getValueNode());
+      if (key.text().matches("\\d{3}\\b.*") && value.isText() && value.text().isEmpty()) {
+        throw key.error(
+            "within braces a comma ends the value: write 1_000 or put \"1,000\" in quotation marks");
+      }
       YamlValue earlier = values.put(key.text(), value);
       if (earlier != null) {
         throw key.error("'" + key.text() + "' is already defined in line " + earlier.line());

@@ -39,7 +39,7 @@ results:
     storage: significant((text_per_day + images_per_day) * kept, 2)
     storage_with_copies: storage * copies
   Network:
-    ingress: significant(text_per_day + images_per_day, 1) in bps
+    ingress: significant(text_per_day + images_per_day, 1, 1 MB/s) in bps
     egress: ingress * read_write_ratio in bps
   Machines:
     app_servers: significant(peak_reads / requests_per_server, 1) in servers

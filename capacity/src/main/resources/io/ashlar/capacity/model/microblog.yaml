@@ -4,30 +4,33 @@ about: >
   system as it is commonly taught.
 features: [post, follow, like, comment, search]
 prices: example-prices.yaml
+start: 2027-01
 
 inputs:
   Users:
     registered_users: {value: 1 G users, context: true}
     monthly_users: {value: 500 M users, context: true}
-    daily_users: 200 M users
+    daily_users: {value: 160 M to 250 M users, growth: 10 to 40 %/year}
   Requests:
     reads_per_user: 100 reads/user/day
     writes_per_user: 2 writes/user/day
-    peak_factor: {value: 3, note: busiest minutes over the average}
+    peak_factor: {value: 2 to 4.5, note: busiest minutes over the average}
   Posts:
     text_size: 280 B
     metadata_size: {value: 220 B, note: "author, time, counters"}
     image_share: {value: 20 %, note: posts with an image}
-    image_size: 200 KB
+    image_size: 100 KB to 400 KB
     kept: 5 years
-    copies: {value: 3, note: of all data}
+    copies: {value: 3, note: replication factor}
   Limits:
-    requests_per_server: {value: "1,000 requests/s/server", note: with good response times}
+    requests_per_server: {value: "800 to 1,250 requests/s/server", note: at saturation}
+    target_utilization: {value: 70 %, note: at the peak}
+    zones: {value: 3 zones, note: one may fail}
     reads_per_replica: 5,000 reads/s/replica
     writes_per_primary: 1,500 writes/s/primary
     memory_per_node: {value: 256 GB, note: of a cache node}
     hot_share: {value: 20 %, note: of the data gets most reads}
-    hit_ratio: {value: 80 %, note: reads that the cache answers}
+    hit_ratio: {value: 80 %, note: reads that hit the cache}
 
 results:
   Traffic:
@@ -41,7 +44,9 @@ results:
     images_per_day: writes * image_share * image_size in B/day
     images_total: images_per_day * kept
     storage: {formula: text_total + images_total, note: text and images}
-    storage_with_copies: {formula: storage * copies, note: what must be bought}
+    storage_with_copies: {formula: storage * copies, note: once the retention is filled}
+    written_per_day: text_per_day + images_per_day
+    stored: {formula: "accumulated(written_per_day, kept) * copies", note: at the end of the month}
   Network:
     post_size: text_size + metadata_size + image_share * image_size
     ingress: {formula: writes * post_size in bps, note: average of a day}
@@ -50,13 +55,13 @@ results:
     peak_egress: {formula: peak_reads * post_size in bps, note: downloads}
   Machines:
     app_servers:
-      formula: servers(peak_reads + peak_writes, requests_per_server)
-      note: for reads and writes
+      formula: with_spare_zone(servers(peak_reads + peak_writes, requests_per_server, target_utilization), zones)
+      note: for reads and writes, with a spare zone
     database_replicas:
-      formula: database_replicas(peak_reads, hit_ratio, reads_per_replica)
+      formula: with_spare_zone(database_replicas(peak_reads, hit_ratio, reads_per_replica, target_utilization), zones)
       note: for reads that miss the cache
     database_primaries:
-      formula: database_primaries(peak_writes, writes_per_primary)
+      formula: database_primaries(peak_writes, writes_per_primary, target_utilization)
       note: for writes
     hot_text: cache_size(text_total, hot_share)
     cache_nodes:
@@ -70,10 +75,14 @@ costs:
     database_cost: bill(database_server.reserved, database_replicas + database_primaries)
     cache_cost: bill(cache_server.reserved, cache_nodes)
   Storage:
-    storage_cost: bill(object_storage, storage_with_copies)
+    storage_cost: bill(object_storage, stored)
   Traffic:
     traffic_cost: bill(traffic, egress)
 ownership: 3 years
+
+limits:
+  stored: 60 PB
+  database_primaries: 24 primaries
 
 summary:
   - peak_reads
@@ -86,6 +95,9 @@ summary:
   - database_replicas
   - database_primaries
   - cache_nodes
+  - cost_of_ownership
+
+tornado: [app_servers, cost_of_ownership]
 
 architecture:
   clients: {title: Clients, shows: [daily_users], calls: {cdn: peak_egress, balancer: peak_ingress}}

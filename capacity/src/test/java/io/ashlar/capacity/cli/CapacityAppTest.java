@@ -22,9 +22,9 @@ class CapacityAppTest {
   private final StringWriter err = new StringWriter();
 
   @ParameterizedTest
-  @ValueSource(strings = {"microblog", "microblog.yaml", "microblog-classic", "e-commerce"})
+  @ValueSource(strings = {"microblog", "microblog.yaml", "microblog-classic", "e-commerce", "cdn"})
   void printsAModelWithin80Columns(String model) {
-    assertThat(run("run", model)).isZero();
+    assertThat(run("run", model, "--trials", "200")).isZero();
     assertThat(out.toString().lines()).allMatch(line -> line.length() <= 80).hasSizeGreaterThan(5);
   }
 
@@ -38,11 +38,11 @@ class CapacityAppTest {
   }
 
   @Test
-  void printsTheSummaryInTenLines() {
+  void printsTheSummary() {
     assertThat(run("run", "microblog", "--summary")).isZero();
     assertThat(out.toString().lines())
-        .hasSize(10)
-        .first()
+        .hasSize(13)
+        .element(1)
         .asString()
         .startsWith("peak_reads")
         .contains("694,444 reads/s");
@@ -81,7 +81,7 @@ class CapacityAppTest {
     assertThat(folder.resolve("m.json")).content().contains("\"schemaVersion\": 1");
     assertThat(folder.resolve("m"))
         .isDirectoryContaining("glob:**/architecture.svg")
-        .isDirectoryContaining("glob:**/costs-a-month.svg");
+        .isDirectoryContaining("glob:**/costs-of-the-first-month.svg");
   }
 
   /** Red when the JDK's exception is printed: it names the file alone, as if it were missing. */
@@ -100,7 +100,7 @@ class CapacityAppTest {
         .noneMatch(line -> line.contains("Exception") || line.contains("there is no file"))
         .first()
         .asString()
-        .endsWith("report.html: " + file + " is no folder");
+        .endsWith("report.html: " + file + " is not a folder");
     assertThat(run("run", "e-commerce", "--md", folder.resolve("new/plan.md").toString())).isZero();
   }
 
@@ -117,7 +117,7 @@ class CapacityAppTest {
         .containsExactly(
             file + ":2: the text is not in UTF-8; save the file in this encoding",
             "cannot read " + folder + ": it is a folder",
-            file + ": loads=2, at least 3 different ones are needed");
+            file + ": loads=2, at least 3 different ones are needed (the load is \"load\")");
   }
 
   @Test
@@ -171,7 +171,7 @@ class CapacityAppTest {
     assertThat(run("slo", "101")).isEqualTo(1);
     assertThat(run("slo", "many")).isEqualTo(2);
     assertThat(err.toString())
-        .contains("percent=101.0, must be between 0 and 100", "'many' is no percentage");
+        .contains("percent=101.0, must be between 0 and 100", "'many' is not a percentage");
   }
 
   @Test
@@ -187,7 +187,7 @@ class CapacityAppTest {
   @Test
   void exitsWithOneIfTheLinterFindsSomething() {
     assertThat(run("lint", "microblog")).isZero();
-    assertThat(out.toString()).contains("no mistakes found by 12 rules");
+    assertThat(out.toString()).contains("no mistakes found by 16 rules");
     assertThat(run("lint", "microblog-classic")).isEqualTo(1);
     assertThat(out.toString()).contains("microblog-classic.yaml:").contains("12 found");
   }
@@ -195,7 +195,9 @@ class CapacityAppTest {
   @Test
   void explainsAResult() {
     assertThat(run("explain", "microblog", "app_servers")).isZero();
-    assertThat(out.toString()).startsWith("app_servers = 709 servers").contains("daily_users = 2");
+    assertThat(out.toString())
+        .startsWith("app_servers = 1,518 servers")
+        .contains("daily_users = 2");
     assertThat(run("explain", "microblog", "app_server")).isEqualTo(1);
     assertThat(err.toString()).contains("did you mean app_servers?");
   }
@@ -231,14 +233,14 @@ class CapacityAppTest {
   }
 
   @Test
-  void findsServersForAPromise() {
+  void findsServersForALatencyObjective() {
     assertThat(run("queue", "--rate", "900/s", "--time", "10 ms", "--servers", "10")).isZero();
     assertThat(out.toString()).contains("16.687 ms");
     assertThat(run("queue", "--rate", "900 rps", "--time", "10ms", "--within", "50ms")).isZero();
     assertThat(out.toString()).contains("servers                        11");
     assertThat(run("queue", "--rate", "900/s", "--time", "10ms", "--within", "5 ms")).isEqualTo(1);
     assertThat(err.toString())
-        .contains("--within=5 ms is too short")
+        .contains("limit=5 ms is too short")
         .contains("serving 99 % of the requests takes up to 46.052 ms without any wait");
   }
 
@@ -264,7 +266,7 @@ class CapacityAppTest {
     assertThat(err.toString()).contains("--rate=9 GB must be a rate");
     assertThat(run("queue", "--rate", "9 x", "--time", "10 ms", "--servers", "1")).isEqualTo(2);
     assertThat(run("queue", "--rate", "-9/s", "--time", "1 s", "--servers", "1")).isEqualTo(2);
-    assertThat(err.toString()).contains("--rate=-9/s must be one number above 0");
+    assertThat(err.toString()).contains("--rate=-9/s: expected a number that is not negative");
   }
 
   @Test
@@ -273,7 +275,7 @@ class CapacityAppTest {
     assertThat(err.toString()).contains("no file and no shipped model is called 'nothing'");
     Path file = Files.writeString(folder.resolve("bad.yaml"), "results:\n  a: 1 GB + 1 s");
     assertThat(run("run", file.toString())).isEqualTo(1);
-    assertThat(err.toString()).contains("bad.yaml:2: a = 1 GB + 1 s: cannot add a time");
+    assertThat(err.toString()).contains("bad.yaml:2:6: a = 1 GB + 1 s: cannot add a time");
     assertThat(run("usl", folder.resolve("none.csv").toString())).isEqualTo(1);
     assertThat(err.toString()).contains("there is no file");
     assertThat(run("usl", folder.toString())).isEqualTo(1);
@@ -294,6 +296,53 @@ class CapacityAppTest {
         .isZero();
     assertThat(picture).content().contains("spec: linear");
     assertThat(out.toString()).contains("<- chosen", "throughput fell after load 72");
+  }
+
+  @Test
+  void rejectsNumbersThatCouldBeFractionsOrPercentages() {
+    assertThat(run("slo", "0.999")).isEqualTo(2);
+    assertThat(run("run", "microblog", "--set", "hit_ratio=0.95")).isEqualTo(1);
+
+    assertThat(err.toString())
+        .contains("write 99.9% or 0.999%", "write it with its unit, as in 95 %");
+  }
+
+  @Test
+  void printsTheChosenColumnsTheQualityAndAPrediction() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("a.csv"), "name,vus,rps\na,1,10\na,2,19\na,4,33\nb,1,5\nb,2,9\n");
+
+    assertThat(run("usl", file.toString(), "--where", "name=a", "--predict", "1k")).isZero();
+    assertThat(run("usl", file.toString(), "--predict", "0")).isEqualTo(2);
+    assertThat(out.toString())
+        .contains(
+            "the load is \"vus\", the throughput is \"rps\"",
+            "R squared",
+            "throughput at load 1,000")
+        .contains("The data allow no intervals", "Predictions beyond load 4");
+  }
+
+  @Test
+  void forecastsNamedEntriesAndSaysIfThereIsNothingToForecast() {
+    assertThat(run("forecast", "microblog", "app_servers", "--trials", "100", "--seed", "7"))
+        .isZero();
+    assertThat(run("forecast", "e-commerce")).isEqualTo(1);
+
+    assertThat(out.toString()).contains("app_servers, in servers", "2029-12");
+    assertThat(err.toString()).contains("give an input a `growth`");
+  }
+
+  @Test
+  void neverOverwritesItsInput() throws IOException {
+    Path file = Files.writeString(folder.resolve("m.yaml"), "results: {a: 1}");
+
+    assertThat(run("run", file.toString(), "--md", file.toString())).isEqualTo(1);
+    assertThat(run("usl", file.toString(), "--svg", file.toString())).isEqualTo(1);
+    assertThat(file).hasContent("results: {a: 1}");
+    assertThat(err.toString().lines())
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("it is the input"));
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,6 +48,16 @@ class DocumentationTest {
   void showsTheDiagramOfTheModel() {
     assertThat(MarkdownSnippets.moduleDirectory().resolve("docs/microblog.svg"))
         .hasContent(CapacityModel.named("microblog").toDiagram());
+  }
+
+  @Test
+  void showsThePicturesOfTheModels() {
+    Path docs = MarkdownSnippets.moduleDirectory().resolve("docs");
+    Map<String, String> charts = CapacityModel.named("microblog").toCharts();
+
+    assertThat(docs.resolve("tornado.svg")).hasContent(charts.get("What moves cost of ownership"));
+    assertThat(docs.resolve("forecast.svg")).hasContent(charts.get("stored by month"));
+    assertThat(docs.resolve("cdn.svg")).hasContent(CapacityModel.named("cdn").toDiagram());
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.ashlar.capacity.DataSize;
 import io.ashlar.capacity.DataUnit;
 import io.ashlar.capacity.InputFileException;
+import io.ashlar.capacity.Money;
 import io.ashlar.capacity.cost.BillingMonth.Kept;
 import io.ashlar.capacity.model.CapacityModel;
 import java.io.IOException;
@@ -46,6 +47,67 @@ class PriceBookTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> graduated.monthly(new BigDecimal(-1)))
         .withMessageContaining("quantity=-1");
+  }
+
+  /** The bill of a serverless function, with the prices as its price list states them. */
+  @Test
+  void billsGigabyteSecondsAndCallsAboveAFreeTier(@TempDir Path folder) throws IOException {
+    Path prices =
+        Files.writeString(
+            folder.resolve("prices.yaml"),
+            "month: 730 h\nprices:\n"
+                + ("  compute: {on_demand: 0.00001667 USD per GB-second, free: '400,000 GB-seconds'"
+                    + LABEL)
+                + ("  calls: {on_demand: 0.20 USD per million calls, free: 1 million calls"
+                    + LABEL));
+    String model =
+        """
+        prices: prices.yaml
+        inputs: {rate: 3 million calls/month, duration: 1 s, memory: 0.5 GB}
+        costs:
+          compute_cost: bill(compute, rate * duration * memory)
+          call_cost: bill(calls, rate)
+        """;
+
+    PriceBook book = PriceBook.load(prices);
+    Money exact =
+        book.price("compute")
+            .monthly(new BigDecimal(1_500_000))
+            .plus(book.price("calls").monthly(new BigDecimal(3_000_000)));
+
+    assertThat(exact.amount()).isEqualByComparingTo("18.737");
+    assertThat(book.price("calls"))
+        .hasToString("calls: 0.20 USD per million calls, 1 million calls free");
+    assertThat(
+            CapacityModel.load(Files.writeString(folder.resolve("m.yaml"), model))
+                .value("monthly_cost"))
+        .hasToString("18.74 USD/month");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "5,000 USD/month                   | 8       | 40000",
+        "0.005 USD per 1,000 requests      | 2000000 | 10",
+        "0.005 USD/1k requests             | 2000000 | 10",
+        "15 USD per million tokens         | 200000  | 3",
+        "0.023 USD / GB / month            | 1000    | 23",
+        "0.023 USD per GB-month            | 1000    | 23",
+        "0.04 USD per vCPU per hr          | 4       | 116.8",
+        "0.065 USD/IOPS/month              | 1000    | 65",
+        "3600 USD per 3 years              | 1       | 100"
+      })
+  void readsPricesAsPriceListsStateThem(String price, BigDecimal quantity, BigDecimal monthly) {
+    Money bill = book("on_demand: '" + price + "'").price("item").monthly(quantity);
+
+    assertThat(bill.rounded().amount()).isEqualByComparingTo(monthly);
+  }
+
+  @Test
+  void includesTheLimitOfAVolumeTier() {
+    assertThat(book("volume: " + TIERS).price("item").monthly(new BigDecimal(51_200)))
+        .hasToString("USD 1,177.60");
   }
 
   @Test
@@ -125,31 +187,36 @@ class PriceBookTest {
         .allSatisfy(price -> assertThat(price.label().source()).contains("made up"));
   }
 
-  /** A price without date, region or source is refused, as is a bill without a month. */
+  /** A price without date, region or source is rejected, as is a bill without a month. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "prices: {a: {on_demand: 1 USD}} | prices.yaml:1: a price book has a `month`",
+        "prices: {a: {on_demand: 1 USD}} | a price book has a `month`",
         "{month: 1 h, prices: {}} | month is '1 h', must be 28 to 31 days",
         "{mont: 730 h} | unknown section 'mont'; did you mean month?",
         "{month: 730 h, prices: {a: {on_demand: 1 USD}}} | a has no `date`",
-        "{month: 730 h, prices: {a: {on_demand: 1 USD, date: x}}} | 'x' is no date",
+        "{month: 730 h, prices: {a: {on_demand: 1 USD, date: x}}} | 'x' is not a date",
         "{month: 730 h, prices: {a: {on_demand: 1 USD, date: 2026-01-01, region: r}}} | `source`",
         "{month: 730 h, prices: {a: {date: x}}} | a needs one of `on_demand`",
-        "{month: 730 h, prices: {a: {on_demand: 5 GB}}} | '5 GB' is no price",
+        "{month: 730 h, prices: {a: {on_demand: 5 GB}}} | '5 GB' is not a price",
         "{month: 730 h, prices: {a: {on_demand: 5 USD/X}}} | unknown unit 'X'",
+        "{month: 730 h, prices: {a: {on_demand: 5 USD/h/day}}} | has two periods",
+        "{month: 730 h, prices: {a: {on_demand: 5}}} | '5' is not a price",
+        "{month: 730 h, prices: {a: {on_demand: 5,000 USD}}} | within braces a comma ends the value",
+        "{month: 730 h, prices: {a: {volume: []}}} | a has no price",
+        "{month: 730 h, prices: {a: {volume: [], free: 1}}} | `free` needs `on_demand`",
         "{month: 730 h, prices: {a: {ondemand: 5 USD}}} | did you mean on_demand?",
         "{month: 730 h, prices: {a: {volume: [{price: 5 USD}, {price: 4 USD}]}}} | have `up_to`",
-        "{month: 730 h, prices: {a: {volume: [{up_to: 1 s, price: 5 USD/GB}, {price: 4 USD/GB}]}}} | up_to '1 s' must be a bandwidth",
+        "{month: 730 h, prices: {a: {volume: [{up_to: 1 s, price: 5 USD/GB}, {price: 4 USD/GB}]}}} | the limit '1 s' must be a bandwidth",
         "{month: 730 h, prices: {a: {volume: [{up_to: 1 GBB, price: 5 USD/GB}, {price: 4 USD/GB}]}}} | unknown unit 'GBB'",
         "{month: 730 h, prices: {a: {volume: [{up_to: 0 GB, price: 5 USD/GB/h}, {price: 4 USD/GB/h}]}}} | must be above the tier before",
         "{month: 730 h, prices: {a: {volume: [{up_to: 1 GB, price: 5 USD/GB/h}, {price: 4 USD/GB}]}}} | all tiers need the unit of the first"
       })
-  void refusesIncompletePrices(String yaml, String problem) {
+  void rejectsIncompletePrices(String yaml, String problem) {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> PriceBook.parse("prices.yaml", yaml))
-        .withMessageStartingWith("prices.yaml:1: ")
+        .withMessageMatching("prices.yaml:1:\\d+: .*")
         .withMessageContaining(problem);
   }
 
@@ -169,7 +236,7 @@ class PriceBookTest {
         .isThrownBy(() ->
             CapacityModel.parse(
                 "test.yaml", "month: 30 days\nprices: example-prices.yaml\nresults: {a: 1}"))
-        .withMessageContaining("test.yaml:1: month is 30 days, but the price book bills 730.0 h");
+        .withMessageContaining("test.yaml:1:8: month is 30 days, but the price book bills 730.0 h");
   }
 
   @Test
@@ -188,7 +255,7 @@ class PriceBookTest {
 
     assertThat(model.value("monthly_cost")).hasToString("1,000.00 USD/month");
     assertThat(model.value("cost_of_ownership")).hasToString("29,000 USD");
-    assertThat(costs("a: 5 GB").getMessage()).contains("test.yaml:4: a is a size (B); costs are");
+    assertThat(costs("a: 5 GB").getMessage()).contains("test.yaml:4:6: a is a size (B); costs are");
     assertThat(costs("a: 1 USD/h\n  b: 1 EUR/h").getMessage()).contains("cannot add");
     assertThat(costs("a: 1 USD\nownership: 5 GB").getMessage())
         .contains("ownership is '5 GB', must be a time");

@@ -58,7 +58,7 @@ class ScaleComparisonTest {
   }
 
   @Test
-  void refusesWhatCannotBeCompared() {
+  void rejectsWhatCannotBeCompared() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ScaleComparison.of(Rate.perSecond(5_000), large, small, FREE))
         .withMessageContaining("exceeds the 4,000/s of the one large machine");

@@ -1,10 +1,17 @@
 package io.ashlar.capacity.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ashlar.capacity.Finding;
+import io.ashlar.capacity.InputFileException;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule with a model that breaks it and a model that is right. */
 class LinterTest {
@@ -183,7 +190,7 @@ class LinterTest {
     assertThat(lint(model.formatted("ceil(load / limit)"))).containsExactly("mean-for-peak fleet");
     assertThat(lint(model.formatted("servers(load, limit)")))
         .containsExactly("mean-for-peak fleet");
-    assertThat(lint(model.formatted("ceil(top / limit)"))).isEmpty();
+    assertThat(lint(model.formatted("ceil(top / limit / 70 %)"))).isEmpty();
   }
 
   @Test
@@ -234,7 +241,126 @@ class LinterTest {
                 + " `context: true`");
   }
 
+  @Test
+  void findsFleetsWithoutHeadroom() {
+    String model = "inputs: {peak: 9990 rps, limit: 100 rps}\nresults:\n  fleet: ";
+
+    assertThat(lint(model + "servers(peak, limit)")).containsExactly("no-headroom fleet");
+    assertThat(lint(model + "servers(peak, limit, 70 %)")).isEmpty();
+    assertThat(lint(model + "with_spare_zone(servers(peak, limit), 3)")).isEmpty();
+    assertThat(lint(model + "servers(peak, limit)\n  bought: fleet + 30")).isEmpty();
+  }
+
+  @Test
+  void findsFleetsThatDoNotSurviveTheLossOfAZone() {
+    String model =
+        "inputs: {peak: 9000 rps, limit: 100 rps, zone_count: 3}\nresults:\n  x: zone_count\n  fleet: ";
+
+    assertThat(lint(model + "servers(peak, limit, 80 %)")).containsExactly("no-spare-zone fleet");
+    assertThat(lint(model + "with_spare_zone(servers(peak, limit, 80 %), zone_count)")).isEmpty();
+  }
+
+  @Test
+  void findsStorageThatIsBilledBeforeItIsFilled() {
+    String model =
+        "month: 730 h\ninputs: {written: 1 TB/day, kept: %s}\nresults:\n  size: %s\ncosts: {disk_cost: size * 0.02 USD/GB/month}";
+
+    assertThat(lint(model.formatted("5 years", "written * kept")))
+        .containsExactly("storage-billed-early disk_cost");
+    assertThat(lint(model.formatted("5 years", "storage(written, kept, 3)")))
+        .containsExactly("storage-billed-early disk_cost");
+    assertThat(lint(model.formatted("5 years", "accumulated(written, kept)"))).isEmpty();
+    assertThat(lint(model.formatted("7 days", "written * kept"))).isEmpty();
+  }
+
+  /** The formulas of textbooks, typed as they are printed. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "20 requests/day | a / 100000",
+        "20 requests/h   | a / 3600",
+        "20 requests/min | a / 60",
+        "5 GB/day        | a * 365 * 5",
+        "5 GB/day        | a * 30",
+        "5 USD/h         | a * 730",
+        "5 USD/h         | a * 24",
+        "5 USD/month     | a * 12",
+        "200 ms          | a / 1000",
+        "5 GB            | a / 1024 / 1024",
+        "5 GB            | a / 1024^3",
+        "5 GB            | a / 1e9",
+        "5 MB/day        | a * 8",
+        "20 %            | 500 * a / 100",
+        "20 %            | 100 - a",
+        "0.2             | a * 100 in %"
+      })
+  void findsUnitsThatAreConvertedByHand(String input, String formula) {
+    assertThat(lint("month: 730 h\ninputs:\n  a: " + input + "\nresults:\n  b: " + formula))
+        .contains("double-conversion b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"a / 1000 shards", "a * 8", "a * 1000", "a * 365 days / 1 s", "a / 1 GB * 100"})
+  void acceptsConstantsThatConvertNothing(String formula) {
+    assertThat(lint("inputs:\n  a: 5 GB\nresults:\n  b: " + formula))
+        .doesNotContain("double-conversion b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"86400", "86,400", "(24 * 3600)", "24 / 60 / 60", "secondsPerDay"})
+  void rejectsTheSecondsOfADayBesideARatePerDay(String divisor) {
+    String model =
+        "inputs: {users: 1 M, each: 20 requests/day, secondsPerDay: 86400}\nresults:\n  peak: ";
+
+    assertThatExceptionOfType(InputFileException.class)
+        .isThrownBy(() -> lint(model + "users * each / " + divisor + " * 3 in requests/s"))
+        .withMessageContaining("86,400 converts the unit of each (requests/day) by hand");
+    assertThat(lint(model + "{formula: each * users / secondsPerDay, allow: double-conversion}"))
+        .isEmpty();
+  }
+
+  @Test
+  void findsMachinesSizedForTheAverageWithNamesInCamelCase() {
+    String model =
+        """
+        inputs: {dailyUsers: 1 M users, perUser: 20 requests/user/day, loadPeakFactor: 3, limit: 100/s}
+        results:
+          averageQps: dailyUsers * perUser in requests/s
+          QPSAtPeak: averageQps * loadPeakFactor
+          fleet: servers(averageQps, limit)
+        """;
+
+    assertThat(lint(model)).containsExactly("mean-for-peak fleet");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"speakers, 3", "off_peak_share, 0.5", "busy_timeout, 3 s"})
+  void findsNoPeakInPartsOfWordsOrInValuesOfAnotherKind(String name, String value) {
+    String model = "inputs: {%1$s: %2$s}\nresults: {load: 5 rps * %1$s / %2$s in requests/s}";
+
+    assertThat(lint(model.formatted(name, value))).containsExactly("missing-peak load");
+  }
+
+  /** Also checks that the findings are the same with names in camel case. */
   private static List<String> lint(String model) {
+    List<String> findings = findings(model);
+    String renamed =
+        Pattern.compile("\\b(\\w+)\\b(?!\\()")
+            .matcher(model)
+            .replaceAll(name -> camelCase(name.group()));
+    assertThat(findings(renamed)).isEqualTo(findings.stream().map(LinterTest::camelCase).toList());
+    return findings;
+  }
+
+  private static String camelCase(String text) {
+    return Pattern.compile("_([a-z])")
+        .matcher(text)
+        .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
+  }
+
+  private static List<String> findings(String model) {
     return CapacityModel.parse("test.yaml", model).lint().stream()
         .map(finding -> finding.rule().title() + " " + finding.entry())
         .toList();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The worked system: every figure that the two models promise. */
+/** The worked system: every result that the two models promise. */
 class MicroblogTest {
   private static final double GB = 1e9;
   private static final double TB = 1e12;
@@ -20,7 +20,7 @@ class MicroblogTest {
   private final CapacityModel model = CapacityModel.named("microblog.yaml");
 
   @Test
-  void findsTheExactFigures() {
+  void findsTheExactResults() {
     assertThat(value("reads")).isCloseTo(231_481.48, within(0.005));
     assertThat(value("peak_reads")).isCloseTo(694_444.44, within(0.005));
     assertThat(value("writes")).isCloseTo(4_629.63, within(0.005));
@@ -34,22 +34,58 @@ class MicroblogTest {
     assertThat(value("ingress")).isCloseTo(187.5e6, within(1e-3));
     assertThat(value("ingress") * 8).isCloseTo(1.5 * GB, within(1e-2));
     assertThat(value("egress") * 8).isCloseTo(75 * GB, within(1.0));
-    assertThat(value("app_servers")).isEqualTo(709);
-    assertThat(value("database_replicas")).isEqualTo(28);
+    assertThat(value("app_servers")).isEqualTo(1_518);
+    assertThat(value("database_replicas")).isEqualTo(60);
     assertThat(value("hot_data")).isCloseTo(5.913 * PB, within(100.0));
     assertThat(value("hot_text")).isCloseTo(73 * TB, within(1.0));
     assertThat(value("cache_nodes")).isEqualTo(286);
   }
 
   @Test
-  void answersWhatIf() {
-    assertThat(model.with("hit_ratio", "0 %").value("database_replicas").number()).isEqualTo(139);
+  void followsChangedInputs() {
+    assertThat(model.with("hit_ratio", "0 %").value("database_replicas").number()).isEqualTo(300);
     // Sized for reads alone.
-    assertThat(model.with("writes_per_user", "0").value("app_servers").number()).isEqualTo(695);
+    assertThat(model.with("writes_per_user", "0").value("app_servers").number()).isEqualTo(1_491);
     // The egress by the ratio of 100:1 that is commonly stated.
     assertThat(model.with("reads_per_user", "200").value("egress")).hasToString("150 Gbps");
     assertThat(model.with("daily_users", "300M").value("peak_reads"))
         .hasToString("1,041,667 reads/s");
+  }
+
+  @Test
+  void carriesThePeakAtTheTargetUtilizationAfterTheLossOfAZone() {
+    double remaining = value("app_servers") * 2 / 3;
+
+    assertThat((value("peak_reads") + value("peak_writes")) / (remaining * 1_000))
+        .isBetween(0.699, 0.7);
+  }
+
+  @Test
+  void billsStorageAsItFills() {
+    CapacityModel steady =
+        model
+            .with("daily_users", "200 M")
+            .with("daily_users_growth", "0 %/year")
+            .with("image_size", "200 KB");
+
+    assertThat(value("stored")).isCloseTo(88.695 * PB / 60, within(100.0));
+    assertThat(steady.forecast("stored").get(35).median())
+        .isCloseTo(88.695 * 36 / 60, within(1e-9));
+  }
+
+  /** Both mistakes were once in this model. */
+  @Test
+  void linterFindsAFullFleetAndStorageThatIsBilledFromTheFirstMonth() {
+    String faulty =
+        CapacityModel.sourceOf("microblog")
+            .replaceAll("(?m)^ *(target_utilization|zones):.*\\n", "")
+            .replaceAll("with_spare_zone\\((.*), zones\\)", "$1")
+            .replace(", target_utilization", "")
+            .replace("bill(object_storage, stored)", "bill(object_storage, storage_with_copies)");
+
+    assertThat(CapacityModel.parse("faulty.yaml", faulty).lint())
+        .extracting(finding -> finding.rule().title() + " " + finding.entry())
+        .contains("no-headroom app_servers", "storage-billed-early storage_cost");
   }
 
   @ParameterizedTest
@@ -70,7 +106,7 @@ class MicroblogTest {
         "cache_memory              | 1.2 PB",
         "cache_nodes               | 5,000 nodes"
       })
-  void printsTheClassicFiguresAsTaught(String name, String text) {
+  void printsTheClassicResultsAsTaught(String name, String text) {
     assertThat(CapacityModel.named("microblog-classic").value(name)).hasToString(text);
   }
 
@@ -115,7 +151,7 @@ class MicroblogTest {
     }
     assertThat(CapacityModel.parse("starter.yaml", CapacityModel.sourceOf("starter")).lint())
         .isEmpty();
-    assertThat(LintRule.values()).hasSize(12);
+    assertThat(LintRule.values()).hasSize(16);
   }
 
   private double value(String name) {

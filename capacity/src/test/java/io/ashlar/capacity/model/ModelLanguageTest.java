@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the language of models means, and what it refuses. */
+/** What the language of models means, and what it rejects. */
 class ModelLanguageTest {
 
   @ParameterizedTest
@@ -58,6 +58,25 @@ class ModelLanguageTest {
         "6 USD/month * 12 months                      | 72.00 USD",
         "730 USD/month / 730                          | 1.00 USD/month",
         "5 GB * 2 USD/GB                              | 10.00 USD",
+        "4 vCPU * 3x                                  | 12 vCPUs",
+        "3x                                           | 3x",
+        "2 × 3                                        | 6",
+        "3000 IOPS * 4 KB                             | 12 MB/s",
+        "500 req/s + 1 rps                            | 501 requests/s",
+        "2 hr in min                                  | 120 min",
+        "800 Kbps in kB/s                             | 100 kB/s",
+        "512Mi + 512Mi in GiB                         | 1 GiB",
+        "5 \u00b5s + 5 \u03bcs                        | 10 us",
+        "2亿 users / 4万 users                         | 5,000",
+        "1.2 million requests per day in /h           | 50,000/h",
+        "3 M calls * 0.20 USD per million calls       | 0.6000 USD",
+        "3 M calls * 0.20 USD/million calls           | 0.6000 USD",
+        "5000 requests * 2 USD per 1,000 requests     | 10.00 USD",
+        "2 GB * 1 h in GB-seconds                     | 7,200 GB-seconds",
+        "0.00001667 USD/GB-second                     | 0.00001667 USD/GB-second",
+        "min(25,000 connections, 10,000) | 10,000 connections",
+        "100 megabytes / 10 megabits per second       | 80 s",
+        "1 KiB in bytes                               | 1,024 bytes",
         // operators
         "2 + 3 * 4                                    | 14",
         "(2 + 3) * 4                                  | 20",
@@ -68,6 +87,27 @@ class ModelLanguageTest {
         "2 ^ -1                                       | 0.5",
         "--2                                          | 2",
         // functions
+        "ceil(2e9) + floor(2e9) - 4e9                 | 0",
+        "ceil(1.5 GiB) in GiB                         | 2 GiB",
+        "floor(150 min) in h                          | 2 h",
+        "round(1 / 3) in %                            | 33 %",
+        "significant(1234 MiB, 2) in MiB              | 1,200 MiB",
+        "ceil(130 min, 1 h) * 2 USD/h                 | 6.00 USD",
+        "round(5.6 USD)                               | 6.00 USD",
+        "with_spare_zone(7 servers, 3)                | 12 servers",
+        "accumulated(load, 1 min)                     | 300 requests",
+        "waiting_probability(900 rps, 10 ms, 11)      | 43.047 %",
+        "queue_wait(900 rps, 10 ms, 11)               | 2.1524 ms",
+        "queue_response(900 rps, 10 ms, 11, 99 %)     | 49.611 ms",
+        "queue_servers(900 rps, 10 ms, 50 ms, 99 %)   | 11 servers",
+        "series(99 %, 99 %)                           | 98.01 %",
+        "parallel(2, 99.9 %, 100 %)                   | 99.9999 %",
+        "parallel(9, 99.9 %, 100 %)                   | 99.9999999999 %",
+        "at_least(2, 3, 99 %, 100 %)                  | 99.9702 %",
+        "downtime(99.9 %, 30 days)                    | 43.2 min",
+        "lru_hit_ratio(1000, 0, 250)                  | 25 %",
+        "ttl_hit_ratio(10, 0, 10/s, 3 s)              | 75 %",
+        "top_share(2, 1, 1)                           | 66.667 %",
         "ceil(700.0000000001)                         | 700",
         "floor(2.9999999999)                          | 3",
         "round(2.5)                                   | 3",
@@ -120,6 +160,27 @@ class ModelLanguageTest {
         "percentile_r7(50 %, 1 s, 1 B) | needs values of one kind",
         "serves(1, 2)          | unknown function 'serves'; did you mean servers?",
         "lode * 2              | there is no entry 'lode'; did you mean load?",
+        "max(100,200)          | could be one argument or several: write 100_200 or 100, 200",
+        "min(1, 0,05)          | write decimals with a point",
+        "0,023 USD             | write decimals with a point",
+        "1B users              | B is a byte: write billion",
+        "500m                  | write min for minutes",
+        "5 k M users           | unexpected 'M'",
+        "5 USD per 0 calls     | division by zero",
+        "5 rps / s             | without blanks around its slashes",
+        "1 GB to 2 GB          | only the whole value of an input can be a range",
+        "ceil(1.5 GiB) * 2     | name the unit to round in, as in ceil(x, 1 GiB)",
+        "significant(100 min, 1) | name the unit to round in",
+        "accumulated(5 rps)    | rate must be the name of an entry",
+        "with_spare_zone(5, 1) | zones=1, must be at least 2",
+        "queue_wait(900 rps, 10 ms, 9) | the queue of 9 grows without bound",
+        "queue_response(900 rps, 10 ms, 8, 99 %) | grows without bound",
+        "queue_wait(1 rps, 1 ms, 1.5)  | must be a whole number",
+        "queue_servers(9 rps, 10 ms, 20 ms, 99 %) | the service alone takes 46.052 ms",
+        "queue_servers(0 rps, 1 ms, 20 ms, 99 %)  | must be above 0",
+        "lru_hit_ratio(10, 1, 5, 1 rps) | a rate needs a ttl",
+        "100 servers + 20 %    | write * (1 + 20 %)",
+        "2^3^2                 | write a^(b^c) or (a^b)^c",
         "5 GBB                 | unknown unit 'GBB'; did you mean GB",
         "5 Gb                  | unknown unit 'Gb': write GB for bytes or Gbit for bits",
         "5 tweets              | add `counts: [tweets]` at the top",
@@ -137,10 +198,10 @@ class ModelLanguageTest {
         "bill(x, 1)            | bill needs a price book",
         "bill(                 | begins with an item of the price book"
       })
-  void refusesFormulasThatMakeNoSense(String formula, String problem) {
+  void rejectsFormulasThatMakeNoSense(String formula, String problem) {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> result(formula))
-        .withMessageStartingWith("test.yaml:6: ")
+        .withMessageMatching("test.yaml:6:\\d+: .*")
         .withMessageContaining(problem);
   }
 
@@ -149,12 +210,12 @@ class ModelLanguageTest {
   void showsThePathOfACycle() {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse("results:\n  a: b + 1\n  b: c * 2\n  c: a\n  d: a"))
-        .withMessage("test.yaml:2: the formulas form a cycle: a -> b -> c -> a");
+        .withMessage("test.yaml:2:6: the formulas form a cycle: a -> b -> c -> a");
   }
 
   /** Red when aliases of collections are allowed: this is 10^9 values. */
   @Test
-  void refusesAnAliasBomb() {
+  void rejectsAnAliasBomb() {
     StringBuilder bomb = new StringBuilder("a0: &a0 [x, x]\n");
     for (int i = 1; i < 30; i++) {
       bomb.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
@@ -162,11 +223,11 @@ class ModelLanguageTest {
 
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse(bomb.toString()))
-        .withMessage("test.yaml:2: aliases of lists and maps are not supported");
+        .withMessage("test.yaml:2:10: aliases of lists and maps are not supported");
   }
 
   @Test
-  void refusesDeepAndEndlessFormulas() {
+  void rejectsDeepAndEndlessFormulas() {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> result("(".repeat(50_000) + "1"))
         .withMessageContaining("nested parentheses");
@@ -189,7 +250,7 @@ class ModelLanguageTest {
         .withMessageContaining("730 h");
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse("month: 30 h\nresults:\n  cost: 5 USD/month"))
-        .withMessage("test.yaml:1: month is '30 h', must be 28 to 31 days, such as 730 h");
+        .withMessage("test.yaml:1:8: month is '30 h', must be 28 to 31 days, such as 730 h");
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse("month: 30 dais\nresults:\n  cost: 5 USD/month"))
         .withMessageContaining("did you mean days?");
@@ -203,45 +264,45 @@ class ModelLanguageTest {
   /** Red when the check of inputs is removed. */
   @ParameterizedTest
   @ValueSource(strings = {"-5 users", "-3 GB"})
-  void refusesNegativeInputs(String value) {
+  void rejectsNegativeInputs(String value) {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse("inputs:\n  size: " + value + "\nresults:\n  r: size"))
-        .withMessage("test.yaml:2: size = " + value + ": an input must not be negative");
+        .withMessage("test.yaml:2:9: size = " + value + ": an input must not be negative");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "inputs: {a: 1}                       | :1: the model has no `results`",
-        "results: {}                          | :1: the model has no `results`",
-        "result: {a: 1}                       | :1: unknown section 'result'; did you mean results?",
-        "results: {a: {formula: 1, nota: x}}  | :1: unknown attribute 'nota'; did you mean note?",
-        "results: {a: {note: x}}              | :1: a has no `formula`",
-        "results: {a: }                       | :1: a has no value",
-        "results: {a: {formula: 1,000 B}}     | :1: within braces a comma ends the value",
-        "{prices: x.yaml, results: {a: 1}}    | :1: there is no price book 'x.yaml' beside the model",
-        "results: {a-b: 1}                    | :1: 'a-b' is no name",
-        "results: {in: 1}                     | :1: 'in' is no name",
-        "results: [1]                         | :1: a map (name: value) is expected here",
-        "results: 5                           | :1: a map (name: value) is expected here, not '5'",
-        "results: {a: [1]}                    | :1: a single value is expected here, not a list",
-        "results: {a: 1, a: 2}                | :1: 'a' is already defined in line 1",
-        "results: {x: {a: 1}, y: {a: 2}}      | :1: 'a' is already defined in line 1",
-        "results: {a: {formula: 1, context: 1}} | :1: '1' must be true or false",
-        "results: {a: {formula: 1, allow: x}} | :1: unknown rule 'x'",
+        "inputs: {a: 1}                       | the model has no `results`",
+        "results: {}                          | the model has no `results`",
+        "result: {a: 1}                       | unknown section 'result'; did you mean results?",
+        "results: {a: {formula: 1, nota: x}}  | unknown attribute 'nota'; did you mean note?",
+        "results: {a: {note: x}}              | a has no `formula`",
+        "results: {a: }                       | a has no value",
+        "results: {a: {formula: 1,000 B}}     | within braces a comma ends the value",
+        "{prices: x.yaml, results: {a: 1}}    | there is no price book 'x.yaml' beside the model",
+        "results: {a-b: 1}                    | 'a-b' is not a name",
+        "results: {in: 1}                     | 'in' is not a name",
+        "results: [1]                         | a map (name: value) is expected here",
+        "results: 5                           | a map (name: value) is expected here, not '5'",
+        "results: {a: [1]}                    | a single value is expected here, not a list",
+        "results: {a: 1, a: 2}                | 'a' is already defined in line 1",
+        "results: {x: {a: 1}, y: {a: 2}}      | 'a' is already defined in line 1",
+        "results: {a: {formula: 1, context: 1}} | '1' must be true or false",
+        "results: {a: {formula: 1, allow: x}} | unknown rule 'x'",
         "inputs: {b: 1, a: b}                 | there is no",
-        "{summary: [b], results: {a: 1}}      | :1: unknown entry 'b'",
-        "{prices: {a: 1}, results: {a: 1}}    | :1: a single value is expected here, not a map",
-        "{counts: {a: 1}, results: {a: 1}}    | :1: a list is expected here",
-        "{architecture: {x: {calls: y}}, results: {a: 1}} | :1: unknown box 'y'",
+        "{summary: [b], results: {a: 1}}      | unknown entry 'b'",
+        "{prices: {a: 1}, results: {a: 1}}    | a single value is expected here, not a map",
+        "{counts: {a: 1}, results: {a: 1}}    | a list is expected here",
+        "{architecture: {x: {calls: y}}, results: {a: 1}} | unknown box 'y'",
         "results: {a: 1                       | test.yaml"
       })
-  void refusesFilesThatAreNoModel(String yaml, String problem) {
+  void rejectsFilesThatAreNoModel(String yaml, String problem) {
     String text = yaml.contains("b: 1, a: b") ? yaml + "\nresults: {c: a}" : yaml;
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse(text))
-        .withMessageStartingWith("test.yaml")
+        .withMessageMatching("test.yaml:1:\\d+: .*")
         .withMessageContaining(problem.equals("there is no") ? "write formulas under" : problem);
   }
 
@@ -262,18 +323,18 @@ class ModelLanguageTest {
   }
 
   @Test
-  void refusesTwoDocumentsInOneFile() {
+  void rejectsTwoDocumentsInOneFile() {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse("results: {a: 1}\n---\nresults: {a: 2}"))
         .withMessage(
-            "test.yaml:2: expected a single document in the stream, but found another document");
+            "test.yaml:2:1: expected a single document in the stream, but found another document");
   }
 
   @Test
-  void refusesAnEmptyFile() {
+  void rejectsAnEmptyFile() {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse(""))
-        .withMessage("test.yaml: the file is empty");
+        .withMessage("test.yaml:1:1: the file is empty");
   }
 
   @Test
@@ -287,7 +348,7 @@ class ModelLanguageTest {
   }
 
   @Test
-  void refusesChangesThatDoNotFit() {
+  void rejectsChangesThatDoNotFit() {
     CapacityModel model = parse("inputs:\n  size: 5 GB\nresults:\n  double: size * 2");
 
     assertThatIllegalArgumentException()

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Lets Gnumeric open a workbook and compute it anew: its numbers must be Java's. Skipped without
- * the program.
+ * Lets Gnumeric open a workbook and recalculate it: its numbers must be Java's. Skipped without the
+ * program.
  */
 class RecalculationTest {
   private static final double SAME = 1e-7; // per cent, so 1e-9
@@ -32,7 +32,7 @@ class RecalculationTest {
   private static final String EVERYTHING =
       """
       prices: example-prices.yaml
-      inputs: {load: 7000 requests/s, limit: 900 requests/s, data: 95 TB, hot: 20 %, q: 3 ms}
+      inputs: {log: {value: 2 TB/day, growth: 3 %/month}, load: 7000 requests/s, limit: 900 requests/s, data: 95 TB, hot: 20 %, q: 3 ms}
       results:
         ceil: ceil(load / limit)
         floor: floor(load / limit)
@@ -60,12 +60,23 @@ class RecalculationTest {
         nearest: percentile_nearest_rank(95 %, q, 8 ms, 1 ms, 12 ms, 2 ms)
         p6: percentile_r6(60 %, q, 8 ms, 1 ms, 12 ms, 2 ms)
         p7: percentile_r7(95 %, q, 8 ms, 1 ms, 12 ms, 2 ms)
+        step: ceil(data) in TiB
+        zoned: with_spare_zone(servers, 3)
+        retained: accumulated(log, 100 days)
+        counted: accumulated(load, 2 years) + accumulated(load)
+        waiting: waiting_probability(load, q, 25)
+        wait: queue_wait(load, q, 25)
+        tail: queue_response(load, q, 25, 99 %)
+        chain: series(99 %, 99.9 %, hot)
+        pair: parallel(2, 99 %, 99.99 %)
+        quorum: at_least(2, 3, 99 %, 99.99 %)
+        down: downtime(pair, 30 days)
         binary: data * 2 - 3 GiB / (1 + hot) in GiB
         power: (2 + hot) ^ 3 - -5
       costs:
         Machines: {servers_cost: "bill(app_server, servers)"}
         Storage: {disk: "bill(object_storage, data)", more: "bill(object_storage, data * 9)"}
-        Traffic: {net: "bill(traffic, 90 GB/day)"}
+        Traffic: {net: "bill(traffic, 90 GB/day)", logs: "bill(object_storage, retained)", count: counted * 1e-9 USD/month}
         Once: {move: 5000 USD}
       """;
 
@@ -75,6 +86,7 @@ class RecalculationTest {
   void givesJavasNumbersForTheWorkedSystem() throws IOException, InterruptedException {
     assertRecalculated(CapacityModel.named("microblog"));
     assertRecalculated(CapacityModel.named("microblog-classic"));
+    assertRecalculated(CapacityModel.named("cdn").withTrials(100));
   }
 
   @Test

@@ -11,19 +11,22 @@ import io.ashlar.capacity.scalability.ScalabilityAnalysis;
 import io.ashlar.capacity.scalability.ScalabilityLaw;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
 class ReportsTest {
-  private final CapacityModel model = CapacityModel.named("microblog");
+  private static final CapacityModel MODEL = CapacityModel.named("microblog");
 
   @Test
   void showsEachValueInEachReport() {
-    String html = model.toHtml();
-    String markdown = model.toMarkdown();
-    model
+    String html = MODEL.toHtml();
+    String markdown = MODEL.toMarkdown();
+    MODEL
         .values()
         .forEach(value -> {
           assertThat(html).contains(value.text());
@@ -36,7 +39,7 @@ class ReportsTest {
 
   @Test
   void isOnePageThatLoadsNothing() {
-    assertThat(model.toHtml())
+    assertThat(MODEL.toHtml())
         .startsWith("<!doctype html>")
         .contains("prefers-color-scheme: dark", "Total cost of ownership", "<svg")
         .doesNotContain("<script", "src=", "href=", "url(", "@import");
@@ -72,11 +75,16 @@ class ReportsTest {
 
   @Test
   void drawsEachBoxAndEachArrow() throws Exception {
-    Document diagram = parse(model.toDiagram());
+    Document diagram = parse(MODEL.toDiagram());
 
     assertThat(diagram.getElementsByTagName("text").getLength()).isGreaterThan(15);
-    assertThat(model.toDiagram())
-        .contains("709 servers", "694,444 reads/s at the peak", "225 Gbps", "Application servers");
+    assertThat(MODEL.toDiagram())
+        .contains(
+            "1,518 servers",
+            "(160 to 250)",
+            "694,444 reads/s at the peak",
+            "225 Gbps",
+            "Application servers");
   }
 
   @Test
@@ -98,8 +106,17 @@ class ReportsTest {
 
   @Test
   void drawsChartsOfValuesOfOneKind() throws Exception {
-    assertThat(model.toCharts()).containsOnlyKeys("Machines", "Storage", "Costs a month");
-    for (String chart : model.toCharts().values()) {
+    assertThat(MODEL.toCharts())
+        .containsOnlyKeys(
+            "Machines",
+            "Storage",
+            "Costs of the first month",
+            "What moves app servers",
+            "What moves cost of ownership",
+            "monthly cost by month",
+            "stored by month",
+            "database primaries by month");
+    for (String chart : MODEL.toCharts().values()) {
       parse(chart);
     }
     assertThat(CapacityModel.named("e-commerce").toCharts()).isEmpty();
@@ -136,6 +153,84 @@ class ReportsTest {
                     List.of(new LoadPoint(1, 9), new LoadPoint(16, 60), new LoadPoint(256, 70))),
                 "wide"))
         .contains(">1<", ">2<", ">64<", ">256<");
+  }
+
+  @Test
+  void marksExamplePricesInEveryOutputThatShowsMoney() {
+    assertThat(
+            List.of(
+                MODEL.toText(),
+                MODEL.toSummary(),
+                MODEL.toHtml(),
+                MODEL.toMarkdown(),
+                MODEL.explain("traffic_cost"),
+                MODEL.toTornado("monthly_cost"),
+                MODEL.toForecast(List.of()),
+                MODEL.toCharts().get("Costs of the first month"),
+                MODEL.toCharts().get("monthly cost by month"),
+                MODEL.toCharts().get("What moves cost of ownership")))
+        .allSatisfy(text -> assertThat(text.replace('\n', ' ')).contains("With example prices"));
+    assertThat(MODEL.toJson())
+        .contains("\"examplePrices\": true", "\"p95\"", "\"probabilityByMonth\"");
+    assertThat(MODEL.explain("peak_reads")).doesNotContain("example");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "inputs: {a: 0 USD/month}\ncosts: {b: a}",
+        "inputs: {a: {value: 0 USD/month, growth: 1 to 2 %/month}}\ncosts: {b: a}\nlimits: {b: 0 USD/month}",
+        "inputs: {a: 0.000001 to 0.000002 USD/month}\ncosts: {b: a}",
+        "inputs: {a: {value: 1 to 2 USD, growth: 5 %/month}}\ncosts: {b: a}\nownership: 1 month",
+        "inputs: {a: 99.9 to 99.99 %}\nresults: {b: 'parallel(3, a, 100 %)'}",
+        "inputs: {a: 1 to 5}\nresults: {b: 2 - a}\nlimits: {b: 1}",
+        "inputs: {a: 500 to 1500 rps}\nresults: {b: 'queue_wait(a, 10 ms, 10)'}",
+        "inputs: {a: 1e-200 to 1e-100}\nresults: {b: 1 / a}",
+        "prices: example-prices.yaml\ninputs: {a: 1 USD}\nresults: {b: a}"
+      })
+  void writesEveryOutputOfAnUnusualModel(String entries) throws Exception {
+    String title = "很长的标题 and a long title ".repeat(8);
+    CapacityModel unusual =
+        CapacityModel.parse(
+                "x.yaml",
+                """
+                month: 730 h
+                %s
+                charts: {%2$s: [b]}
+                architecture:
+                  one: {title: %2$s, shows: b, calls: {two: a, one: b}}
+                  two: {calls: {one: b}}
+                """
+                    .formatted(entries, title))
+            .withTrials(200);
+
+    List<String> outputs = new ArrayList<>(unusual.toCharts().values());
+    outputs.add(unusual.toDiagram());
+    for (String picture : outputs) {
+      parse(picture);
+    }
+    outputs.addAll(
+        List.of(
+            unusual.toText(),
+            unusual.toHtml(),
+            unusual.toMarkdown(),
+            unusual.toJson(),
+            unusual.toTornado("b")));
+    outputs.addAll(WorkbookTest.files(unusual).values());
+
+    assertThat(outputs)
+        .allSatisfy(text ->
+            assertThat(text).doesNotContain("NaN", "Infinity", "undefined %", "0.0000 USD"));
+  }
+
+  @Test
+  void marksTheAxesOfALoadTestWithRoundNumbers() {
+    List<LoadPoint> points =
+        List.of(new LoadPoint(0.19177, 9), new LoadPoint(3, 60), new LoadPoint(77, 70));
+
+    assertThat(ScalabilityChart.file(ScalabilityAnalysis.of(points), "t"))
+        .contains(">0.1<", ">100<")
+        .doesNotContain("0.19177");
   }
 
   private static Document parse(String xml) throws Exception {

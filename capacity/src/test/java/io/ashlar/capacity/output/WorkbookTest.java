@@ -36,7 +36,7 @@ class WorkbookTest {
         .doesNotContain("<!--");
   }
 
-  /** Red when numbers are formatted in the default locale: Excel then reports a damaged file. */
+  /** Red when numbers are formatted in the default locale: Excel then reports a corrupt file. */
   @Test
   void writesFormulasInEnglishWhateverTheLocale() throws IOException {
     Locale before = Locale.getDefault();
@@ -66,6 +66,19 @@ class WorkbookTest {
   void isTheSameFileForTheSameModel() throws IOException {
     assertThat(bytes(CapacityModel.named("e-commerce")))
         .isEqualTo(bytes(CapacityModel.named("e-commerce")));
+  }
+
+  @Test
+  void listsTheIntervalsAndMarksValuesThatSpreadsheetsCannotCompute() throws IOException {
+    Map<String, String> files =
+        files(
+            CapacityModel.parse(
+                "a", "inputs: {size: 100 to 400}\nresults:\n  hits: lru_hit_ratio(1000, 1, size)"));
+
+    assertThat(files.get("xl/workbook.xml")).contains("name=\"Ranges\"");
+    assertThat(files.get("xl/worksheets/sheet3.xml"))
+        .contains("<v>100.0</v>", "<v>200.0</v>", "<v>400.0</v>");
+    assertThat(files.get("xl/sharedStrings.xml")).contains("Median of 100 to 400", "FIXED VALUE");
   }
 
   @Test
@@ -106,7 +119,7 @@ class WorkbookTest {
     return bytes.toByteArray();
   }
 
-  private static Map<String, String> files(CapacityModel model) throws IOException {
+  static Map<String, String> files(CapacityModel model) throws IOException {
     Map<String, String> files = new HashMap<>();
     try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(bytes(model)))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.text.Seconds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -19,6 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class QueueingTest {
+  /** Seconds of the reference values' unit of time. A long one keeps the digits below 1 ns. */
+  private static final double UNIT = 1e6;
 
   @ParameterizedTest
   @CsvSource({
@@ -82,68 +88,75 @@ class QueueingTest {
 
   @Test
   void computesMeanTimes() {
-    assertThat(QueueModel.mmc(5, 10, 2).meanResponse()).isCloseTo(.106666666667, within(1e-12));
-    assertThat(QueueModel.mmc(900, 100, 10).meanResponse())
-        .isCloseTo(.0166873152411, within(1e-13));
-    assertThat(QueueModel.mg1(.8, 1, 2).meanResponse()).isCloseTo(5, within(1e-12));
-    assertThat(QueueModel.mg1(.8, 1, 2).isApproximate()).isFalse();
-    MultiServerQueue single = QueueModel.mm1(8, 10);
-    assertThat(single.meanResponse()).isCloseTo(0.5, within(1e-12));
+    assertThat(units(mmc(5, 10, 2).meanResponse())).isCloseTo(.106666666667, within(1e-12));
+    assertThat(units(mmc(900, 100, 10).meanResponse())).isCloseTo(.0166873152411, within(1e-13));
+    assertThat(units(mg1(.8, 1, 2).meanResponse())).isCloseTo(5, within(1e-12));
+    assertThat(mg1(.8, 1, 2).isApproximate()).isFalse();
+    MultiServerQueue single = mm1(8, 10);
+    assertThat(units(single.meanResponse())).isCloseTo(0.5, within(1e-12));
     assertThat(single.meanInSystem()).isCloseTo(4, within(1e-12));
-    assertThat(single.utilization()).isEqualTo(0.8);
-    assertThat(single.throughput()).isEqualTo(8);
+    assertThat(single.utilization()).isCloseTo(0.8, within(1e-15));
+    assertThat(single.throughput().perSecond() * UNIT).isCloseTo(8, within(1e-12));
   }
 
   @Test
   void findsPercentiles() {
-    MultiServerQueue single = QueueModel.mm1(8, 10);
+    MultiServerQueue single = mm1(8, 10);
     // The response of M/M/1 is exponential with rate 2.
     for (double share : new double[] {0, 0.5, 0.99, 0.999}) {
-      assertThat(single.responsePercentile(share))
+      assertThat(units(single.responsePercentile(new Percent(share))))
           .isCloseTo(-Math.log(1 - share) / 2, within(1e-10));
     }
-    assertThat(single.waitPercentile(0.1)).isZero();
-    assertThat(single.waitPercentile(0.99)).isCloseTo(Math.log(0.8 / 0.01) / 2, within(1e-12));
+    assertThat(units(single.waitPercentile(new Percent(0.1)))).isZero();
+    assertThat(units(single.waitPercentile(new Percent(0.99))))
+        .isCloseTo(Math.log(0.8 / 0.01) / 2, within(1e-12));
     // Here the two rates of the formula are equal.
-    MultiServerQueue equal = QueueModel.mmc(10, 10, 2);
-    MultiServerQueue nearly = QueueModel.mmc(10.000001, 10, 2);
-    assertThat(equal.responsePercentile(0.99))
-        .isCloseTo(nearly.responsePercentile(0.99), withinPercentage(1e-3));
-    assertThatIllegalArgumentException().isThrownBy(() -> equal.waitPercentile(1));
+    MultiServerQueue equal = mmc(10, 10, 2);
+    MultiServerQueue nearly = mmc(10.000001, 10, 2);
+    assertThat(units(equal.responsePercentile(new Percent(0.99))))
+        .isCloseTo(units(nearly.responsePercentile(new Percent(0.99))), withinPercentage(1e-3));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> units(equal.waitPercentile(new Percent(1))));
   }
 
   @Test
-  void findsTheServersForAPromise() {
-    ServiceLevel response = ServiceLevel.ofResponse(0.99, 0.05);
-    int servers = MultiServerQueue.serversFor(900, 100, response);
+  void findsTheServersForALatencyObjective() {
+    ServiceLevel response = ServiceLevel.ofResponse(new Percent(0.99), time(0.05));
+    int servers = MultiServerQueue.serversFor(rate(900), time(1.0 / 100), response);
 
-    assertThat(QueueModel.mmc(900, 100, servers).responsePercentile(0.99))
+    assertThat(units(mmc(900, 100, servers).responsePercentile(new Percent(0.99))))
         .isLessThanOrEqualTo(0.05);
-    assertThat(QueueModel.mmc(900, 100, servers - 1).responsePercentile(0.99)).isGreaterThan(0.05);
+    assertThat(units(mmc(900, 100, servers - 1).responsePercentile(new Percent(0.99))))
+        .isGreaterThan(0.05);
 
-    ServiceLevel wait = ServiceLevel.ofWait(0.95, 0.001);
-    int quick = MultiServerQueue.serversFor(90_000, 10, wait);
-    assertThat(QueueModel.mmc(90_000, 10, quick).waitPercentile(0.95)).isLessThanOrEqualTo(0.001);
-    assertThat(QueueModel.mmc(90_000, 10, quick - 1).waitPercentile(0.95)).isGreaterThan(0.001);
+    ServiceLevel wait = ServiceLevel.ofWait(new Percent(0.95), time(0.001));
+    int quick = MultiServerQueue.serversFor(rate(90_000), time(1.0 / 10), wait);
+    assertThat(units(mmc(90_000, 10, quick).waitPercentile(new Percent(0.95))))
+        .isLessThanOrEqualTo(0.001);
+    assertThat(units(mmc(90_000, 10, quick - 1).waitPercentile(new Percent(0.95))))
+        .isGreaterThan(0.001);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> MultiServerQueue.serversFor(900, 100, ServiceLevel.ofResponse(0.99, 0.04)))
-        .withMessageContaining("limit=0.04, must be at least 0.0460")
+        .isThrownBy(() ->
+            MultiServerQueue.serversFor(
+                rate(900), time(1.0 / 100), ServiceLevel.ofResponse(new Percent(0.99), time(0.04))))
+        .withMessageContaining("limit=11.111 h is too short")
+        .withMessageContaining("takes up to 12.792 h")
         .withMessageContaining("any number of servers");
   }
 
   @Test
   void marksApproximations() {
-    QueueModel random = QueueModel.mmc(9, 1, 10);
-    QueueModel same = QueueModel.ggc(9, 1, 10, 1, 1);
-    QueueModel regular = QueueModel.ggc(9, 1, 10, 1, 0);
+    QueueModel random = mmc(9, 1, 10);
+    QueueModel same = ggc(9, 1, 10, 1, 1);
+    QueueModel regular = ggc(9, 1, 10, 1, 0);
 
     assertThat(same.isApproximate()).isTrue();
     assertThat(random.isApproximate()).isFalse();
-    assertThat(same.meanWait()).isCloseTo(random.meanWait(), within(1e-12));
-    assertThat(regular.meanWait()).isCloseTo(random.meanWait() / 2, within(1e-12));
-    assertThat(regular.meanResponse() - regular.meanWait()).isCloseTo(1, within(1e-12));
+    assertThat(units(same.meanWait())).isCloseTo(units(random.meanWait()), within(1e-12));
+    assertThat(units(regular.meanWait())).isCloseTo(units(random.meanWait()) / 2, within(1e-12));
+    assertThat(units(regular.meanResponse()) - units(regular.meanWait()))
+        .isCloseTo(1, within(1e-12));
   }
 
   /** A simulated queue of the same kind, from a seed. */
@@ -156,8 +169,8 @@ class QueueingTest {
     double waits = 0;
     int late = 0;
     int requests = 2_000_000;
-    MultiServerQueue queue = QueueModel.mmc(2.4, 1, 3);
-    double limit = queue.responsePercentile(0.95);
+    MultiServerQueue queue = mmc(2.4, 1, 3);
+    double limit = units(queue.responsePercentile(new Percent(0.95)));
     for (int i = 0; i < requests; i++) {
       now += -Math.log(1 - random.nextDouble()) / 2.4;
       int next = free[0] <= free[1] && free[0] <= free[2] ? 0 : free[1] <= free[2] ? 1 : 2;
@@ -167,37 +180,91 @@ class QueueingTest {
       late += free[next] - now > limit ? 1 : 0;
     }
 
-    assertThat(waits / requests).as("seed " + seed).isCloseTo(queue.meanWait(), within(0.03));
+    assertThat(waits / requests)
+        .as("seed " + seed)
+        .isCloseTo(units(queue.meanWait()), within(0.03));
     assertThat((double) late / requests).as("seed " + seed).isCloseTo(0.05, within(0.002));
   }
 
   @Test
   void staysFiniteInLongQueuesUnderOverload() {
-    FiniteQueue flooded = QueueModel.mmck(1_000, 1, 10, 100_000);
+    FiniteQueue flooded = mmck(1_000, 1, 10, 100_000);
 
     assertThat(flooded.lossProbability()).isCloseTo(0.99, within(1e-9));
-    assertThat(flooded.throughput()).isCloseTo(10, within(1e-9));
+    assertThat(flooded.throughput().perSecond() * UNIT).isCloseTo(10, within(1e-9));
     assertThat(flooded.utilization()).isCloseTo(1, within(1e-9));
-    FiniteQueue idle = QueueModel.mmck(0.001, 1, 500, 600);
+    FiniteQueue idle = mmck(0.001, 1, 500, 600);
     assertThat(idle.lossProbability()).isZero();
-    assertThat(idle.meanWait()).isZero();
+    assertThat(units(idle.meanWait())).isZero();
   }
 
   @Test
-  void refusesQueuesThatGrowWithoutBound() {
+  void rejectsQueuesThatGrowWithoutBound() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> QueueModel.mm1(10, 10))
-        .withMessageContaining("arrivals=10.0")
+        .isThrownBy(() -> mm1(10, 10))
+        .withMessageContaining("arrivals=1.000e-05/s")
         .withMessageContaining("grows without bound");
-    assertThatIllegalArgumentException().isThrownBy(() -> QueueModel.mg1(1, 1, 2));
-    assertThatIllegalArgumentException().isThrownBy(() -> QueueModel.mg1(.5, 1, .5));
-    assertThatIllegalArgumentException().isThrownBy(() -> QueueModel.mmck(1, 1, 5, 4));
-    assertThatIllegalArgumentException().isThrownBy(() -> QueueModel.ggc(1, 2, 1, -1, 0));
+    assertThatIllegalArgumentException().isThrownBy(() -> mg1(1, 1, 2));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> QueueModel.mg1(rate(.5), time(1), time(-1)));
+    assertThatIllegalArgumentException().isThrownBy(() -> QueueModel.mm1(rate(.5), Duration.ZERO));
+    assertThatIllegalArgumentException().isThrownBy(() -> mmck(1, 1, 5, 4));
+    assertThatIllegalArgumentException().isThrownBy(() -> ggc(1, 2, 1, -1, 0));
     assertThatIllegalArgumentException().isThrownBy(() -> Erlang.blocking(-1, 1));
     assertThatIllegalArgumentException().isThrownBy(() -> Erlang.blocking(1, -1));
     assertThatIllegalArgumentException().isThrownBy(() -> Erlang.serversForBlocking(1, 0));
     assertThatIllegalArgumentException().isThrownBy(() -> Erlang.loadForBlocking(1, 1));
-    assertThatIllegalArgumentException().isThrownBy(() -> ServiceLevel.ofWait(1, 1));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ServiceLevel.ofWait(new Percent(1), time(1)));
+  }
+
+  @Test
+  void describesItselfAndKeepsLittlesLaw() {
+    Rate arrivals = Rate.perSecond(900);
+    Duration service = Duration.ofMillis(10);
+
+    assertThat(QueueModel.mmc(arrivals, service, 10))
+        .hasToString("M/M/10 with 900/s at 90 % utilization");
+    assertThat(QueueModel.mmck(arrivals, service, 10, 10))
+        .hasToString("M/M/10/K with 900/s, of which 16.796 % are rejected");
+    for (QueueModel queue : List.of(mmck(9, 1, 10, 20), ggc(9, 1, 10, 2, 1), mg1(.9, 1, 3))) {
+      assertThat(queue.meanInSystem())
+          .isCloseTo(queue.throughput().times(queue.meanResponse()), within(1e-9));
+      assertThat(queue.utilization()).isBetween(0.8, 0.9001);
+    }
+  }
+
+  private static MultiServerQueue mm1(double arrivals, double service) {
+    return QueueModel.mm1(rate(arrivals), time(1 / service));
+  }
+
+  private static MultiServerQueue mmc(double arrivals, double service, int servers) {
+    return QueueModel.mmc(rate(arrivals), time(1 / service), servers);
+  }
+
+  private static FiniteQueue mmck(double arrivals, double service, int servers, int capacity) {
+    return QueueModel.mmck(rate(arrivals), time(1 / service), servers, capacity);
+  }
+
+  private static QueueModel mg1(double arrivals, double mean, double secondMoment) {
+    return QueueModel.mg1(rate(arrivals), time(mean), time(Math.sqrt(secondMoment - mean * mean)));
+  }
+
+  private static QueueModel ggc(
+      double arrivals, double service, int servers, double ofArrivals, double ofService) {
+    return QueueModel.ggc(rate(arrivals), time(1 / service), servers, ofArrivals, ofService);
+  }
+
+  private static Rate rate(double perUnit) {
+    return Rate.perSecond(perUnit / UNIT);
+  }
+
+  private static Duration time(double units) {
+    return Seconds.toDuration(units * UNIT);
+  }
+
+  private static double units(Duration time) {
+    return Seconds.of(time) / UNIT;
   }
 
   private static double ours(
@@ -205,12 +272,13 @@ class QueueingTest {
     return switch (figure) {
       case "erlang-b" -> Erlang.blocking(servers, arrivals);
       case "erlang-c" -> Erlang.waiting(servers, arrivals);
-      case "mmc-response" -> QueueModel.mmc(arrivals, service, servers).meanResponse();
-      case "mmc-in-system" -> QueueModel.mmc(arrivals, service, servers).meanInSystem();
-      case "mmck-response" -> QueueModel.mmck(arrivals, service, servers, places).meanResponse();
-      case "mmck-throughput" -> QueueModel.mmck(arrivals, service, servers, places).throughput();
-      case "mmck-loss" -> QueueModel.mmck(arrivals, service, servers, places).lossProbability();
-      case "mg1-response" -> QueueModel.mg1(arrivals, 1, service).meanResponse();
+      case "mmc-response" -> units(mmc(arrivals, service, servers).meanResponse());
+      case "mmc-in-system" -> mmc(arrivals, service, servers).meanInSystem();
+      case "mmck-response" -> units(mmck(arrivals, service, servers, places).meanResponse());
+      case "mmck-throughput" ->
+          mmck(arrivals, service, servers, places).throughput().perSecond() * UNIT;
+      case "mmck-loss" -> mmck(arrivals, service, servers, places).lossProbability();
+      case "mg1-response" -> units(mg1(arrivals, 1, service).meanResponse());
       default -> throw new IllegalArgumentException("figure=" + figure);
     };
   }

@@ -70,7 +70,7 @@ class ReliabilityTest {
   }
 
   @Test
-  void refusesWhatCannotBe() {
+  void rejectsWhatCannotBe() {
     assertThatIllegalArgumentException().isThrownBy(() -> new Availability(-0.1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new ErrorBudget(TWO_NINES, Duration.ofDays(-1)));

@@ -1,22 +1,20 @@
 package io.ashlar.capacity.scalability;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.ashlar.capacity.InputFileException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
+import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ScalabilityTest {
   /** SPEC SDM91, as in the R package usl. */
@@ -29,8 +27,6 @@ class ScalabilityTest {
           new LoadPoint(108, 1828.9),
           new LoadPoint(144, 1775.0),
           new LoadPoint(216, 1702.2));
-
-  @TempDir private Path folder;
 
   @Test
   void fitsAsR() {
@@ -127,7 +123,7 @@ class ScalabilityTest {
   }
 
   @Test
-  void refusesTooFewLoads() {
+  void rejectsTooFewLoads() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ScalabilityAnalysis.of(SPEC.subList(0, 2)))
         .withMessageContaining("loads=2");
@@ -140,62 +136,115 @@ class ScalabilityTest {
   }
 
   @Test
-  void readsTablesOfCommonTools() throws IOException {
-    assertThat(read("vus,http_reqs/s\n1,10.5\n2,20\n"))
-        .containsExactly(new LoadPoint(1, 10.5), new LoadPoint(2, 20));
-    assertThat(read("Label;# Threads;Throughput\nTOTAL;50;\"1234,5/sec\"\n"))
-        .containsExactly(new LoadPoint(50, 1234.5));
-    assertThat(read("# wrk -t2\n\nconnections\tlatency\trequests/sec\n256\t3.1ms\t98,765.4\n"))
-        .containsExactly(new LoadPoint(256, 98_765.4));
-    assertThat(read("load;throughput\n1;1.064,9\n2;2.000.000\n3;1'234.5\n4;12 345,6\n"))
-        .containsExactly(
-            new LoadPoint(1, 1_064.9),
-            new LoadPoint(2, 2_000_000),
-            new LoadPoint(3, 1_234.5),
-            new LoadPoint(4, 12_345.6));
-    assertThat(read("load\tthroughput\n1\t995,9\n2\t1,995\n"))
-        .containsExactly(new LoadPoint(1, 995.9), new LoadPoint(2, 1_995));
-    assertThat(LoadTestFile.read(file("a,b\n1,2\n"), Optional.of("b"), Optional.of("a")))
-        .containsExactly(new LoadPoint(2, 1));
+  void choosesALawThatFollowsFourLoadsThatBend() {
+    List<LoadPoint> points =
+        List.of(
+            new LoadPoint(1, 1_000),
+            new LoadPoint(8, 6_300),
+            new LoadPoint(32, 10_950),
+            new LoadPoint(128, 6_075));
+
+    ScalabilityAnalysis analysis = ScalabilityAnalysis.of(points);
+
+    assertThat(analysis.best().law()).isEqualTo(ScalabilityLaw.USL);
+    assertThat(analysis.typicalError().fraction()).isLessThan(0.05);
+    assertThat(analysis.rSquared()).isGreaterThan(0.99);
   }
 
   @Test
-  void namesTheLineOfAWrongValue() throws IOException {
-    Path wrong = file("load,throughput\n1,2\n3,many\n");
+  void saysThatThreeMeasurementsAllowNoInterval() {
+    ScalabilityAnalysis analysis = ScalabilityAnalysis.of(SPEC.subList(0, 3));
 
-    assertThatExceptionOfType(InputFileException.class)
-        .isThrownBy(() -> LoadTestFile.read(wrong))
-        .withMessage(wrong + ":3: 'many' is no number")
-        .satisfies(e -> assertThat(e.line()).isEqualTo(3));
-    assertThatExceptionOfType(InputFileException.class)
-        .isThrownBy(() -> read("load;throughput\n1;1.2,3.4,5\n"))
-        .withMessageContaining(":2: '1.2,3.4,5' is no number");
-    assertThatExceptionOfType(InputFileException.class)
-        .isThrownBy(() -> read("load,throughput\n0,2\n"))
-        .withMessageContaining(":2: load=0.0");
-    assertThatExceptionOfType(InputFileException.class)
-        .isThrownBy(() -> read("load,errors\n1,2\n"))
-        .withMessageContaining("for the throughput; name it with --throughput")
-        .withMessageContaining("columns: load, errors");
-    assertThatExceptionOfType(InputFileException.class)
-        .isThrownBy(
-            () -> LoadTestFile.read(file("load,x\n"), Optional.of("size"), Optional.empty()))
-        .withMessageContaining("there is no column 'size'");
-    assertThatExceptionOfType(InputFileException.class)
-        .isThrownBy(() -> read("# nothing\n"))
-        .withMessageContaining("no heading");
+    assertThat(analysis.hasIntervals()).isFalse();
+    assertThat(analysis.interval(ScalabilityFit::alpha).high()).isInfinite();
+    assertThat(analysis.warnings()).anyMatch(warning -> warning.contains("allow no intervals"));
+  }
+
+  @Test
+  void warnsIfNoLawDescribesTheMeasurements() {
+    List<LoadPoint> twoSystems = new ArrayList<>(SPEC);
+    SPEC.forEach(point -> twoSystems.add(new LoadPoint(point.load(), point.throughput() / 10)));
+
+    assertThat(ScalabilityAnalysis.of(twoSystems).warnings())
+        .anyMatch(warning -> warning.contains("does not describe"));
+  }
+
+  @Test
+  void keepsContentionAtMostOneForASeriesThatOnlyFalls() {
+    List<LoadPoint> falling =
+        List.of(
+            new LoadPoint(1, 100),
+            new LoadPoint(2, 60),
+            new LoadPoint(4, 50),
+            new LoadPoint(8, 45));
+
+    ScalabilityFit fit = ScalabilityAnalysis.of(falling, ScalabilityLaw.USL).best();
+
+    assertThat(fit.alpha()).isEqualTo(1);
+    assertThat(fit.peakLoad()).hasValue(1);
+  }
+
+  /** Red when the intervals come from resampled residuals: about 60 % with five loads. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1 4 16 64 128            | 0.03 | 0.001   | 0.03 | 0",
+        "1 8 32 128               | 0.03 | 0.001   | 0.03 | 0",
+        "1 2 4 8 16 32 64 128     | 0.03 | 0.001   | 0.15 | 0",
+        "1 2 4 8 16 32 64 128     | 0.03 | 0.001   | 0    | 150",
+        "20 40 60 80 100          | 0.03 | 0.001   | 0.03 | 0",
+        "1 2 4 8 16 32            | 0.1  | 0       | 0.03 | 0",
+        "1 2 3 4 5 6              | 0.01 | 0.00005 | 0.02 | 0"
+      })
+  void intervalsHoldInAtLeastNinetyPercentOfSimulatedTests(
+      String loads, double alpha, double beta, double relativeNoise, double absoluteNoise) {
+    ScalabilityFit truth = new ScalabilityFit(ScalabilityLaw.USL, alpha, beta, 1_000, 0, 0);
+    List<ToDoubleFunction<ScalabilityFit>> figures =
+        List.of(
+            ScalabilityFit::alpha,
+            ScalabilityFit::beta,
+            ScalabilityFit::gamma,
+            fit -> fit.throughput(31),
+            fit -> fit.throughput(200));
+    int tests = Tier.select(20, 200, 2_000);
+    int[] covered = new int[figures.size()];
+    Random random = new Random(1);
+
+    for (int test = 0; test < tests; test++) {
+      List<LoadPoint> points = new ArrayList<>();
+      for (String load : loads.split(" ", -1)) {
+        double exact = truth.throughput(Double.parseDouble(load));
+        double noise = (relativeNoise * exact + absoluteNoise) * random.nextGaussian();
+        points.add(new LoadPoint(Double.parseDouble(load), exact + noise));
+      }
+      ScalabilityAnalysis analysis = ScalabilityAnalysis.of(points);
+      for (int i = 0; i < covered.length; i++) {
+        Interval interval = analysis.interval(figures.get(i));
+        double wanted = figures.get(i).applyAsDouble(truth);
+        covered[i] += interval.low() <= wanted && wanted <= interval.high() ? 1 : 0;
+      }
+    }
+
+    // Twenty tests are too few to tell 90 % from 95 %.
+    int min = tests < 100 ? tests * 8 / 10 : tests * 9 / 10;
+    assertThat(Arrays.stream(covered).min().orElseThrow())
+        .as("seed 1: %s of %s", Arrays.toString(covered), tests)
+        .isGreaterThanOrEqualTo(min);
+  }
+
+  @Test
+  void intervalsAreNarrowForManyPreciseMeasurements() {
+    Interval alpha =
+        ScalabilityAnalysis.of(curve(0.05, 0.002, 400, 0.01, new Random(1)))
+            .interval(ScalabilityFit::alpha);
+
+    assertThat(alpha.low()).isBetween(0.04, 0.05);
+    assertThat(alpha.high()).isBetween(0.05, 0.06);
   }
 
   private static ScalabilityLaw best(List<LoadPoint> points) {
     return ScalabilityAnalysis.of(points).best().law();
-  }
-
-  private List<LoadPoint> read(String text) throws IOException {
-    return LoadTestFile.read(file(text));
-  }
-
-  private Path file(String text) throws IOException {
-    return Files.writeString(folder.resolve("test.csv"), text);
   }
 
   private static List<LoadPoint> curve(

@@ -21,6 +21,7 @@ class FiguresTest {
         "0.00010437  | 0.00010437",
         "0.00001     | 1.000e-05",
         "1e18        | 1.000e+18",
+        "0.9999999   | 0.9999999",
         "NaN         | undefined",
         "Infinity    | unlimited",
         "-Infinity   | -unlimited"
@@ -45,6 +46,14 @@ class FiguresTest {
       })
   void writesTimesInTheUnitThatFits(double seconds, String text) {
     assertThat(Figures.seconds(seconds)).isEqualTo(text);
+  }
+
+  @Test
+  void neverRoundsAShareUpToAHundredPercent() {
+    assertThat(Figures.percent(99.99999)).isEqualTo("99.99999");
+    assertThat(Figures.percent(Math.nextDown(100.0))).isEqualTo("100");
+    assertThat(Figures.rounded(99.96, 3)).isEqualTo("99.96");
+    assertThat(Figures.rounded(0.9996, 3)).isEqualTo("0.9996");
   }
 
   @Test

@@ -1,0 +1,77 @@
+package io.ashlar.capacity.expression;
+
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.queueing.Erlang;
+import io.ashlar.capacity.queueing.MultiServerQueue;
+import io.ashlar.capacity.queueing.QueueModel;
+import io.ashlar.capacity.queueing.ServiceLevel;
+import io.ashlar.capacity.text.Figures;
+import io.ashlar.capacity.text.Seconds;
+import java.time.Duration;
+
+/**
+ * The M/M/c queue for formulas, in seconds. An overloaded queue has an infinite wait, so that the
+ * trials of a simulation in which that happens count toward the upper end of an interval.
+ */
+final class Queues {
+  /** Times are computed for this service time and then scaled, which keeps all their digits. */
+  private static final double UNIT = 1e6;
+
+  private static final Duration SERVICE = Seconds.toDuration(UNIT);
+  private static final double MAX_LOAD = 1e6;
+
+  private Queues() {}
+
+  static double meanWait(double rate, double time, int servers) {
+    double load = rate * time;
+    return load >= servers
+        ? Double.POSITIVE_INFINITY
+        : Erlang.waiting(servers, load) * time / (servers - load);
+  }
+
+  static double response(double rate, double time, int servers, double percentile) {
+    if (rate * time >= servers * (1 - 1e-12)) {
+      return Double.POSITIVE_INFINITY;
+    }
+    MultiServerQueue queue = QueueModel.mmc(arrivals(rate, time), SERVICE, servers);
+    return Seconds.of(queue.responsePercentile(new Percent(percentile))) / UNIT * time;
+  }
+
+  static double servers(double rate, double time, double limit, double percentile) {
+    double alone = -Math.log1p(-percentile) * time;
+    if (alone >= limit) {
+      throw new IllegalArgumentException(
+          "no number of servers meets the limit of %s: the service alone takes %s at this percentile"
+              .formatted(Figures.seconds(limit), Figures.seconds(alone)));
+    }
+    ServiceLevel level =
+        ServiceLevel.ofResponse(new Percent(percentile), Seconds.toDuration(limit / time * UNIT));
+    return MultiServerQueue.serversFor(arrivals(rate, time), SERVICE, level);
+  }
+
+  private static Rate arrivals(double rate, double time) {
+    double load = rate * time;
+    if (!(load > 0 && load <= MAX_LOAD)) {
+      throw new IllegalArgumentException(
+          "rate x service_time is "
+              + Figures.number(load)
+              + ", must be above 0 and at most a million");
+    }
+    return Rate.perSecond(load / UNIT);
+  }
+
+  /** Returns Erlang C as a formula. Erlang B is a Poisson probability over its cumulative sum. */
+  static String waitingInSheet(String rate, String time, String servers) {
+    String load = rate + "*" + time;
+    String cumulative = "POISSON(%1$s,%2$s,TRUE)".formatted(servers, load);
+    String busy = "POISSON(%1$s,%2$s,FALSE)".formatted(servers, load);
+    return "IF(%1$s>=%2$s,1,%3$s/(%4$s-%1$s/%2$s*(%4$s-%3$s)))"
+        .formatted(load, servers, busy, cumulative);
+  }
+
+  static String meanWaitInSheet(String rate, String time, String servers) {
+    return "%s*%s/(%s-%s*%s)"
+        .formatted(waitingInSheet(rate, time, servers), time, servers, rate, time);
+  }
+}

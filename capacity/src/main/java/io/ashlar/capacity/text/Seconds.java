@@ -1,0 +1,23 @@
+package io.ashlar.capacity.text;
+
+import java.time.Duration;
+
+/** Converts between durations and fractional seconds. */
+public final class Seconds {
+  private static final double NANOS = 1e9;
+
+  private Seconds() {}
+
+  /** {@return the seconds of a duration, with their fraction} */
+  public static double of(Duration time) {
+    return time.getSeconds() + time.getNano() / NANOS;
+  }
+
+  /** {@return a duration, rounded to nanoseconds and capped at the longest that exists} */
+  public static Duration toDuration(double seconds) {
+    long whole = (long) seconds;
+    return whole == Long.MAX_VALUE
+        ? Duration.ofSeconds(whole)
+        : Duration.ofSeconds(whole, Math.round((seconds - (double) whole) * NANOS));
+  }
+}
