@@ -621,6 +621,22 @@ messaging:
     rate:
       - {kind: ratio, peer: db-scheduler, floor: 2.0, target: 8.0}
 
+sharding:
+  point-read:
+    rate:
+      - {kind: limit, peer: driver, floor: 0.9, target: 0.97}
+      - {kind: ratio, peer: shardingsphere, floor: 1.5, target: 2.2}
+  newest:
+    scan:
+      - {kind: ratio, peer: one-database, floor: 0.4, target: 1.0}
+    indexed:
+      - {kind: ratio, peer: one-database, floor: 0.4, target: 1.0}
+  fifth-shard:
+    failed:
+      - {kind: absolute, floor: 0, target: 0}
+    pause:
+      - {kind: absolute, floor: 1000, target: 100}
+
 raft:
   commands-1024:
     rate:

@@ -32,6 +32,7 @@
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <db-scheduler.version>16.6.0</db-scheduler.version>
+    <shardingsphere.version>5.5.2</shardingsphere.version>
     <failsafe.version>3.3.2</failsafe.version>
     <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -75,6 +76,11 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-messaging</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-sharding</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -442,6 +448,8 @@
             <exclude>io/ashlar/benchmarks/raft/RatisCluster*.class</exclude>
             <!-- Runs only on the servers that ./bench starts; each workload checks its own work. -->
             <exclude>io/ashlar/benchmarks/messaging/*.class</exclude>
+            <exclude>io/ashlar/benchmarks/servers/*.class</exclude>
+            <exclude>io/ashlar/benchmarks/sharding/*.class</exclude>
           </excludes>
         </configuration>
       </plugin>
@@ -468,6 +476,14 @@
                 </transformer>
               </transformers>
               <filters>
+                <filter>
+                  <!-- It ships copies of JMH's own files. -->
+                  <artifact>com.github.jsqlparser:jsqlparser</artifact>
+                  <excludes>
+                    <exclude>jmh*</exclude>
+                    <exclude>*.xml</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>

@@ -26,6 +26,7 @@ import io.ashlar.benchmarks.proxy.ProxySuite;
 import io.ashlar.benchmarks.raft.RaftSuite;
 import io.ashlar.benchmarks.resilience.ResilienceSuite;
 import io.ashlar.benchmarks.rpc.RpcSuite;
+import io.ashlar.benchmarks.sharding.ShardingSuite;
 import io.ashlar.benchmarks.simulation.CacheSimulator;
 import io.ashlar.benchmarks.spring.SpringSuite;
 import io.ashlar.benchmarks.testkit.RecordedVerdicts;
@@ -88,7 +89,8 @@ public final class Bench {
         TestkitSuite.suite(versions, RecordedVerdicts.folder(installation.target())),
         EchoSuite.suite(versions),
         // Last, because its servers stay until the run ends.
-        MessagingSuite.suite(versions));
+        MessagingSuite.suite(versions),
+        ShardingSuite.suite(versions));
   }
 
   /**

@@ -7,6 +7,8 @@ import io.ashlar.benchmarks.harness.Suite;
 import io.ashlar.benchmarks.jmh.Contender;
 import io.ashlar.benchmarks.jmh.CountCase;
 import io.ashlar.benchmarks.jmh.Versions;
+import io.ashlar.benchmarks.servers.SharedServers;
+import io.ashlar.benchmarks.servers.WithServers;
 import java.util.List;
 import java.util.Set;
 
@@ -19,6 +21,8 @@ public final class MessagingSuite {
 
   /** C2 would occupy one of two cores for longer than a fork runs, and delay every thread. */
   private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
+
+  private static final SharedServers SERVERS = new SharedServers(NAME, PACKAGE + ".Servers");
 
   private MessagingSuite() {}
 
@@ -87,6 +91,7 @@ public final class MessagingSuite {
       String name, String title, List<Metric> metrics, Contender... contenders) {
     String runner = Workload.Runner.class.getName();
     return new WithServers(
+        SERVERS,
         new CountCase(
             NAME, name, title, runner, runner, "fork", List.of(), metrics, List.of(contenders)));
   }

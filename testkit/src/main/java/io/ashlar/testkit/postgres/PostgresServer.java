@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -43,9 +46,18 @@ public final class PostgresServer implements AutoCloseable {
 
   private final int port;
   private final ServerProcess process;
+  private final Path data;
+  private final List<String> settings;
   private final AtomicInteger databases = new AtomicInteger();
 
-  private PostgresServer(int port, ServerProcess process) {
+  /** Fills the data folder of a new server. */
+  private interface Origin {
+    void fill(Path programs, List<String> launcher, Path data) throws IOException;
+  }
+
+  private PostgresServer(int port, ServerProcess process, Path data, List<String> settings) {
+    this.data = data;
+    this.settings = settings;
     this.port = port;
     this.process = process;
   }
@@ -85,25 +97,78 @@ public final class PostgresServer implements AutoCloseable {
    * @throws ChildProcessException if the server ends or does not answer within {@link #TIME_LIMIT}
    */
   public static PostgresServer start(String... settings) {
+    return start(PostgresServer::initdb, List.of(settings));
+  }
+
+  /**
+   * Starts an asynchronous streaming replica of this server, from an online backup. Promote it with
+   * {@code SELECT pg_promote()}.
+   *
+   * @return the running replica, which has the settings of this server
+   * @throws ChildProcessException as {@link #start}
+   */
+  public PostgresServer startReplica() {
+    return start((programs, launcher, copy) -> backUp(copy), settings);
+  }
+
+  private static PostgresServer start(Origin origin, List<String> settings) {
     URL archive =
         PostgresBinaries.archive()
             .orElseThrow(() -> new IllegalStateException(missing().orElse("")));
     int port = ServerProcess.freePort();
+    ServerProcess.Launch launch = unchecked(() -> initialize(archive, port, origin, settings));
     return new PostgresServer(
-        port, ServerProcess.start(unchecked(() -> initialize(archive, port, settings))));
+        port, ServerProcess.start(launch), launch.folder().resolve("data"), settings);
   }
 
-  private static ServerProcess.Launch initialize(URL archive, int port, String... settings)
-      throws IOException {
+  private static void initdb(Path programs, List<String> launcher, Path data) throws IOException {
+    List<String> initdb = new ArrayList<>(launcher);
+    initdb.addAll(List.of(programs.resolve("initdb").toString(), "-D", data.toString()));
+    initdb.addAll(
+        List.of("--no-sync", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale"));
+    PostgresBinaries.run(initdb, data.resolveSibling(""), InputStream.nullInputStream());
+  }
+
+  /** The binaries have no {@code pg_basebackup}, so this copies the files within a backup. */
+  private void backUp(Path copy) throws IOException {
+    try (Connection connection = DriverManager.getConnection(jdbcUrl());
+        Statement statement = connection.createStatement()) {
+      statement.execute("SELECT pg_backup_start('replica', true)");
+      copyTree(data, copy);
+      try (ResultSet label =
+          statement.executeQuery("SELECT labelfile FROM pg_backup_stop(false)")) {
+        label.next();
+        Files.writeString(copy.resolve("backup_label"), label.getString(1));
+      }
+    } catch (SQLException e) {
+      throw new IOException("cannot back up " + this, e);
+    }
+    Files.delete(copy.resolve("postmaster.pid"));
+    Files.writeString(copy.resolve("standby.signal"), "");
+    Files.writeString(
+        copy.resolve("postgresql.auto.conf"),
+        "primary_conninfo = 'host=127.0.0.1 port=" + port + " user=postgres'\n");
+  }
+
+  private static void copyTree(Path from, Path to) throws IOException {
+    try {
+      Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+    } catch (NoSuchFileException deleted) {
+      return; // The replay of the log repeats the deletion.
+    }
+    String[] names = from.toFile().list();
+    for (String name : names == null ? new String[0] : names) {
+      copyTree(from.resolve(name), to.resolve(name));
+    }
+  }
+
+  private static ServerProcess.Launch initialize(
+      URL archive, int port, Origin origin, List<String> settings) throws IOException {
     Path programs = PostgresBinaries.unpack(archive, Path.of(System.getProperty("java.io.tmpdir")));
     Path folder = Files.createTempDirectory("postgres-" + port + "-");
     String data = folder.resolve("data").toString();
     List<String> launcher = launcher(System.getProperty("user.name"), folder, "unshare");
-
-    List<String> initdb = new ArrayList<>(launcher);
-    initdb.addAll(List.of(programs.resolve("initdb").toString(), "-D", data, "--no-sync"));
-    initdb.addAll(List.of("-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale"));
-    PostgresBinaries.run(initdb, folder, InputStream.nullInputStream());
+    origin.fill(programs, launcher, Path.of(data));
 
     List<String> command = new ArrayList<>(launcher);
     command.addAll(List.of(programs.resolve("postgres").toString(), "-D", data));

@@ -42,6 +42,17 @@ class PostgresServerTest {
   }
 
   @Test
+  void replicaHasTheRowsAndCanBePromoted() throws SQLException {
+    PostgresServer primary = PostgresServer.shared();
+    query(primary.jdbcUrl(), "CREATE TABLE replicated AS SELECT 'copied' AS v; SELECT 1");
+
+    try (PostgresServer replica = primary.startReplica()) {
+      assertThat(query(replica.jdbcUrl(), "SELECT v FROM replicated")).isEqualTo("copied");
+      assertThat(query(replica.jdbcUrl(), "SELECT pg_promote()")).isEqualTo("t");
+    }
+  }
+
+  @Test
   void settingsOverrideTheDefaults() throws SQLException {
     try (PostgresServer server = PostgresServer.start("max_connections=17")) {
       assertThat(query(server.jdbcUrl(), "SHOW max_connections")).isEqualTo("17");

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks.messaging;
+package io.ashlar.benchmarks.servers;
 
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Measurement;
@@ -8,15 +8,15 @@ import io.ashlar.benchmarks.harness.Subject;
 import io.ashlar.benchmarks.jmh.CountCase;
 import java.util.List;
 
-/** A case whose forks are told the addresses of the {@link Servers}. */
-record WithServers(CountCase work) implements Case {
-  WithServers withFlags(String... flags) {
-    return new WithServers(work.withFlags(flags));
+/** A case whose forks are told the addresses of some {@link SharedServers}. */
+public record WithServers(SharedServers servers, CountCase work) implements Case {
+  public WithServers withFlags(String... flags) {
+    return new WithServers(servers, work.withFlags(flags));
   }
 
   @Override
   public Measurement measure(Subject subject, Round round) throws InterruptedException {
-    return work.withFlags(Servers.flag(round.session())).measure(subject, round);
+    return work.withFlags(servers.flag(round.session())).measure(subject, round);
   }
 
   @Override

@@ -1,0 +1,205 @@
+package io.ashlar.sharding;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.plan.Catalog;
+import io.ashlar.sharding.plan.Rule;
+import io.ashlar.sharding.plan.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import javax.sql.DataSource;
+
+/** Writes the map and the rules to new shards, and checks that known ones are what they were. */
+final class Installation {
+  private static final int FORMAT = 1;
+  private static final String LOCALE =
+      """
+      SELECT concat_ws(' ', pg_encoding_to_char(encoding), datcollate, datctype, to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale')
+      FROM pg_database d WHERE datname = current_database()\
+      """;
+
+  private Installation() {}
+
+  /** Returns the newest map of the shards. Concurrent and interrupted calls are harmless. */
+  static ShardMap open(Map<String, DataSource> pools, Map<String, Rule> rules) throws SQLException {
+    ShardMap map = ShardMap.initial(List.copyOf(pools.keySet()));
+    Map<String, String> clusters = new HashMap<>();
+    for (Map.Entry<String, DataSource> shard : pools.entrySet()) {
+      try (Connection connection = Jdbc.open(shard.getValue())) {
+        for (String cluster : identity(shard.getKey(), connection)) {
+          clusters.put(shard.getKey(), cluster);
+          ShardMap stored = ShardMap.read(connection);
+          map = stored.version() > map.version() ? stored : map;
+        }
+      }
+    }
+    if (Set.copyOf(clusters.values()).size() > 1) {
+      throw mismatch("The databases belong to different sharded clusters: " + clusters);
+    }
+    if (!pools.keySet().containsAll(map.shards())) {
+      throw mismatch(
+          "The map has the shards " + map.shards() + ", but the builder " + pools.keySet());
+    }
+    if (map.version() == 0) {
+      DataSource home = requireNonNull(pools.get(map.home()));
+      for (String shard : map.shards()) {
+        enroll(shard, requireNonNull(pools.get(shard)), home);
+      }
+      map = map.with(null);
+    }
+    for (String shard : map.shards()) {
+      DataSource pool = requireNonNull(pools.get(shard));
+      if (Jdbc.with(pool, connection -> identity(shard, connection)).isEmpty()) {
+        throw mismatch(
+            "Shard " + shard + " is in the map, but its database is new or was replaced");
+      }
+      if (map.version() == 1) {
+        Jdbc.transaction(pool, map::write);
+      }
+    }
+    register(pools, map, rules);
+    return map;
+  }
+
+  /** Returns the cluster of a database, or nothing if it is no shard yet. */
+  private static List<String> identity(String shard, Connection connection) throws SQLException {
+    if (!Jdbc.exists(connection, "SELECT WHERE to_regclass('ashlar_sharding.shard') IS NOT NULL")) {
+      return List.of();
+    }
+    return Jdbc.list(
+        connection,
+        "SELECT name, cluster, format FROM ashlar_sharding.shard",
+        row -> {
+          if (row.getInt(3) > FORMAT) {
+            throw Errors.invalid(
+                "Shard " + shard + " has the format " + row.getInt(3) + ". Upgrade Ashlar.",
+                "F0000");
+          }
+          if (!row.getString(1).equals(shard)) {
+            throw mismatch("The database given as " + shard + " is the shard " + row.getString(1));
+          }
+          return row.getString(2);
+        });
+  }
+
+  /** Makes a database a shard of the home shard's cluster, without buckets. */
+  static void enroll(String shard, DataSource pool, DataSource home) throws SQLException {
+    String expected = Jdbc.with(home, connection -> Jdbc.string(connection, LOCALE));
+    String actual = Jdbc.with(pool, connection -> Jdbc.string(connection, LOCALE));
+    if (!actual.equals(expected) || !actual.startsWith("UTF8")) {
+      throw Errors.invalid(
+          "Shard %s has the encoding and locale %s. All shards need UTF8 and the same locale; the first has %s."
+              .formatted(shard, actual, expected),
+          "F0000");
+    }
+    Jdbc.install(pool, "rule", ShardMap.TABLES);
+    String find = "SELECT cluster FROM ashlar_sharding.shard";
+    List<String> known = Jdbc.with(home, connection -> Jdbc.strings(connection, find));
+    String cluster = known.isEmpty() ? UUID.randomUUID().toString() : known.get(0);
+    Jdbc.transaction(
+        pool,
+        connection -> {
+          Jdbc.update(connection, "SELECT pg_advisory_xact_lock(" + Jdbc.INSTALL_LOCK + ")");
+          List<String> own = identity(shard, connection);
+          if (own.isEmpty()) {
+            String insert = "INSERT INTO ashlar_sharding.shard VALUES (?, ?::uuid, ?, 0, '{}')";
+            Jdbc.update(connection, insert, shard, cluster, FORMAT);
+          } else if (!known.isEmpty() && !own.equals(known)) {
+            throw mismatch("The database given as " + shard + " belongs to another cluster");
+          }
+          return true;
+        });
+  }
+
+  /** Stores new rules, after checking that existing rows are where they would be put. */
+  private static void register(Map<String, DataSource> pools, ShardMap map, Map<String, Rule> rules)
+      throws SQLException {
+    List<Connection> connections = new ArrayList<>();
+    try {
+      Map<String, Set<String>> checksums = new HashMap<>();
+      for (String shard : map.shards()) {
+        Connection connection = requireNonNull(pools.get(shard)).getConnection();
+        connections.add(connection);
+        connection.setAutoCommit(false);
+        List<String> added = store(connection, rules);
+        if (added.isEmpty()) {
+          continue;
+        }
+        Catalog catalog = Catalog.load(connection, List.of());
+        for (String name : added) {
+          Table table = catalog.tables().get(name);
+          if (table != null && !isPlaced(connection, table, map.bucketsOf(shard), checksums)) {
+            throw Errors.invalid(
+                "Table %s already has rows on shard %s that do not fit the rule %s. Create a new table, and copy the rows through the sharded data source."
+                    .formatted(name, shard, table.rule()),
+                "F0000");
+          }
+          if (table != null && table.isSharded() && table.keyType() == null) {
+            catalog.table(name); // Throws, so that a misspelled key is not stored.
+          }
+        }
+      }
+      for (Connection connection : connections) {
+        connection.commit();
+      }
+    } finally {
+      connections.forEach(Jdbc::release);
+    }
+  }
+
+  /** Stores rules in a shard, and returns the tables whose rule is new. */
+  static List<String> store(Connection connection, Map<String, Rule> rules) throws SQLException {
+    List<String> added = new ArrayList<>();
+    Map<String, Rule> stored = Catalog.rules(connection);
+    for (Map.Entry<String, Rule> entry : new TreeMap<>(rules).entrySet()) {
+      Rule rule = entry.getValue();
+      Rule old = stored.get(entry.getKey());
+      if (old == null) {
+        Jdbc.update(
+            connection,
+            "INSERT INTO ashlar_sharding.rule VALUES (?, ?, ?, ?::text[]::bigint[]) ON CONFLICT DO NOTHING",
+            entry.getKey(),
+            rule.strategy().name(),
+            rule.key(),
+            rule.arguments().stream().map(String::valueOf).toList());
+        added.add(entry.getKey());
+      } else if (!old.equals(rule)) {
+        throw Errors.invalid(
+            "Table %s is distributed by %s, not %s. Declare a new table; or, if it is empty, delete its row in ashlar_sharding.rule on each shard."
+                .formatted(entry.getKey(), old, rule),
+            "F0000");
+      }
+    }
+    return added;
+  }
+
+  private static boolean isPlaced(
+      Connection connection, Table table, BitSet owned, Map<String, Set<String>> checksums)
+      throws SQLException {
+    if (table.isCopied()) {
+      Set<String> seen = checksums.computeIfAbsent(table.name(), name -> new HashSet<>());
+      seen.add(Jdbc.string(connection, table.checksumSql("true")));
+      return seen.size() == 1;
+    }
+    return table.keyType() == null
+        || !Jdbc.exists(
+            connection,
+            "SELECT FROM %s WHERE (%s) IS NOT TRUE LIMIT 1"
+                .formatted(table.qualifiedName(), table.inBuckets("", owned)));
+  }
+
+  private static SQLException mismatch(String problem) {
+    return Errors.invalid(problem + ". Check the names and URLs of the shards.", "F0000");
+  }
+}

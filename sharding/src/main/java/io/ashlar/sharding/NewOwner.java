@@ -1,0 +1,132 @@
+package io.ashlar.sharding;
+
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.plan.Catalog;
+import io.ashlar.sharding.plan.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+/** Checks that buckets can move to a shard, and adds that shard to the map if it is new. */
+final class NewOwner {
+  private static final String KEY_IN_REPLICA_IDENTITY =
+      """
+      SELECT FROM pg_class c JOIN pg_attribute k ON k.attrelid = c.oid AND k.attname = ?
+      WHERE c.oid = ?::regclass AND c.relkind = 'r' AND c.relpersistence = 'p' AND (c.relreplident = 'f' OR EXISTS (
+        SELECT FROM pg_index i WHERE i.indrelid = c.oid AND k.attnum = ANY(i.indkey)
+          AND (c.relreplident = 'd' AND i.indisprimary OR c.relreplident = 'i' AND i.indisreplident)))\
+      """;
+
+  private static final String SHAPE =
+      """
+      SELECT attname || ' ' || format_type(atttypid, atttypmod) FROM pg_attribute
+      WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped ORDER BY attnum\
+      """;
+
+  private final Cluster cluster;
+  private final Catalog catalog;
+  private final String target;
+  private final List<Table> tables;
+
+  NewOwner(Cluster cluster, Catalog catalog, String target) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.target = target;
+    this.tables = catalog.tables().values().stream().filter(table -> table.rule() != null).toList();
+  }
+
+  /** Rejects a move that would fail or do harm, before anything is changed. */
+  void check(List<String> sources) throws SQLException {
+    catalog.requireNoProblemsExcept(Map.of());
+    for (String source : sources) {
+      try (Connection from = Jdbc.open(cluster.pool(source));
+          Connection to = Jdbc.open(cluster.pool(target))) {
+        if (!Jdbc.string(from, "SHOW wal_level").equals("logical")) {
+          throw Errors.rejected(
+              "Shard " + source + " cannot replicate logically",
+              "Restart it with wal_level = logical");
+        }
+        for (Table table : tables) {
+          check(table, from, to);
+        }
+      }
+    }
+  }
+
+  private void check(Table table, Connection from, Connection to) throws SQLException {
+    String name = table.qualifiedName();
+    // With such a row filter in a publication, PostgreSQL rejects every UPDATE and DELETE.
+    if (table.isSharded() && !Jdbc.exists(from, KEY_IN_REPLICA_IDENTITY, table.key(), name)) {
+      throw Errors.rejected(
+          "The shard key of "
+              + name
+              + " is outside its replica identity, or the table is partitioned or unlogged",
+          "Give an ordinary table a primary key, or REPLICA IDENTITY FULL");
+    }
+    List<String> columns = Jdbc.strings(from, SHAPE, name);
+    if (!columns.equals(Jdbc.strings(to, SHAPE, name))) {
+      throw Errors.rejected(
+          "Shard " + target + " lacks the table " + name + " with the columns " + columns,
+          "Run your migrations on its own pool first");
+    }
+    if (table.isSharded() && isNew() && Jdbc.exists(to, "SELECT FROM " + name + " LIMIT 1")) {
+      throw Errors.rejected("The new shard " + target + " has rows in " + name, "Empty the table");
+    }
+  }
+
+  private boolean isNew() {
+    return !cluster.map().shards().contains(target);
+  }
+
+  /** Copies the copied tables while their writers wait, and publishes a map with the new shard. */
+  void join() throws SQLException {
+    if (!isNew()) {
+      return;
+    }
+    ShardMap old = cluster.map();
+    List<String> shards = Stream.concat(old.shards().stream(), Stream.of(target)).toList();
+    ShardMap next = new ShardMap(old.version() + 1, shards, old.owners(), null);
+    DataSource home = cluster.pool(old.home());
+    Installation.enroll(target, cluster.pool(target), home);
+    List<Table> copied = tables.stream().filter(Table::isCopied).toList();
+    Jdbc.transaction(
+        home,
+        from -> {
+          Jdbc.update(from, "SET LOCAL lock_timeout = '5s'");
+          for (Table table : copied) {
+            Jdbc.update(from, "LOCK " + table.qualifiedName() + " IN SHARE MODE");
+          }
+          Jdbc.transaction(
+              cluster.pool(target),
+              to -> {
+                Jdbc.update(to, "SET LOCAL session_replication_role = replica");
+                Installation.store(to, catalog.rules());
+                for (Table table : copied) {
+                  copy(table, from, to);
+                }
+                return old.write(to);
+              });
+          return next.write(from);
+        });
+    BucketMove.publish(cluster, next);
+  }
+
+  private static void copy(Table table, Connection from, Connection to) throws SQLException {
+    String name = table.qualifiedName();
+    String columns =
+        Jdbc.string(
+            from,
+            "SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = ''",
+            name);
+    Jdbc.update(to, "DELETE FROM " + name);
+    Jdbc.update(
+        to,
+        "INSERT INTO %1$s (%2$s) SELECT %2$s FROM unnest(?::text[]::%1$s[])"
+            .formatted(name, columns),
+        Jdbc.strings(from, "SELECT ROW(t.*)::text FROM " + name + " t"));
+  }
+}

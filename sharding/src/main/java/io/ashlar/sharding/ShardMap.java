@@ -1,0 +1,156 @@
+package io.ashlar.sharding;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.plan.Rule;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which shard owns each bucket. Immutable; every shard stores a copy.
+ *
+ * @param version grows with each change; 0 while the first map is being written
+ * @param shards the first is the home shard
+ * @param owners by bucket
+ * @param move null unless some buckets have rows on two shards
+ */
+record ShardMap(long version, List<String> shards, List<String> owners, @Nullable Move move) {
+  /**
+   * Buckets of one owner that have a second copy.
+   *
+   * @param copy the shard that holds their rows without owning them
+   * @param incoming whether that copy is being filled, rather than deleted
+   */
+  record Move(BitSet buckets, String copy, boolean incoming) {}
+
+  static final String TABLES =
+      """
+      CREATE TABLE IF NOT EXISTS ashlar_sharding.shard (
+        name text PRIMARY KEY, cluster uuid NOT NULL, format int NOT NULL, version bigint NOT NULL, shards text[] NOT NULL);
+      CREATE TABLE IF NOT EXISTS ashlar_sharding.bucket (
+        bucket int PRIMARY KEY, owner text NOT NULL, copy text, incoming boolean NOT NULL);
+      CREATE TABLE IF NOT EXISTS ashlar_sharding.marker (id uuid PRIMARY KEY);
+      CREATE TABLE IF NOT EXISTS ashlar_sharding.rule (
+        name text PRIMARY KEY, strategy text NOT NULL, key text NOT NULL, arguments bigint[] NOT NULL)\
+      """;
+
+  private static final String READ =
+      """
+      SELECT version, shards, ARRAY(SELECT owner FROM ashlar_sharding.bucket ORDER BY bucket), m.*
+      FROM ashlar_sharding.shard, (SELECT coalesce(array_agg(bucket::text), '{}'), min(copy), bool_or(incoming)
+                                   FROM ashlar_sharding.bucket WHERE copy IS NOT NULL) m\
+      """;
+
+  private static final String WRITE =
+      """
+      INSERT INTO ashlar_sharding.bucket AS b
+      SELECT n - 1, owner, m.copy, m.copy IS NOT NULL AND ?
+      FROM unnest(?::text[]) WITH ORDINALITY u(owner, n),
+        LATERAL (SELECT CASE WHEN n - 1 = ANY(?::text::int[]) THEN ?::text END) m(copy)
+      WHERE NOT EXISTS (SELECT FROM ashlar_sharding.bucket o
+                        WHERE o.bucket = n - 1 AND o.owner = u.owner AND o.copy IS NULL AND m.copy IS NULL)
+      ON CONFLICT (bucket) DO UPDATE SET owner = excluded.owner, copy = excluded.copy, incoming = excluded.incoming\
+      """;
+
+  /** Deals the buckets round-robin, so that a modulus or a list of ranges uses all shards. */
+  static ShardMap initial(List<String> shards) {
+    return new ShardMap(
+        0,
+        shards,
+        IntStream.range(0, Rule.BUCKETS).mapToObj(b -> shards.get(b % shards.size())).toList(),
+        null);
+  }
+
+  /** Reads the copy of a shard in one snapshot. */
+  static ShardMap read(Connection connection) throws SQLException {
+    return Jdbc.list(
+            connection,
+            READ,
+            row -> {
+              BitSet moving = new BitSet();
+              Jdbc.array(row, 4).forEach(bucket -> moving.set(Integer.parseInt(bucket)));
+              return new ShardMap(
+                  row.getLong(1),
+                  Jdbc.array(row, 2),
+                  Jdbc.array(row, 3),
+                  moving.isEmpty() ? null : new Move(moving, row.getString(5), row.getBoolean(6)));
+            })
+        .get(0);
+  }
+
+  /** Replaces an older copy within the caller's transaction, and returns whether it was older. */
+  boolean write(Connection connection) throws SQLException {
+    String update = "UPDATE ashlar_sharding.shard SET version = ?, shards = ? WHERE version < ?";
+    if (Jdbc.update(connection, update, version, shards, version) == 0) {
+      return false;
+    }
+    Jdbc.update(
+        connection,
+        WRITE,
+        move != null && move.incoming(),
+        owners,
+        move == null ? "{}" : move.buckets().toString(),
+        move == null ? "" : move.copy());
+    return true;
+  }
+
+  /** Returns the next version, with another move or none. */
+  ShardMap with(@Nullable Move next) {
+    return new ShardMap(version + 1, shards, owners, next);
+  }
+
+  /** Returns the next version, in which the owner and the copy of the move have changed places. */
+  ShardMap switched() {
+    Move done = requireNonNull(move);
+    List<String> next = new ArrayList<>(owners);
+    done.buckets().stream().forEach(bucket -> next.set(bucket, done.copy()));
+    return new ShardMap(version + 1, shards, next, new Move(done.buckets(), mover(), false));
+  }
+
+  String home() {
+    return shards.get(0);
+  }
+
+  List<String> homeLast(List<String> some) {
+    return some.size() == 1
+        ? some
+        : some.stream().sorted(Comparator.comparing(home()::equals)).toList();
+  }
+
+  /** Returns the owner of the buckets that move. */
+  String mover() {
+    return owners.get(requireNonNull(move).buckets().nextSetBit(0));
+  }
+
+  /** Returns whether a shard takes part in the move. */
+  boolean isMoving(String shard) {
+    return move != null && (shard.equals(move.copy()) || shard.equals(mover()));
+  }
+
+  BitSet bucketsOf(String shard) {
+    BitSet buckets = new BitSet();
+    IntStream.range(0, Rule.BUCKETS).filter(b -> owners.get(b).equals(shard)).forEach(buckets::set);
+    return buckets;
+  }
+
+  /** Returns the owners of some buckets in the order of the shards; for none, the home shard. */
+  List<String> ownersOf(@Nullable BitSet buckets) {
+    if (buckets == null) {
+      return shards;
+    }
+    if (buckets.cardinality() <= 1) {
+      return List.of(buckets.isEmpty() ? home() : owners.get(buckets.nextSetBit(0)));
+    }
+    Set<String> found = buckets.stream().mapToObj(owners::get).collect(Collectors.toSet());
+    return shards.stream().filter(found::contains).toList();
+  }
+}

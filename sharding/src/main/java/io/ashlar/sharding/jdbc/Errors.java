@@ -1,0 +1,110 @@
+package io.ashlar.sharding.jdbc;
+
+import io.ashlar.resilience.FailureKind;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.ResilienceException;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLNonTransientException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientConnectionException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exceptions of this module. They are the JDK's types with PostgreSQL's SQLSTATEs, so that
+ * frameworks translate them. Their cause tells a retry or a circuit breaker what they mean.
+ */
+public final class Errors {
+  private static final String UNKNOWN_OUTCOME = "08007";
+
+  private Errors() {}
+
+  /** Returns the rejection of a statement that could differ from one database. */
+  public static SQLException rejected(String reason, String wayOut) {
+    String message = reason + ". " + wayOut + ".";
+    return new SQLFeatureNotSupportedException(
+        message, "0A000", new Classified(message, FailureKind.REJECTED, null));
+  }
+
+  /** Returns an error that a retry does not cure. */
+  public static SQLException invalid(String message, String state) {
+    return new SQLNonTransientException(
+        message, state, new Classified(message, FailureKind.REJECTED, null));
+  }
+
+  /** Returns the failure of an operation that had no effect and may be retried. */
+  public static SQLException unavailable(String message, @Nullable Throwable cause) {
+    return new SQLTransientConnectionException(
+        message, "08001", new Classified(message, FailureKind.UNAVAILABLE, cause));
+  }
+
+  /** Returns the failure of a transaction that must be rolled back and may be retried. */
+  public static SQLException conflict(String message) {
+    return new SQLTransactionRollbackException(
+        message, "40001", new Classified(message, FailureKind.UNAVAILABLE, null));
+  }
+
+  /** Returns the failure of a write that may have committed, and must not be retried blindly. */
+  public static SQLException uncertain(String message, @Nullable Throwable cause) {
+    return new SQLNonTransientException(
+        message, UNKNOWN_OUTCOME, new Classified(message, FailureKind.UNCERTAIN, cause));
+  }
+
+  /** Returns a failure of a commit, marked as uncertain if the connection was lost. */
+  public static SQLException ofCommit(String database, SQLException failure) {
+    String state = state(failure);
+    return (state.startsWith("08") || state.startsWith("57P")) && !state.equals(UNKNOWN_OUTCOME)
+        ? uncertain(
+            "The connection to "
+                + database
+                + " was lost during a commit, so its outcome is unknown. Look for the rows before"
+                + " you retry.",
+            failure)
+        : failure;
+  }
+
+  /** Returns the same failure with the name of its shard. */
+  public static SQLException onShard(String shard, SQLException failure) {
+    String message = "Shard " + shard + ": " + failure.getMessage();
+    return state(failure).equals("57014")
+        ? new SQLTimeoutException(message, "57014", failure)
+        : new SQLException(message, failure.getSQLState(), failure);
+  }
+
+  /** Returns the SQLSTATE, or an empty string. */
+  public static String state(SQLException failure) {
+    return Objects.requireNonNullElse(failure.getSQLState(), "");
+  }
+
+  private static final class Classified extends ResilienceException {
+    private static final long serialVersionUID = 1L;
+
+    private final Outcome outcome;
+    private final boolean retryable;
+    private final boolean maybeExecuted;
+
+    Classified(String message, FailureKind kind, @Nullable Throwable cause) {
+      super(message, cause, false);
+      outcome = kind.outcome();
+      retryable = kind.retryable();
+      maybeExecuted = kind.maybeExecuted();
+    }
+
+    @Override
+    public Outcome outcome() {
+      return outcome;
+    }
+
+    @Override
+    public boolean isRetryable() {
+      return retryable;
+    }
+
+    @Override
+    public boolean maybeExecuted() {
+      return maybeExecuted;
+    }
+  }
+}

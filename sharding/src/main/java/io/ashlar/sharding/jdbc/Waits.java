@@ -1,0 +1,57 @@
+package io.ashlar.sharding.jdbc;
+
+import io.ashlar.resilience.Deadline;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Waiting, threads, and the checks of options about time. */
+public final class Waits {
+  private static final Duration MAX_DURATION = Duration.ofDays(36_500);
+
+  private Waits() {}
+
+  /** Sleeps. An interrupt ends the operation, and its flag stays set. */
+  public static void sleep(Duration time) throws SQLException {
+    try {
+      TimeUnit.NANOSECONDS.sleep(time.toNanos());
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+  }
+
+  /** Restores the interrupt flag, and returns the exception to throw. */
+  public static SQLException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new SQLException("Interrupted while waiting", "57014", cause);
+  }
+
+  /** Returns the end of a wait, which is no later than the caller's deadline. */
+  public static Deadline atMost(Duration time) {
+    return Deadline.after(time).orEarlier(Deadline.current());
+  }
+
+  /** Returns an unstarted daemon thread that inherits no thread-locals. */
+  public static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(null, task, name, 0, false);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Waits some seconds for a thread to end. */
+  public static void join(Thread thread) {
+    try {
+      thread.join(5_000);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns an option that must be at least a millisecond. */
+  public static Duration positive(String option, Duration value) {
+    if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(option + "=" + value + ", must be 1 ms to 100 years");
+    }
+    return value;
+  }
+}

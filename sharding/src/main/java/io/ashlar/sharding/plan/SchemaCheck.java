@@ -1,0 +1,150 @@
+package io.ashlar.sharding.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.sql.Lexer;
+import io.ashlar.sharding.sql.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+
+/** Finds constraints, defaults and triggers that one shard cannot honor for all. */
+final class SchemaCheck {
+  private static final String UNIQUE_WITHOUT_KEY =
+      """
+      SELECT c.relname, i.indexrelid::regclass::text FROM pg_index i
+      JOIN pg_class c ON c.oid = i.indrelid JOIN ashlar_sharding.rule r ON r.name = c.relname
+      JOIN pg_attribute k ON k.attrelid = c.oid AND k.attname = r.key
+      WHERE i.indisunique AND NOT k.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1])
+        OR i.indisexclusion AND NOT EXISTS (
+          SELECT FROM pg_constraint x, unnest(x.conkey, x.conexclop) u(attnum, operator), pg_operator o
+          WHERE x.conindid = i.indexrelid AND u.attnum = k.attnum AND o.oid = u.operator AND o.oprname = '=')\
+      """;
+
+  private static final String DEFAULTS =
+      """
+      SELECT c.relname, a.attname, coalesce(pg_get_expr(d.adbin, d.adrelid), 'nextval()')
+      FROM pg_class c JOIN ashlar_sharding.rule r ON r.name = c.relname
+      JOIN pg_attribute a ON a.attrelid = c.oid AND NOT a.attisdropped
+      LEFT JOIN pg_attrdef d ON d.adrelid = c.oid AND d.adnum = a.attnum
+      WHERE c.oid >= 16384 AND (a.attidentity <> '' OR d.oid IS NOT NULL)\
+      """;
+
+  private static final String FOREIGN_KEYS =
+      """
+      SELECT c.relname, p.relname, x.conname,
+        ARRAY(SELECT attname::text FROM unnest(x.conkey) WITH ORDINALITY u(n, i), pg_attribute
+              WHERE attrelid = c.oid AND attnum = n ORDER BY i),
+        ARRAY(SELECT attname::text FROM unnest(x.confkey) WITH ORDINALITY u(n, i), pg_attribute
+              WHERE attrelid = p.oid AND attnum = n ORDER BY i),
+        x.confdeltype IN ('n', 'd'), x.confupdtype IN ('c', 'n', 'd')
+      FROM pg_constraint x JOIN pg_class c ON c.oid = x.conrelid JOIN pg_class p ON p.oid = x.confrelid
+      WHERE x.contype = 'f' AND x.conparentid = 0\
+      """;
+
+  /** The last part lists rules and policies, which are SQL that a statement does not show. */
+  private static final String TRIGGERS =
+      """
+      SELECT c.relname, 'trigger function ' || p.proname, p.prosrc FROM pg_trigger t
+      JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc p ON p.oid = t.tgfoid
+      WHERE NOT t.tgisinternal AND p.oid >= 16384 AND t.tgname <> 'ashlar_fence' AND p.proname <> ALL(?)
+      UNION ALL SELECT c.relname, 'rule ' || w.rulename, pg_get_ruledef(w.oid)
+      FROM pg_rewrite w JOIN pg_class c ON c.oid = w.ev_class WHERE w.oid >= 16384 AND c.relkind = 'r'
+      UNION ALL SELECT tablename, 'policy ' || policyname, concat(qual, with_check)
+      FROM pg_policies WHERE concat(qual, with_check) LIKE '%SELECT %FROM %'\
+      """;
+
+  private final Catalog catalog;
+  private final List<String> functions;
+
+  SchemaCheck(Catalog catalog, List<String> functions) {
+    this.catalog = catalog;
+    this.functions = functions;
+  }
+
+  void run(Connection connection) throws SQLException {
+    Jdbc.list(
+        connection,
+        UNIQUE_WITHOUT_KEY,
+        row ->
+            report(
+                row,
+                "has the unique constraint "
+                    + row.getString(2)
+                    + " without the shard key, so each shard would check only its own rows. Add the key to it"));
+    Jdbc.list(connection, DEFAULTS, this::checkDefault);
+    Jdbc.list(connection, FOREIGN_KEYS, this::checkForeignKey);
+    Jdbc.list(connection, TRIGGERS, this::checkTrigger, functions);
+  }
+
+  private boolean checkDefault(ResultSet row) throws SQLException {
+    Sql expression = Lexer.lex(row.getString(3));
+    if (expression.has("nextval")) {
+      return report(
+          row,
+          "fills "
+              + row.getString(2)
+              + " from a sequence, so shards would repeat each other's numbers. Fetch ids with"
+              + " SELECT nextval(...), or use UUIDs");
+    }
+    Rule rule = requireNonNull(catalog.rules().get(row.getString(1)));
+    return !rule.isSharded()
+        && !new Calls(catalog, expression).firstUnrepeatable().isEmpty()
+        && report(
+            row,
+            "is copied, and the default of "
+                + row.getString(2)
+                + " would differ between the copies. Pass the value as a parameter");
+  }
+
+  private boolean checkForeignKey(ResultSet row) throws SQLException {
+    Table child = catalog.tables().get(row.getString(1));
+    Table parent = catalog.tables().get(row.getString(2));
+    if (child == null || parent == null) {
+      return false;
+    }
+    int key = child.isSharded() ? Jdbc.array(row, 4).indexOf(child.key()) : -1;
+    boolean local;
+    if (parent.isSharded()) {
+      local =
+          key >= 0
+              && Jdbc.array(row, 5).get(key).equals(parent.key())
+              && child.isColocatedWith(parent);
+    } else {
+      local = parent.isCopied() || child.rule() == null;
+    }
+    boolean changesKey =
+        key >= 0 && (row.getBoolean(6) || (row.getBoolean(7) && parent.isCopied()));
+    return (!local || changesKey)
+        && report(
+            row,
+            "has the foreign key "
+                + row.getString(3)
+                + (local ? ", whose action changes the shard key" : ", which crosses shards")
+                + ". Reference a copied table, or the key of a table that is sharded alike, without"
+                + " an action on the key");
+  }
+
+  private boolean checkTrigger(ResultSet row) throws SQLException {
+    String source = row.getString(3).toLowerCase(Locale.ROOT);
+    boolean suspect =
+        catalog.rules().containsKey(row.getString(1))
+            || catalog.rules().keySet().stream()
+                .anyMatch(table -> source.contains(table.toLowerCase(Locale.ROOT)));
+    return suspect
+        && report(
+            row,
+            "has the "
+                + row.getString(2)
+                + ", which may touch rows of other shards. Remove it, or declare a function that"
+                + " does not with trustedFunction");
+  }
+
+  private boolean report(ResultSet row, String problem) throws SQLException {
+    catalog.problems().putIfAbsent(row.getString(1), problem);
+    return true;
+  }
+}

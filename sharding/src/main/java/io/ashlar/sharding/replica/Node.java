@@ -1,0 +1,58 @@
+package io.ashlar.sharding.replica;
+
+import io.ashlar.sharding.jdbc.Jdbc;
+import java.sql.Connection;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** One server, and what is known of it. Its monitor thread writes the fields. */
+final class Node {
+  final String name;
+  final DataSource pool;
+
+  /** The physical connections that callers hold. */
+  final Set<Connection> lent = ConcurrentHashMap.newKeySet();
+
+  /** Null while it is unreachable. */
+  volatile @Nullable Status status;
+
+  /** Also written by callers that fail to borrow a connection. */
+  volatile @Nullable Exception lastFailure;
+
+  /** The last timeline that it was seen on; a replica without a primary does not report one. */
+  volatile int timeline;
+
+  /** When the primary had the last position that this replica is known to have replayed. */
+  volatile long freshAsOfNanos;
+
+  volatile boolean hasCaughtUp;
+
+  Node(String name, DataSource pool) {
+    this.name = name;
+    this.pool = pool;
+  }
+
+  /** Ends the connections that callers hold, including statements in progress. */
+  void dropConnections() {
+    for (Connection connection : lent) {
+      Jdbc.closeQuietly(() -> connection.abort(Runnable::run));
+    }
+  }
+
+  @Override
+  public String toString() {
+    Status seen = status;
+    return seen == null
+        ? name + ": " + Objects.toString(lastFailure, "not checked yet")
+        : "%s: %s on timeline %s at %X/%X"
+            .formatted(
+                name,
+                seen.primary() ? "primary" : "replica",
+                timeline,
+                seen.lsn() >>> 32,
+                (int) seen.lsn());
+  }
+}

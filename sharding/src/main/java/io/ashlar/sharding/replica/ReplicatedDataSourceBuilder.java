@@ -1,0 +1,123 @@
+package io.ashlar.sharding.replica;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Waits;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import javax.sql.DataSource;
+
+/** The nodes and options of a {@link ReplicatedDataSource}. Not thread-safe. */
+public final class ReplicatedDataSourceBuilder {
+  final Map<String, DataSource> pools = new LinkedHashMap<>();
+  String name = "replicated";
+  Duration checkInterval = Duration.ofMillis(200);
+  Duration maxLag = Duration.ofSeconds(5);
+  Duration maxWait = Duration.ofSeconds(30);
+  LongSupplier ticker = System::nanoTime;
+
+  ReplicatedDataSourceBuilder() {}
+
+  /**
+   * Sets the name in logs and meters.
+   *
+   * @param name by default {@code replicated}
+   * @return this builder
+   */
+  public ReplicatedDataSourceBuilder name(String name) {
+    this.name = requireNonNull(name, "name");
+    return this;
+  }
+
+  /**
+   * Adds a server, whose role is found out. The health check keeps one connection of its pool.
+   *
+   * @param node a name for logs
+   * @param pool its connection pool, which is never closed by Ashlar
+   * @return this builder
+   */
+  public ReplicatedDataSourceBuilder node(String node, DataSource pool) {
+    if (pools.putIfAbsent(requireNonNull(node, "node"), requireNonNull(pool, "pool")) != null) {
+      throw new IllegalArgumentException("node " + node + " is added twice");
+    }
+    return this;
+  }
+
+  /**
+   * Sets how often each node is asked for its role and position.
+   *
+   * @param interval by default 200 ms
+   * @return this builder
+   */
+  public ReplicatedDataSourceBuilder checkInterval(Duration interval) {
+    checkInterval = Waits.positive("checkInterval", interval);
+    return this;
+  }
+
+  /**
+   * Sets how far a replica may fall behind before it gets no reads. This bounds the age of what a
+   * caller sees of other callers' commits.
+   *
+   * @param lag by default 5 seconds; should be several check intervals
+   * @return this builder
+   */
+  public ReplicatedDataSourceBuilder maxLag(Duration lag) {
+    maxLag = Waits.positive("maxLag", lag);
+    return this;
+  }
+
+  /**
+   * Limits the wait for a primary, and each wait of a switchover. The current {@link
+   * io.ashlar.resilience.Deadline} can shorten it.
+   *
+   * @param time by default 30 seconds
+   * @return this builder
+   */
+  public ReplicatedDataSourceBuilder maxWait(Duration time) {
+    maxWait = Waits.positive("maxWait", time);
+    return this;
+  }
+
+  /**
+   * Sets the time source by which lag is measured.
+   *
+   * @param ticker monotonic nanoseconds; by default {@link System#nanoTime}
+   * @return this builder
+   */
+  public ReplicatedDataSourceBuilder ticker(LongSupplier ticker) {
+    this.ticker = requireNonNull(ticker, "ticker");
+    return this;
+  }
+
+  /**
+   * Starts the health checks, and waits for a primary.
+   *
+   * @return the data source
+   * @throws SQLException if no primary is found within {@code maxWait}, or the nodes belong to
+   *     different clusters
+   * @throws IllegalStateException if no node was added
+   */
+  public ReplicatedDataSource build() throws SQLException {
+    if (pools.isEmpty()) {
+      throw new IllegalStateException("no node was added");
+    }
+    Router router = new Router(this);
+    try {
+      router.topology.start(maxWait);
+      for (Node node : router.topology.nodes()) {
+        if (node.lastFailure instanceof SQLException e && Errors.state(e).equals("F0000")) {
+          throw e;
+        }
+      }
+      Router.giveBack(router.primary(WalPosition.NONE));
+    } catch (SQLException e) {
+      router.close();
+      throw e;
+    }
+    return new ReplicatedDataSource(name, router);
+  }
+}

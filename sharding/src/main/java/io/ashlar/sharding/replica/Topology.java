@@ -1,0 +1,234 @@
+package io.ashlar.sharding.replica;
+
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.Waits;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the primary by asking all nodes, each from a thread of its own. Thread-safe.
+ *
+ * <p>A promotion begins a new timeline, so of two nodes that claim to be primary, the one on the
+ * higher timeline is. The highest timeline seen never decreases. Two primaries on the same timeline
+ * cannot be told apart, and get no writes.
+ */
+final class Topology {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedDataSource.class);
+  private static final int CHECK_TIMEOUT_MILLIS = 3_000;
+
+  /**
+   * The newest primary.
+   *
+   * @param forks by older timeline, the position up to which this one contains it
+   */
+  record Primary(Node node, int timeline, Map<Integer, Long> forks) {}
+
+  private record Sample(int timeline, long lsn, long nanos) {}
+
+  private final String name;
+  private final List<Node> nodes;
+  private final Duration checkInterval;
+  private final Duration maxLag;
+  private final LongSupplier ticker;
+  private final List<Thread> monitors = new ArrayList<>();
+  private final AtomicLong system = new AtomicLong();
+  private final AtomicReference<@Nullable Primary> primary = new AtomicReference<>();
+  private final CountDownLatch checked;
+  private volatile @Nullable Sample latest;
+  private volatile boolean closed;
+
+  final LongAdder failovers = new LongAdder();
+
+  Topology(ReplicatedDataSourceBuilder options) {
+    name = options.name;
+    nodes = options.pools.entrySet().stream().map(e -> new Node(e.getKey(), e.getValue())).toList();
+    checkInterval = options.checkInterval;
+    maxLag = options.maxLag;
+    ticker = options.ticker;
+    checked = new CountDownLatch(nodes.size());
+  }
+
+  /** Waits until each node has responded or failed once, so that an old primary is not chosen. */
+  void start(Duration maxWait) throws SQLException {
+    for (Node node : nodes) {
+      monitors.add(Waits.daemon("ashlar-replicas-" + name + "-" + node.name, () -> monitor(node)));
+    }
+    monitors.forEach(Thread::start);
+    try {
+      if (!checked.await(maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
+        LOG.warn("{} starts without knowing all nodes: {}", name, nodes);
+      }
+    } catch (InterruptedException e) {
+      throw Waits.interrupted(e);
+    }
+  }
+
+  private void monitor(Node node) {
+    Connection connection = null;
+    Sample goal = null;
+    for (boolean first = true; !closed; first = false) {
+      try {
+        if (connection == null) {
+          connection = Jdbc.open(node.pool);
+          connection.setNetworkTimeout(Runnable::run, CHECK_TIMEOUT_MILLIS);
+          requireSameCluster(connection);
+        }
+        goal = check(node, connection, goal);
+      } catch (SQLException | RuntimeException e) {
+        if ((first || node.status != null) && !closed) {
+          LOG.warn("{} cannot use {}: {}", name, node.name, e.toString());
+        }
+        node.lastFailure = e;
+        node.status = null;
+        Jdbc.closeQuietly(connection);
+        connection = null;
+      }
+      if (first) {
+        checked.countDown();
+      }
+      LockSupport.parkNanos(checkInterval.toNanos());
+    }
+    Jdbc.closeQuietly(connection);
+  }
+
+  private void requireSameCluster(Connection connection) throws SQLException {
+    long id =
+        Long.parseLong(
+            Jdbc.string(connection, "SELECT system_identifier FROM pg_control_system()"));
+    if (!system.compareAndSet(0, id) && system.get() != id) {
+      throw Errors.invalid("The nodes belong to different PostgreSQL clusters.", "F0000");
+    }
+  }
+
+  /** Returns the position of the primary that a replica has to replay next. */
+  private @Nullable Sample check(Node node, Connection connection, @Nullable Sample goal)
+      throws SQLException {
+    long now = ticker.getAsLong();
+    Status status = Status.of(connection);
+    if (status.primary() && status.timeline() > timeline()) {
+      promote(new Primary(node, status.timeline(), forks(connection, status.timeline())));
+    }
+    node.timeline = status.timeline() == 0 ? node.timeline : status.timeline();
+    node.status = status;
+    if (status.primary()) {
+      node.hasCaughtUp = false;
+      if (isPrimary(node, status)) {
+        latest = new Sample(status.timeline(), status.lsn(), now);
+      }
+      return null;
+    }
+    Sample newest = latest;
+    for (Sample sample : Arrays.asList(newest, goal)) {
+      if (sample != null && sample.timeline() == node.timeline && status.lsn() >= sample.lsn()) {
+        node.freshAsOfNanos = sample.nanos();
+        node.hasCaughtUp = true;
+        return newest;
+      }
+    }
+    return goal != null && goal.timeline() == timeline() ? goal : newest;
+  }
+
+  /** Returns nothing if the history cannot be read; older positions then count as lost. */
+  private Map<Integer, Long> forks(Connection connection, int timeline) {
+    Map<Integer, Long> forks = new HashMap<>();
+    try {
+      String file = "pg_wal/%08X.history".formatted(timeline);
+      String history = timeline == 1 ? "" : Jdbc.string(connection, "SELECT pg_read_file(?)", file);
+      Matcher line =
+          Pattern.compile("(?m)^(\\d+)\\s+(\\p{XDigit}+)/(\\p{XDigit}+)").matcher(history);
+      while (line.find()) {
+        forks.put(
+            Integer.valueOf(line.group(1)),
+            Long.parseLong(line.group(2), 16) << 32 | Long.parseLong(line.group(3), 16));
+      }
+    } catch (SQLException e) {
+      LOG.warn(
+          "{} cannot tell which commits survived the failover; GRANT EXECUTE ON FUNCTION pg_read_file(text): {}",
+          name,
+          e.toString());
+    }
+    return forks;
+  }
+
+  private void promote(Primary next) {
+    Primary old =
+        primary.getAndUpdate(
+            known -> known == null || known.timeline() < next.timeline() ? next : known);
+    if (old != null && old.timeline() < next.timeline()) {
+      failovers.increment();
+      LOG.warn("{} now writes to {} on timeline {}", name, next.node().name, next.timeline());
+      old.node().dropConnections();
+    }
+  }
+
+  List<Node> nodes() {
+    return nodes;
+  }
+
+  long system() {
+    return system.get();
+  }
+
+  @Nullable Primary newest() {
+    return primary.get();
+  }
+
+  /** Returns the highest timeline on which a primary was seen. */
+  int timeline() {
+    Primary known = primary.get();
+    return known == null ? 0 : known.timeline();
+  }
+
+  /** Returns whether a node with some status is the only primary of the highest timeline. */
+  boolean isPrimary(Node node, @Nullable Status status) {
+    Primary known = primary.get();
+    if (status == null || known == null || !known.node().equals(node)) {
+      return false;
+    }
+    for (Node other : nodes) {
+      Status claim = other.status;
+      boolean rival = claim != null && claim.primary() && other.timeline == known.timeline();
+      if (other.timeline > known.timeline() || (rival && !other.equals(node))) {
+        return false;
+      }
+    }
+    return status.primary() && status.timeline() == known.timeline();
+  }
+
+  /** Returns whether a node is a replica of the current primary, and keeps up with it. */
+  boolean isHealthyReplica(Node node) {
+    Status status = node.status;
+    Sample newest = latest;
+    return status != null
+        && !status.primary()
+        && node.hasCaughtUp
+        && node.timeline == timeline()
+        && newest != null
+        && newest.nanos() - node.freshAsOfNanos <= maxLag.toNanos();
+  }
+
+  void close() {
+    closed = true;
+    monitors.forEach(Thread::interrupt);
+    monitors.forEach(Waits::join);
+  }
+}

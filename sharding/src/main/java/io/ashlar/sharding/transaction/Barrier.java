@@ -1,0 +1,133 @@
+package io.ashlar.sharding.transaction;
+
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Jdbc;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import javax.sql.DataSource;
+
+/**
+ * Makes the calls of try-confirm-cancel (TCC) harmless when they are repeated, lost or reordered.
+ * Thread-safe.
+ *
+ * <p>A participant asks first, and does its work in the same transaction only if the answer is
+ * true. One row for each branch records how far it has come, so the row and the work commit
+ * together. Concurrent calls for a branch wait for each other on that row. For the step of a saga,
+ * the action is the try and the compensation is the cancel.
+ *
+ * <p>A {@link Saga} does this for its local steps. A remote service calls these methods itself.
+ */
+public final class Barrier {
+  private static final String INSERT =
+      "INSERT INTO ashlar_sharding.barrier (branch, state) VALUES (?, ?) ON CONFLICT DO NOTHING";
+
+  private Barrier() {}
+
+  /**
+   * Creates the table {@code ashlar_sharding.barrier} unless it exists.
+   *
+   * @param database the participant's database
+   * @throws SQLException if the database fails
+   */
+  public static void install(DataSource database) throws SQLException {
+    Jdbc.install(
+        database,
+        "barrier",
+        """
+        CREATE TABLE IF NOT EXISTS ashlar_sharding.barrier (
+          branch text PRIMARY KEY, state text NOT NULL, created timestamptz NOT NULL DEFAULT now())\
+        """);
+  }
+
+  /**
+   * Begins a try.
+   *
+   * @param connection in the transaction of the work
+   * @param branch identifies the participant's part in one global transaction
+   * @return whether to reserve; false if the try is repeated
+   * @throws SQLException with SQLSTATE 55000 if the branch was cancelled
+   */
+  public static boolean shouldTry(Connection connection, String branch) throws SQLException {
+    requireTransaction(connection);
+    if (Jdbc.update(connection, INSERT, branch, "tried") == 1) {
+      return true;
+    }
+    if (state(connection, branch).equals("cancelled")) {
+      throw conflict(branch, "tried", "cancelled");
+    }
+    return false;
+  }
+
+  /**
+   * Begins a confirm.
+   *
+   * @param connection in the transaction of the work
+   * @param branch as in the try
+   * @return whether to use the reservation; false if the confirm is repeated
+   * @throws SQLException with SQLSTATE 55000 if the branch was never tried, or cancelled
+   */
+  public static boolean shouldConfirm(Connection connection, String branch) throws SQLException {
+    requireTransaction(connection);
+    return end(connection, branch, "confirmed");
+  }
+
+  /**
+   * Begins a cancel. Without an earlier try, it only prevents a late one.
+   *
+   * @param connection in the transaction of the work
+   * @param branch as in the try
+   * @return whether to release the reservation; false if there is none
+   * @throws SQLException with SQLSTATE 55000 if the branch was confirmed
+   */
+  public static boolean shouldCancel(Connection connection, String branch) throws SQLException {
+    requireTransaction(connection);
+    return Jdbc.update(connection, INSERT, branch, "cancelled") == 0
+        && end(connection, branch, "cancelled");
+  }
+
+  /**
+   * Deletes old rows. A {@link Saga} deletes those of its local steps itself.
+   *
+   * @param connection to the participant's database
+   * @param age longer than any transaction stays unfinished, including one that is stuck
+   * @return the number of rows
+   * @throws SQLException if the database fails
+   */
+  public static int purge(Connection connection, Duration age) throws SQLException {
+    return Jdbc.update(
+        connection,
+        "DELETE FROM ashlar_sharding.barrier WHERE created < now() - ? * interval '1 ms'",
+        age.toMillis());
+  }
+
+  private static boolean end(Connection connection, String branch, String next)
+      throws SQLException {
+    String state = state(connection, branch);
+    if (state.equals(next)) {
+      return false;
+    }
+    if (!state.equals("tried")) {
+      throw conflict(branch, next, state);
+    }
+    Jdbc.update(
+        connection, "UPDATE ashlar_sharding.barrier SET state = ? WHERE branch = ?", next, branch);
+    return true;
+  }
+
+  private static String state(Connection connection, String branch) throws SQLException {
+    String find = "SELECT state FROM ashlar_sharding.barrier WHERE branch = ? FOR UPDATE";
+    return Jdbc.strings(connection, find, branch).stream().findFirst().orElse("never tried");
+  }
+
+  private static void requireTransaction(Connection connection) throws SQLException {
+    if (connection.getAutoCommit()) {
+      throw Errors.invalid("A barrier must commit with the work. Turn autoCommit off.", "25P01");
+    }
+  }
+
+  private static SQLException conflict(String branch, String wanted, String state) {
+    return Errors.invalid(
+        "Branch " + branch + " cannot be " + wanted + ": it was " + state, "55000");
+  }
+}

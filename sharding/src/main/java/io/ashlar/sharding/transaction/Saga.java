@@ -1,0 +1,305 @@
+package io.ashlar.sharding.transaction;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.transaction.SagaLog.Change;
+import io.ashlar.sharding.transaction.SagaLog.Row;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A sequence of steps that either all happen, or are compensated in reverse order (Garcia-Molina
+ * and Salem, 1987). With {@linkplain SagaBuilder#reservation reservations} as steps, it is the
+ * coordinator of try-confirm-cancel. Thread-safe.
+ *
+ * <p>Each saga is a row that records its next step, so any instance continues it after a crash. An
+ * instance that was only slow may then run a step at the same time. That is harmless: the {@link
+ * Barrier} admits each local action once and never after its compensation, and only one instance
+ * can advance the row. A failed action is compensated, too, because its outcome may be unknown.
+ *
+ * <p>There is no isolation: others see the effect of each step as soon as it commits.
+ */
+public final class Saga implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Saga.class);
+  private static final int MAX_FAILURE_LENGTH = 2_000;
+
+  private final String name;
+  private final List<Step> steps;
+  private final List<DataSource> databases;
+  private final SagaLog log;
+  private final int maxAttempts;
+  private final Backoff backoff;
+  private final Predicate<Throwable> retryIf;
+  private final Duration lease;
+  private final Duration retention;
+  private final Consumer<? super SagaStatus> onStuck;
+  private final Recovery recovery = new Recovery();
+  private final LongAdder completed = new LongAdder();
+  private final LongAdder compensated = new LongAdder();
+  private final LongAdder stuck = new LongAdder();
+
+  Saga(SagaBuilder options) throws SQLException {
+    name = options.name;
+    steps = Stream.concat(options.steps.stream(), options.confirms.stream()).toList();
+    databases = List.copyOf(options.databases);
+    log = new SagaLog(options.log, name, steps.stream().map(Step::name).toList());
+    maxAttempts = options.maxAttempts;
+    backoff = options.backoff;
+    retryIf = options.retryIf;
+    lease = options.lease;
+    retention = options.retention;
+    onStuck = options.onStuck;
+    for (DataSource database : databases) {
+      Barrier.install(database);
+    }
+  }
+
+  /**
+   * Returns a builder.
+   *
+   * @param log the database for the state, the same in all instances
+   * @param name the kind of saga. An instance continues only sagas with this name and its own list
+   *     of steps, so keep the old definition running until its sagas have ended
+   * @return the builder
+   */
+  public static SagaBuilder builder(DataSource log, String name) {
+    return new SagaBuilder(requireNonNull(log, "log"), requireNonNull(name, "name"));
+  }
+
+  void startRecovery(@Nullable Duration interval) {
+    recovery.start(name, interval, this::recover);
+  }
+
+  /**
+   * Stores a saga and runs it in this thread, until it ends or has to wait for a retry. If the id
+   * exists, this only returns its status, so the call can be repeated.
+   *
+   * @param id unique among the sagas of this name
+   * @param payload the arguments for the steps, such as JSON
+   * @return where it stands; the recovery continues it if it has not ended
+   * @throws SQLException if the log fails, in which case a stored saga still continues; or if the
+   *     id exists with another payload
+   */
+  public SagaStatus start(String id, String payload) throws SQLException {
+    recovery.lifeCycle.requireOpen(this);
+    Optional<Row> row =
+        log.insert(requireNonNull(id, "id"), requireNonNull(payload, "payload"), lease);
+    if (row.isPresent()) {
+      return drive(row.get());
+    }
+    SagaStatus known = existing(id).status();
+    if (!known.payload().equals(payload)) {
+      throw Errors.invalid("Saga " + id + " of " + name + " exists with another payload.", "23505");
+    }
+    return known;
+  }
+
+  /**
+   * Returns where a saga stands.
+   *
+   * @param id the id
+   * @return its status, or empty if it is unknown or older than the retention
+   * @throws SQLException if the log fails
+   */
+  public Optional<SagaStatus> status(String id) throws SQLException {
+    return log.find(id).map(Row::status);
+  }
+
+  /**
+   * Returns the sagas that have not ended, the stuck ones first.
+   *
+   * @param limit the maximum number
+   * @return their statuses
+   * @throws SQLException if the log fails
+   */
+  public List<SagaStatus> listUnfinished(int limit) throws SQLException {
+    return log.unfinished(limit).stream().map(Row::status).toList();
+  }
+
+  /**
+   * Continues a stuck saga in this thread, after its cause was fixed.
+   *
+   * @param id the id
+   * @return where it stands now
+   * @throws SQLException if the log fails, or the saga is unknown or not stuck
+   */
+  public SagaStatus resume(String id) throws SQLException {
+    Row row = existing(id);
+    Optional<Row> resumed =
+        row.status().state() == SagaState.STUCK
+            ? log.update(row, moveTo(row.step(), row.backward(), row.status().failure()))
+            : Optional.empty();
+    if (resumed.isEmpty()) {
+      throw Errors.invalid(
+          "Only a stuck saga with the steps of this instance resumes: " + row.status(), "55000");
+    }
+    return drive(resumed.get());
+  }
+
+  /**
+   * Continues the sagas whose retry is due or whose instance has died, and deletes old ones. A
+   * background thread calls this by default.
+   *
+   * @return how many sagas were continued
+   * @throws SQLException if the log fails
+   */
+  public int recover() throws SQLException {
+    int count = 0;
+    while (!recovery.lifeCycle.isClosed()) {
+      Optional<Row> row = log.claim(lease);
+      if (row.isEmpty()) {
+        purge();
+        break;
+      }
+      drive(row.get());
+      count++;
+    }
+    return count;
+  }
+
+  private void purge() throws SQLException {
+    List<Row> old = log.endedBefore(retention);
+    if (old.isEmpty()) {
+      return;
+    }
+    List<String> branches =
+        old.stream().flatMap(row -> steps.stream().map(step -> branch(row, step))).toList();
+    String delete = "DELETE FROM ashlar_sharding.barrier WHERE branch = ANY(?)";
+    for (DataSource database : databases) {
+      Jdbc.with(database, connection -> Jdbc.update(connection, delete, branches));
+    }
+    log.delete(old);
+  }
+
+  private Row existing(String id) throws SQLException {
+    return log.find(id).orElseThrow(() -> Errors.invalid(name + " has no saga " + id, "02000"));
+  }
+
+  private SagaStatus drive(Row first) throws SQLException {
+    Row row = first;
+    while (true) {
+      Change next = attempt(row);
+      Optional<Row> stored = log.update(row, next);
+      if (stored.isEmpty()) {
+        return existing(row.status().id()).status(); // Another instance has taken over.
+      }
+      row = stored.get();
+      switch (next.state()) {
+        case COMPLETED -> completed.increment();
+        case COMPENSATED -> compensated.increment();
+        case STUCK -> report(row.status());
+        case RUNNING, COMPENSATING -> {
+          if (next.attempts() == 0) {
+            continue;
+          }
+        }
+      }
+      return row.status();
+    }
+  }
+
+  /** Runs the next action or compensation, and returns what follows from its outcome. */
+  private Change attempt(Row row) {
+    Step step = steps.get(row.step());
+    SagaCall call = new SagaCall(row.status().id(), row.status().payload(), branch(row, step));
+    try {
+      (row.backward() ? requireNonNull(step.compensation()) : step.action()).run(call);
+      return moveTo(row.step() + (row.backward() ? -1 : 1), row.backward(), row.status().failure());
+    } catch (Exception | Error e) {
+      LOG.debug("Step {} of saga {} has failed", step.name(), call.id(), e);
+      String text = (step.name() + ": " + e).replace('\0', ' ');
+      String failure = text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH));
+      int attempts = row.attempts() + 1;
+      boolean canTurnBack = !row.backward() && step.compensation() != null;
+      if (attempts < maxAttempts && (!canTurnBack || isTransient(e))) {
+        Duration wait = Duration.ofNanos(backoff.nanos(attempts, 0, ThreadLocalRandom.current()));
+        return new Change(
+            row.status().state(), row.step(), row.backward(), attempts, failure, wait);
+      }
+      return canTurnBack
+          ? moveTo(row.step(), true, failure)
+          : new Change(
+              SagaState.STUCK, row.step(), row.backward(), attempts, failure, Duration.ZERO);
+    }
+  }
+
+  private boolean isTransient(Throwable failure) {
+    try {
+      return retryIf.test(failure);
+    } catch (Exception | Error e) {
+      LOG.warn("retryIf of {} has failed", name, e);
+      return false;
+    }
+  }
+
+  private Change moveTo(int step, boolean backward, String failure) {
+    if (step < 0 || step == steps.size()) {
+      SagaState end = backward ? SagaState.COMPENSATED : SagaState.COMPLETED;
+      return new Change(end, step, backward, 0, failure, Duration.ZERO);
+    }
+    return new Change(
+        backward ? SagaState.COMPENSATING : SagaState.RUNNING, step, backward, 0, failure, lease);
+  }
+
+  private static String branch(Row row, Step step) {
+    return row.run() + ":" + step.branch();
+  }
+
+  private void report(SagaStatus status) {
+    stuck.increment();
+    LOG.error(
+        "Saga {} of {} is stuck at {}. Fix the cause, and call resume.",
+        status.id(),
+        name,
+        status.failure());
+    try {
+      onStuck.accept(status);
+    } catch (Exception | Error e) {
+      LOG.warn("onStuck of {} has failed", name, e);
+    }
+  }
+
+  /** {@return the name} */
+  public String name() {
+    return name;
+  }
+
+  /** {@return the counts of this instance} */
+  public SagaStats stats() {
+    return new SagaStats(completed.sum(), compensated.sum(), stuck.sum());
+  }
+
+  /**
+   * Runs an action when this is closed, or now if it is.
+   *
+   * @param action for example, the removal of meters
+   */
+  public void onClose(Runnable action) {
+    recovery.lifeCycle.onClose(action);
+  }
+
+  /** Stops the recovery, and waits up to five seconds for its current saga. The pools stay open. */
+  @Override
+  public void close() {
+    recovery.lifeCycle.close();
+  }
+
+  @Override
+  public String toString() {
+    return "Saga[" + name + ", " + steps.stream().map(Step::name).toList() + "]";
+  }
+}

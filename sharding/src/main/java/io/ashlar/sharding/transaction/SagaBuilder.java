@@ -1,0 +1,233 @@
+package io.ashlar.sharding.transaction;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Waits;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The steps and options of a {@link Saga}. Not thread-safe. */
+public final class SagaBuilder {
+  /** Lost connections, deadlocks, exhausted resources, lock time-outs, shutdowns, moved buckets. */
+  private static final Pattern TRANSIENT_STATE = Pattern.compile("(08|40|53|57).*|55P03|AS001");
+
+  final DataSource log;
+  final String name;
+  final List<Step> steps = new ArrayList<>();
+  final List<Step> confirms = new ArrayList<>();
+  final Set<DataSource> databases = new LinkedHashSet<>();
+  int maxAttempts = 10;
+  Backoff backoff = Backoff.equalJitter(Duration.ofSeconds(1), Duration.ofMinutes(5));
+  Predicate<Throwable> retryIf = SagaBuilder::isTransient;
+  Duration lease = Duration.ofSeconds(30);
+  Duration retention = Duration.ofDays(7);
+  Consumer<? super SagaStatus> onStuck = status -> {};
+  private @Nullable Duration recoveryInterval = Duration.ofSeconds(1);
+
+  SagaBuilder(DataSource log, String name) {
+    this.log = log;
+    this.name = name;
+  }
+
+  /**
+   * Adds a step in a database. Its action commits at most once, and its compensation exactly once
+   * if the action has committed and the saga fails.
+   *
+   * @param step a unique name
+   * @param database the pool of one database, not a sharded data source
+   * @param action the work
+   * @param compensation undoes it
+   * @return this builder
+   */
+  public SagaBuilder step(
+      String step, DataSource database, LocalAction action, LocalAction compensation) {
+    databases.add(requireNonNull(database, "database"));
+    return remoteStep(
+        step,
+        Step.guarded(database, Barrier::shouldTry, action),
+        Step.guarded(database, Barrier::shouldCancel, compensation));
+  }
+
+  /**
+   * Adds a step in another service.
+   *
+   * @param step a unique name
+   * @param action the call
+   * @param compensation undoes it; also called if the action has failed
+   * @return this builder
+   */
+  public SagaBuilder remoteStep(String step, RemoteAction action, RemoteAction compensation) {
+    if (steps.stream().anyMatch(known -> known.name().equals(step))) {
+      throw new IllegalArgumentException("step " + step + " is added twice");
+    }
+    steps.add(
+        new Step(
+            step,
+            step,
+            requireNonNull(action, "action"),
+            requireNonNull(compensation, "compensation")));
+    return this;
+  }
+
+  /**
+   * Adds a participant of try-confirm-cancel in a database. The confirms run after all steps and
+   * tries have succeeded, and are then retried rather than cancelled.
+   *
+   * @param step a unique name
+   * @param database the pool of one database, not a sharded data source
+   * @param reserve the try: checks and reserves, so that the confirm cannot fail
+   * @param confirm uses the reservation
+   * @param cancel releases it
+   * @return this builder
+   */
+  public SagaBuilder reservation(
+      String step,
+      DataSource database,
+      LocalAction reserve,
+      LocalAction confirm,
+      LocalAction cancel) {
+    step(step, database, reserve, cancel);
+    return confirm(step, Step.guarded(database, Barrier::shouldConfirm, confirm));
+  }
+
+  /**
+   * Adds a participant of try-confirm-cancel in another service, which uses a {@link Barrier}.
+   *
+   * @param step a unique name
+   * @param reserve calls the try
+   * @param confirm calls the confirm
+   * @param cancel calls the cancel
+   * @return this builder
+   */
+  public SagaBuilder remoteReservation(
+      String step, RemoteAction reserve, RemoteAction confirm, RemoteAction cancel) {
+    remoteStep(step, reserve, cancel);
+    return confirm(step, requireNonNull(confirm, "confirm"));
+  }
+
+  private SagaBuilder confirm(String step, RemoteAction confirm) {
+    confirms.add(new Step("confirm " + step, step, confirm, null));
+    return this;
+  }
+
+  /**
+   * Sets how often a step is attempted. After that an action is compensated, and a compensation or
+   * a confirm is stuck.
+   *
+   * @param attempts positive; by default 10
+   * @return this builder
+   */
+  public SagaBuilder maxAttempts(int attempts) {
+    if (attempts < 1) {
+      throw new IllegalArgumentException("maxAttempts=" + attempts + ", must be positive");
+    }
+    maxAttempts = attempts;
+    return this;
+  }
+
+  /**
+   * Sets the waits between attempts.
+   *
+   * @param backoff by default from 1 second to 5 minutes, with jitter
+   * @return this builder
+   */
+  public SagaBuilder backoff(Backoff backoff) {
+    this.backoff = requireNonNull(backoff, "backoff");
+    return this;
+  }
+
+  /**
+   * Sets which failures of an action are retried instead of compensated.
+   *
+   * @param predicate by default I/O errors and transient SQL errors, also among the causes
+   * @return this builder
+   */
+  public SagaBuilder retryIf(Predicate<Throwable> predicate) {
+    retryIf = requireNonNull(predicate, "predicate");
+    return this;
+  }
+
+  /**
+   * Sets how long a step may take before another instance continues the saga.
+   *
+   * @param time by default 30 seconds
+   * @return this builder
+   */
+  public SagaBuilder lease(Duration time) {
+    lease = Waits.positive("lease", time);
+    return this;
+  }
+
+  /**
+   * Sets how long an ended saga is remembered, so that its id is not started again.
+   *
+   * @param time by default 7 days
+   * @return this builder
+   */
+  public SagaBuilder retention(Duration time) {
+    retention = Waits.positive("retention", time);
+    return this;
+  }
+
+  /**
+   * Sets a listener for sagas that get stuck. They are also logged as errors.
+   *
+   * @param listener runs in the thread of the last attempt; its exceptions are logged
+   * @return this builder
+   */
+  public SagaBuilder onStuck(Consumer<? super SagaStatus> listener) {
+    onStuck = requireNonNull(listener, "listener");
+    return this;
+  }
+
+  /**
+   * Starts no thread that calls {@link Saga#recover} every second.
+   *
+   * @return this builder
+   */
+  public SagaBuilder withoutRecovery() {
+    recoveryInterval = null;
+    return this;
+  }
+
+  /**
+   * Creates the tables unless they exist, and starts the recovery.
+   *
+   * @return the saga's coordinator
+   * @throws SQLException if a database fails
+   * @throws IllegalStateException if no step was added
+   */
+  public Saga build() throws SQLException {
+    if (steps.isEmpty()) {
+      throw new IllegalStateException("no step was added");
+    }
+    Saga saga = new Saga(this);
+    saga.startRecovery(recoveryInterval);
+    return saga;
+  }
+
+  private static boolean isTransient(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(32)
+        .anyMatch(cause ->
+            cause instanceof IOException
+                || cause instanceof SQLTransientException
+                || (cause instanceof SQLException e
+                    && TRANSIENT_STATE.matcher(Errors.state(e)).matches()));
+  }
+}

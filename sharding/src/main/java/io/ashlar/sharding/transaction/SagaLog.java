@@ -1,0 +1,148 @@
+package io.ashlar.sharding.transaction;
+
+import io.ashlar.sharding.jdbc.Jdbc;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import javax.sql.DataSource;
+
+/** The rows of one kind of saga. Each change is a compare-and-set on the row's version. */
+final class SagaLog {
+  private static final String TABLE =
+      """
+      CREATE TABLE IF NOT EXISTS ashlar_sharding.saga (
+        name text, id text, payload text NOT NULL, steps text[] NOT NULL,
+        run uuid NOT NULL DEFAULT gen_random_uuid(), version bigint NOT NULL DEFAULT 0,
+        state text NOT NULL DEFAULT 'RUNNING', step int NOT NULL DEFAULT 0, backward boolean NOT NULL DEFAULT false,
+        attempts int NOT NULL DEFAULT 0, failure text NOT NULL DEFAULT '', due timestamptz NOT NULL,
+        PRIMARY KEY (name, id));
+      CREATE INDEX IF NOT EXISTS saga_due ON ashlar_sharding.saga (name, state, due)\
+      """;
+  private static final String COLUMNS =
+      "id, payload, run, version, state, step, backward, attempts, failure, coalesce(steps[step + 1], '')";
+  private static final String LATER = "now() + ? * interval '1 ms'";
+
+  private final DataSource database;
+  private final String name;
+  private final List<String> steps;
+
+  /**
+   * A stored saga.
+   *
+   * @param run distinguishes it from an earlier saga with the same id
+   * @param attempts the failed attempts of its current step
+   */
+  record Row(
+      SagaStatus status, String run, long version, int step, boolean backward, int attempts) {}
+
+  /** The next state of a row, which other instances leave alone for some time. */
+  record Change(
+      SagaState state, int step, boolean backward, int attempts, String failure, Duration hold) {}
+
+  SagaLog(DataSource database, String name, List<String> steps) throws SQLException {
+    this.database = database;
+    this.name = name;
+    this.steps = steps;
+    Jdbc.install(database, "saga", TABLE);
+  }
+
+  /** Returns the new row, or nothing if the id exists. */
+  Optional<Row> insert(String id, String payload, Duration hold) throws SQLException {
+    return one(
+        "INSERT INTO ashlar_sharding.saga (name, id, payload, steps, due) VALUES (?, ?, ?, ?, %s) ON CONFLICT DO NOTHING RETURNING %s"
+            .formatted(LATER, COLUMNS),
+        name,
+        id,
+        payload,
+        steps,
+        hold.toMillis());
+  }
+
+  /** Returns the changed row, or nothing if another instance has changed it first. */
+  Optional<Row> update(Row row, Change next) throws SQLException {
+    return one(
+        """
+        UPDATE ashlar_sharding.saga SET version = version + 1, state = ?, step = ?, backward = ?, attempts = ?, failure = ?, due = %s
+        WHERE name = ? AND id = ? AND run = ?::uuid AND version = ? AND steps = ?::text[] RETURNING %s\
+        """
+            .formatted(LATER, COLUMNS),
+        next.state().name(),
+        next.step(),
+        next.backward(),
+        next.attempts(),
+        next.failure(),
+        next.hold().toMillis(),
+        name,
+        row.status().id(),
+        row.run(),
+        row.version(),
+        steps);
+  }
+
+  /** Takes over a saga that is due. One with other steps belongs to another release. */
+  Optional<Row> claim(Duration hold) throws SQLException {
+    return one(
+        """
+        UPDATE ashlar_sharding.saga SET version = version + 1, due = %s WHERE (name, id) = (
+          SELECT name, id FROM ashlar_sharding.saga
+          WHERE name = ? AND state IN ('RUNNING', 'COMPENSATING') AND due <= now() AND steps = ?::text[]
+          ORDER BY due LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING %s\
+        """
+            .formatted(LATER, COLUMNS),
+        hold.toMillis(),
+        name,
+        steps);
+  }
+
+  Optional<Row> find(String id) throws SQLException {
+    return where("id = ?", id).stream().findFirst();
+  }
+
+  List<Row> unfinished(int limit) throws SQLException {
+    return where(
+        "state IN ('RUNNING', 'COMPENSATING', 'STUCK') ORDER BY state DESC, due LIMIT ?", limit);
+  }
+
+  List<Row> endedBefore(Duration age) throws SQLException {
+    return where(
+        "state IN ('COMPLETED', 'COMPENSATED') AND due < " + LATER + " LIMIT 1000",
+        -age.toMillis());
+  }
+
+  void delete(List<Row> rows) throws SQLException {
+    List<String> ids = rows.stream().map(row -> row.status().id()).toList();
+    List<String> runs = rows.stream().map(Row::run).toList();
+    String delete =
+        "DELETE FROM ashlar_sharding.saga WHERE name = ? AND id = ANY(?) AND run::text = ANY(?)";
+    Jdbc.with(database, connection -> Jdbc.update(connection, delete, name, ids, runs));
+  }
+
+  private List<Row> where(String condition, Object value) throws SQLException {
+    return list(
+        "SELECT " + COLUMNS + " FROM ashlar_sharding.saga WHERE name = ? AND " + condition,
+        name,
+        value);
+  }
+
+  private Optional<Row> one(String sql, Object... values) throws SQLException {
+    return list(sql, values).stream().findFirst();
+  }
+
+  private List<Row> list(String sql, Object... values) throws SQLException {
+    return Jdbc.with(database, connection -> Jdbc.list(connection, sql, SagaLog::row, values));
+  }
+
+  private static Row row(ResultSet row) throws SQLException {
+    SagaStatus status =
+        new SagaStatus(
+            row.getString(1),
+            row.getString(2),
+            SagaState.valueOf(row.getString(5)),
+            row.getString(10),
+            row.getString(9));
+    return new Row(
+        status, row.getString(3), row.getLong(4), row.getInt(6), row.getBoolean(7), row.getInt(8));
+  }
+}

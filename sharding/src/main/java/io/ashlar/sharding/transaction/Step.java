@@ -1,0 +1,37 @@
+package io.ashlar.sharding.transaction;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.sharding.jdbc.Jdbc;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A step of a saga.
+ *
+ * @param branch the name of its row in the barrier, which a confirm shares with its try
+ * @param compensation null for a confirm, which is retried instead
+ */
+record Step(String name, String branch, RemoteAction action, @Nullable RemoteAction compensation) {
+  /** One of the questions to a {@link Barrier}. */
+  interface Question {
+    boolean ask(Connection connection, String branch) throws SQLException;
+  }
+
+  /** Returns work that commits together with its row in the barrier. */
+  static RemoteAction guarded(DataSource database, Question question, LocalAction work) {
+    requireNonNull(work, "action");
+    return call ->
+        Jdbc.transaction(
+            database,
+            connection -> {
+              if (question.ask(connection, call.branch())) {
+                work.run(LentConnection.of(connection), call);
+                LentConnection.requireIntact(connection);
+              }
+              return true;
+            });
+  }
+}

@@ -1,0 +1,253 @@
+package io.ashlar.sharding.transaction;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Jdbc;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An atomic transaction over several PostgreSQL databases, by {@code PREPARE TRANSACTION} (Gray,
+ * 1978). Thread-safe.
+ *
+ * <p>The decision is one row in a log database. It is inserted before the work begins, and marked
+ * as committed once every participant has prepared. Recovery, in any instance, commits the branches
+ * of marked rows. It deletes rows that stay unmarked beyond the time-out, and rolls back branches
+ * without a row (presumed abort). Marking and deleting compete for the same row, so a coordinator
+ * that was only slow cannot contradict a recovery.
+ *
+ * <p>A prepared branch keeps its locks, so a dead coordinator blocks those rows until the recovery.
+ * The commits are not simultaneous: a reader can see one branch before the other.
+ */
+public final class TwoPhaseCommit implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TwoPhaseCommit.class);
+  private static final String TABLES =
+      """
+      CREATE TABLE IF NOT EXISTS ashlar_sharding.decision_log AS SELECT left(gen_random_uuid()::text, 8) AS id;
+      CREATE TABLE IF NOT EXISTS ashlar_sharding.decision (
+        id text PRIMARY KEY, expires timestamptz NOT NULL, committed text[])\
+      """;
+
+  private final String name;
+  private final DataSource log;
+  private final Map<String, DataSource> participants;
+  private final Duration timeout;
+  private final Recovery recovery = new Recovery();
+
+  /** Begins the id of each branch, so that recovery leaves those of other logs alone. */
+  private final String prefix;
+
+  TwoPhaseCommit(TwoPhaseCommitBuilder options) throws SQLException {
+    name = options.name;
+    log = options.log;
+    participants = new TreeMap<>(options.participants);
+    timeout = options.timeout;
+    for (Map.Entry<String, DataSource> participant : participants.entrySet()) {
+      String setting = "SHOW max_prepared_transactions";
+      if (Jdbc.with(participant.getValue(), c -> Jdbc.string(c, setting)).equals("0")) {
+        throw Errors.rejected(
+            participant.getKey() + " cannot prepare transactions",
+            "Restart it with max_prepared_transactions as high as max_connections");
+      }
+    }
+    Jdbc.install(log, "decision", TABLES);
+    String find = "SELECT id FROM ashlar_sharding.decision_log";
+    prefix = "ashlar:" + Jdbc.with(log, connection -> Jdbc.string(connection, find)) + ":";
+  }
+
+  /**
+   * Returns a builder.
+   *
+   * @param log the database for the decisions, the same in all instances; may be a participant
+   * @return the builder
+   */
+  public static TwoPhaseCommitBuilder builder(DataSource log) {
+    return new TwoPhaseCommitBuilder(requireNonNull(log, "log"));
+  }
+
+  void start(@Nullable Duration recoveryInterval) {
+    recovery.start(name, recoveryInterval, this::recover);
+  }
+
+  /**
+   * Runs a transaction. If this returns, it is committed, although a participant that has become
+   * unreachable gets its commit only from the recovery.
+   *
+   * @param work the statements
+   * @param <X> what the work throws
+   * @throws SQLException with SQLSTATE 08007 if the outcome is unknown, in which case the recovery
+   *     commits all branches or none; with any other state, nothing is committed
+   * @throws X if the work throws it; nothing is committed
+   */
+  public <X extends Exception> void run(BranchWork<X> work) throws SQLException, X {
+    recovery.lifeCycle.requireOpen(this);
+    String id = prefix + UUID.randomUUID();
+    onLog(
+        "INSERT INTO ashlar_sharding.decision VALUES (?, now() + ? * interval '1 ms')",
+        id,
+        timeout.toMillis());
+    Map<String, Connection> branches = new LinkedHashMap<>();
+    boolean prepared = false;
+    try {
+      work.run(participant -> LentConnection.of(branch(branches, participant)));
+      for (Map.Entry<String, Connection> branch : branches.entrySet()) {
+        LentConnection.requireIntact(branch.getValue());
+        Jdbc.update(
+            branch.getValue(), "PREPARE TRANSACTION " + Jdbc.literal(id + ":" + branch.getKey()));
+      }
+      prepared = true;
+    } finally {
+      branches.values().forEach(Jdbc::release);
+      if (!prepared) {
+        finishQuietly(id, branches.keySet(), "ROLLBACK");
+      }
+    }
+    if (!decide(id, List.copyOf(branches.keySet()))) {
+      finishQuietly(id, branches.keySet(), "ROLLBACK");
+      throw Errors.conflict(
+          "The transaction has exceeded its timeout=" + timeout + ", and is rolled back.");
+    }
+    finishQuietly(id, branches.keySet(), "COMMIT");
+  }
+
+  private Connection branch(Map<String, Connection> branches, String participant)
+      throws SQLException {
+    Connection connection = branches.get(participant);
+    if (connection == null) {
+      connection = pool(participant).getConnection();
+      branches.put(participant, connection);
+      connection.setAutoCommit(false);
+      // No database sees a deadlock that spans two of them.
+      Jdbc.update(
+          connection,
+          "SET LOCAL lock_timeout = " + Math.min(timeout.toMillis(), Integer.MAX_VALUE));
+    }
+    return connection;
+  }
+
+  private DataSource pool(String participant) throws SQLException {
+    DataSource pool = participants.get(participant);
+    if (pool == null) {
+      throw Errors.invalid(
+          participant + " is not among the participants " + participants.keySet(), "22023");
+    }
+    return pool;
+  }
+
+  private boolean decide(String id, List<String> branches) throws SQLException {
+    try {
+      return onLog("UPDATE ashlar_sharding.decision SET committed = ? WHERE id = ?", branches, id)
+          == 1;
+    } catch (SQLException e) {
+      throw Errors.uncertain(
+          "The decision on "
+              + id
+              + " may or may not be stored. Recovery commits all branches or none.",
+          e);
+    }
+  }
+
+  /** A change of the log must be durable before any instance acts on it. */
+  private int onLog(String sql, Object... values) throws SQLException {
+    String durable =
+        "; SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'";
+    return Jdbc.with(log, connection -> Jdbc.update(connection, sql + durable, values));
+  }
+
+  private boolean finishQuietly(String id, Collection<String> branches, String verb) {
+    boolean finished = true;
+    for (String participant : branches) {
+      try {
+        finish(pool(participant), id + ":" + participant, verb);
+      } catch (SQLException e) {
+        LOG.warn("{} of {} on {} is left to the recovery: {}", verb, id, participant, e.toString());
+        finished = false;
+      }
+    }
+    if (finished) {
+      Jdbc.closeQuietly(() -> onLog("DELETE FROM ashlar_sharding.decision WHERE id = ?", id));
+    }
+    return finished;
+  }
+
+  private static void finish(DataSource pool, String branch, String verb) throws SQLException {
+    try (Connection connection = Jdbc.open(pool);
+        Statement statement = connection.createStatement()) {
+      statement.execute(verb + " PREPARED " + Jdbc.literal(branch));
+    } catch (SQLException e) {
+      if (!Errors.state(e).equals("42704")) { // Never prepared, or finished by another instance.
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Finishes the transactions of dead coordinators. A background thread calls this by default.
+   *
+   * @return how many transactions were committed and branches rolled back
+   * @throws SQLException if a database fails, after the others were served
+   */
+  public int recover() throws SQLException {
+    onLog("DELETE FROM ashlar_sharding.decision WHERE committed IS NULL AND expires < now()");
+    String decided =
+        "SELECT id, committed FROM ashlar_sharding.decision WHERE committed IS NOT NULL";
+    int count = 0;
+    for (Map.Entry<String, List<String>> row :
+        Jdbc.with(
+            log, c -> Jdbc.list(c, decided, r -> Map.entry(r.getString(1), Jdbc.array(r, 2))))) {
+      count += finishQuietly(row.getKey(), row.getValue(), "COMMIT") ? 1 : 0;
+    }
+    SQLException failure = null;
+    for (DataSource pool : participants.values()) {
+      try {
+        count += rollBackOrphans(pool);
+      } catch (SQLException e) {
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return count;
+  }
+
+  /** The log is read after the branches, because a row is older than its branches. */
+  private int rollBackOrphans(DataSource pool) throws SQLException {
+    String prepared =
+        "SELECT gid FROM pg_prepared_xacts WHERE database = current_database() AND starts_with(gid, ?)";
+    String known = "SELECT FROM ashlar_sharding.decision WHERE starts_with(?, id)";
+    int count = 0;
+    for (String branch :
+        Jdbc.with(pool, connection -> Jdbc.strings(connection, prepared, prefix))) {
+      if (!Jdbc.with(log, connection -> Jdbc.exists(connection, known, branch))) {
+        finish(pool, branch, "ROLLBACK");
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Stops the recovery. The pools stay open. */
+  @Override
+  public void close() {
+    recovery.lifeCycle.close();
+  }
+
+  @Override
+  public String toString() {
+    return "TwoPhaseCommit[" + name + ", " + participants.keySet() + "]";
+  }
+}

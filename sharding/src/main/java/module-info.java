@@ -1,0 +1,19 @@
+/**
+ * Sharding, read-write splitting and transactions over several PostgreSQL databases.
+ *
+ * <p>Start with {@link io.ashlar.sharding.ShardedDataSource}.
+ */
+module io.ashlar.sharding {
+  requires transitive io.ashlar.resilience;
+  requires transitive java.sql;
+  requires io.ashlar.loadbalancer;
+  requires net.sf.jsqlparser;
+  requires org.slf4j;
+  requires static micrometer.core;
+  requires static org.jspecify;
+
+  exports io.ashlar.sharding;
+  exports io.ashlar.sharding.metrics;
+  exports io.ashlar.sharding.replica;
+  exports io.ashlar.sharding.transaction;
+}

@@ -1,0 +1,277 @@
+package io.ashlar.sharding;
+
+import static io.ashlar.sharding.Databases.update;
+import static io.ashlar.sharding.Databases.value;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.testkit.Tier;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(300)
+class RebalancerTest {
+  private static final int ACCOUNTS = 400;
+  private static final String SCHEMA =
+      "create table country(code text primary key); create table account(id int primary key, cents int);"
+          + "create table entry(account int references account, id uuid, primary key (account, id))";
+  private static final Set<Integer> EVEN =
+      IntStream.range(0, 512).mapToObj(b -> 2 * b).collect(Collectors.toSet());
+
+  private final Databases databases = new Databases();
+  private List<HikariDataSource> pools;
+  private ShardedDataSource db;
+
+  private static ShardedDataSourceBuilder builder(List<? extends DataSource> pools) {
+    return Databases.shards(pools)
+        .table("account", "id")
+        .table("entry", "account")
+        .copiedTable("country");
+  }
+
+  /** Fills some shards, and prepares one more. */
+  private void start(int shards) throws SQLException {
+    pools = databases.create(shards + 1);
+    try (ShardedDataSource first = builder(pools.subList(0, shards)).build()) {
+      update(first, SCHEMA);
+      update(first, "insert into country values ('de')");
+      update(
+          first,
+          IntStream.range(0, ACCOUNTS)
+              .mapToObj(id -> "(" + id + ", 0)")
+              .collect(joining(",", "insert into account values ", "")));
+    }
+    update(pools.get(shards), SCHEMA);
+    db = builder(pools).build();
+  }
+
+  private RebalancerBuilder rebalancer(ShardedDataSource source) {
+    return Rebalancer.builder(
+            source, shard -> Databases.connectionInfo(pools.get(shard.charAt(1) - '0')))
+        .bucketsPerGroup(512);
+  }
+
+  @AfterEach
+  void stop() {
+    db.close();
+    databases.close();
+  }
+
+  private void assertSettled() throws SQLException {
+    long rows = 0;
+    for (DataSource pool : pools) {
+      rows += Long.parseLong(value(pool, "select count(*) from account"));
+      assertThat(value(pool, "select count(*) from pg_publication")).isEqualTo("0");
+    }
+    assertThat(rows).isEqualTo(ACCOUNTS);
+    assertThat(value(db, "select count(*) from account")).isEqualTo("" + ACCOUNTS);
+    Databases.eventually(() ->
+        assertThat(value(pools.get(0), "select count(*) from pg_replication_slots"))
+            .isEqualTo("0"));
+  }
+
+  @Test
+  void furtherShardJoinsUnderLoadWithoutAFailedRequest() throws Exception {
+    int shards = Tier.select(1, 4, 4);
+    start(shards);
+    AtomicBoolean moving = new AtomicBoolean(true);
+    AtomicInteger deposits = new AtomicInteger();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    List<Future<?>> clients = new ArrayList<>();
+    for (int kind = 0; kind < 3; kind++) {
+      int style = kind;
+      clients.add(
+          threads.submit(() -> {
+            for (int i = 0; moving.get(); i++) {
+              deposit(style, i * 7 % ACCOUNTS);
+              int known = deposits.incrementAndGet();
+              if (style == 0) {
+                assertThat(
+                        value(
+                            db, "select count(*) || ' ' || (sum(cents) >= ?) from account", known))
+                    .isEqualTo(ACCOUNTS + " true");
+              }
+              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5)); // Paces the load.
+            }
+            return null;
+          }));
+    }
+
+    MoveReport report;
+    try (ShardedDataSource operator = builder(pools).build()) {
+      report = rebalancer(operator).maxPause(Duration.ofSeconds(5)).build().rebalance();
+    } finally {
+      moving.set(false);
+      threads.shutdown();
+    }
+
+    for (Future<?> client : clients) {
+      client.get();
+    }
+    assertThat(report.buckets()).isEqualTo(1_024 / (shards + 1));
+    assertThat(report.rows()).isPositive();
+    assertThat(value(db, "select sum(cents) from account")).isEqualTo(deposits.toString());
+    assertThat(value(pools.get(shards), "select code from country")).isEqualTo("de");
+    assertSettled();
+    assertThat(rebalancer(db).build().rebalance().buckets()).isZero();
+  }
+
+  private void deposit(int style, int id) throws SQLException {
+    String deposit = "update account set cents = cents + 1 where id = ?";
+    try (Connection connection = db.getConnection();
+        PreparedStatement batch = connection.prepareStatement(deposit)) {
+      connection.setAutoCommit(style != 1);
+      if (style == 2) {
+        batch.setInt(1, id);
+        batch.addBatch();
+        assertThat(batch.executeBatch()).containsExactly(1);
+      } else {
+        assertThat(Jdbc.update(connection, deposit, id)).isOne();
+      }
+      if (style == 1) {
+        Jdbc.update(connection, "insert into entry values (?, ?)", id, UUID.randomUUID());
+        connection.commit();
+      }
+    }
+  }
+
+  @Tag("ci")
+  @Test
+  void instanceWithAnOldMapCannotWriteToTheOldShard() throws Exception {
+    start(1);
+    int id =
+        IntStream.range(0, ACCOUNTS)
+            .filter(key ->
+                db.cluster().planner().catalog().tables().get("account").bucket(key) % 2 == 0)
+            .findFirst()
+            .orElseThrow();
+    String insert = "insert into entry values (" + id + ", gen_random_uuid())";
+    AtomicLong nanos = new AtomicLong();
+    try (ShardedDataSource frozen = builder(pools).ticker(() -> 0).build();
+        ShardedDataSource idle = builder(pools).ticker(nanos::get).build();
+        ShardedDataSource uninformed = builder(pools.subList(0, 1)).build();
+        Connection snapshot = db.getConnection()) {
+      update(db, "alter table entry drop constraint entry_account_fkey");
+      update(pools.get(1), "alter table entry drop constraint entry_account_fkey");
+      value(frozen, "select count(*) from account");
+      value(idle, "select count(*) from account");
+      snapshot.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      snapshot.setAutoCommit(false);
+      Jdbc.string(snapshot, "select 1");
+
+      rebalancer(db).build().move(EVEN, "s1");
+
+      nanos.addAndGet(Cluster.LEASE.toNanos());
+      assertThat(value(idle, "select cents from account where id = ?", id)).isEqualTo("0");
+      assertThatThrownBy(() -> update(pools.get(0), insert))
+          .hasMessageContaining("has moved from shard s0 to s1");
+      assertThat(update(frozen, insert)).isOne();
+      assertThat(value(pools.get(1), "select count(*) from entry")).isEqualTo("1");
+      assertThatThrownBy(() -> value(uninformed, "select count(*) from account"))
+          .hasMessageContaining("Add it to the builder");
+      assertThatThrownBy(() -> Jdbc.string(snapshot, "select count(*) from account"))
+          .isInstanceOf(SQLTransactionRollbackException.class);
+    }
+  }
+
+  @Tag("ci")
+  @ParameterizedTest
+  @CsvSource({
+    "before CREATE PUBLICATION, 0",
+    "before CREATE SUBSCRIPTION, 0",
+    "after SELECT count(*) ||, 0",
+    "before DROP SUBSCRIPTION, 512",
+    "after DELETE FROM public.account, 512"
+  })
+  void interruptedMoveIsCompletedOrUndone(String event, int moved) throws Exception {
+    start(1);
+    Outage outage = new Outage();
+    try (ShardedDataSource dying = builder(pools.stream().map(outage::wrap).toList()).build()) {
+      outage.at(happening -> happening.startsWith(event));
+      assertThatThrownBy(rebalancer(dying).build()::rebalance).isInstanceOf(SQLException.class);
+      assertThat(outage.hasHappened()).isTrue();
+    }
+
+    assertThat(Databases.table(db, "select id from account")).hasSize(ACCOUNTS + 1);
+    assertThat(db.describe()).contains("are being");
+    assertThatThrownBy(() -> update(db, "truncate entry"))
+        .hasMessageContaining("while buckets move");
+    Databases.eventually(
+        () -> assertThat(catchThrowable(rebalancer(db).build()::recover)).isNull());
+
+    assertThat(db.describe())
+        .contains("shard s1: " + moved + " buckets")
+        .doesNotContain("are being");
+    assertSettled();
+  }
+
+  @Tag("ci")
+  @Test
+  void differentChecksumUndoesTheMove() throws Exception {
+    start(1);
+    update(
+        pools.get(1),
+        "create function spoil() returns trigger language plpgsql as 'begin new.cents = 1; return new; end';"
+            + "create trigger spoil before insert on account for each row execute function spoil(); alter table account enable always trigger spoil");
+
+    assertThatThrownBy(rebalancer(db).build()::rebalance)
+        .hasMessageContaining("checksum of account");
+
+    assertSettled();
+  }
+
+  @Tag("ci")
+  @Test
+  void moveThatWouldDoHarmIsRejectedFirst() throws Exception {
+    start(1);
+    Rebalancer rebalancer =
+        rebalancer(db).maxPause(Duration.ofMillis(20)).maxWait(Duration.ofMillis(100)).build();
+    update(pools.get(1), "insert into account values (-1)");
+    assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("has rows");
+    update(pools.get(1), "delete from account; alter table account add extra int");
+    assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("lacks the table");
+    update(pools.get(1), "alter table account drop extra");
+    update(db, "alter table entry replica identity nothing");
+    assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("replica identity");
+    update(db, "alter table entry replica identity full");
+    try (Connection open = db.getConnection()) {
+      open.setAutoCommit(false);
+      Jdbc.update(open, "update account set cents = 1 where id = 1");
+      assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("long transactions on s0");
+    }
+
+    assertThatThrownBy(() -> rebalancer(db).bucketsPerGroup(0))
+        .hasMessageContaining("bucketsPerGroup=0");
+    assertThatThrownBy(() -> rebalancer(db).maxPause(Duration.ZERO))
+        .hasMessageContaining("maxPause");
+    assertSettled();
+  }
+}

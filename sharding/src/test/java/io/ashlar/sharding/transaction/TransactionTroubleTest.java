@@ -1,0 +1,257 @@
+package io.ashlar.sharding.transaction;
+
+import static io.ashlar.sharding.Databases.eventually;
+import static io.ashlar.sharding.transaction.Bank.add;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.sharding.Databases;
+import io.ashlar.sharding.Outage;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.metrics.ShardingMetrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(300)
+class TransactionTroubleTest {
+  private static final Bank BANK = new Bank();
+  private static final LocalAction DEBIT = (connection, call) -> add(connection, -30, 0);
+  private static final LocalAction REFUND = (connection, call) -> add(connection, 30, 0);
+  private static final RemoteAction NOTHING = call -> {};
+
+  @BeforeEach
+  void reset() throws SQLException {
+    BANK.reset(100, 100);
+  }
+
+  @AfterAll
+  static void stop() {
+    BANK.close();
+  }
+
+  private static boolean ask(Step.Question question, String branch) throws SQLException {
+    return Jdbc.transaction(BANK.east, connection -> question.ask(connection, branch));
+  }
+
+  private static SagaBuilder saga(String name) {
+    return Saga.builder(BANK.west, name).backoff(Backoff.none()).maxAttempts(2).withoutRecovery();
+  }
+
+  private static TwoPhaseCommitBuilder twoPhases() {
+    return TwoPhaseCommit.builder(BANK.west)
+        .name("test")
+        .participant("east", BANK.east)
+        .participant("west", BANK.west)
+        .withoutRecovery();
+  }
+
+  @Test
+  void repeatedCallsDoTheirWorkOnce() throws SQLException {
+    assertThat(List.of(ask(Barrier::shouldTry, "a"), ask(Barrier::shouldTry, "a")))
+        .containsExactly(true, false);
+    assertThat(List.of(ask(Barrier::shouldConfirm, "a"), ask(Barrier::shouldConfirm, "a")))
+        .containsExactly(true, false);
+    assertThatThrownBy(() -> ask(Barrier::shouldCancel, "a"))
+        .hasMessageContaining("it was confirmed");
+    ask(Barrier::shouldTry, "b");
+    assertThat(List.of(ask(Barrier::shouldCancel, "b"), ask(Barrier::shouldCancel, "b")))
+        .containsExactly(true, false);
+    assertThatThrownBy(() -> ask(Barrier::shouldConfirm, "c")).hasMessageContaining("never tried");
+    assertThatThrownBy(() -> Jdbc.with(BANK.east, c -> Barrier.shouldTry(c, "d")))
+        .hasMessageContaining("autoCommit");
+    int purged = Jdbc.with(BANK.east, c -> Barrier.purge(c, Duration.ZERO));
+    assertThat(purged).isGreaterThanOrEqualTo(2);
+  }
+
+  @Test
+  void compensationBeforeItsStepDoesNothingAndPreventsTheStep() throws SQLException {
+    assertThat(ask(Barrier::shouldCancel, "overtaken")).isFalse();
+
+    assertThatThrownBy(() -> ask(Barrier::shouldTry, "overtaken"))
+        .hasMessageContaining("it was cancelled");
+  }
+
+  @Test
+  void slowInstanceCannotActAfterAnotherHasCompensated() throws SQLException {
+    RemoteAction fails =
+        call -> {
+          throw new IllegalStateException("no");
+        };
+    try (Saga other =
+            saga("slow")
+                .remoteStep("wait", NOTHING, NOTHING)
+                .step("debit", BANK.east, DEBIT, REFUND)
+                .remoteStep("last", fails, NOTHING)
+                .build();
+        Saga slow =
+            saga("slow")
+                .lease(Duration.ofMillis(1))
+                .remoteStep(
+                    "wait", call -> eventually(() -> assertThat(other.recover()).isOne()), NOTHING)
+                .step("debit", BANK.east, DEBIT, REFUND)
+                .remoteStep("last", NOTHING, NOTHING)
+                .build()) {
+      assertThat(slow.start("1", "").state()).isEqualTo(SagaState.COMPENSATED);
+    }
+    assertThat(BANK.balances()).isEqualTo("100 100");
+  }
+
+  @Test
+  void compensationThatKeepsFailingIsReportedAndResumedByHand() throws SQLException {
+    AtomicBoolean broken = new AtomicBoolean(true);
+    List<SagaStatus> reported = new ArrayList<>();
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (Saga saga =
+        saga("stuck")
+            .step("debit", BANK.east, DEBIT, REFUND)
+            .remoteReservation(
+                "ship",
+                call -> {
+                  throw new IOException("timed out");
+                },
+                NOTHING,
+                call -> assertThat(broken).isFalse())
+            .onStuck(status -> assertThat(reported.add(status)).isFalse())
+            .build()) {
+      ShardingMetrics.of(saga).bindTo(registry);
+      assertThat(saga.start("1", "").state()).as("waits for a retry").isEqualTo(SagaState.RUNNING);
+      saga.recover();
+
+      assertThat(saga.listUnfinished(9))
+          .isEqualTo(reported)
+          .extracting(SagaStatus::step)
+          .containsExactly("ship");
+      assertThat(BANK.balances()).isEqualTo("70 100");
+      broken.set(false);
+      assertThat(saga.resume("1").state()).isEqualTo(SagaState.COMPENSATED);
+      assertThat(BANK.balances()).isEqualTo("100 100");
+      assertThat(registry.getMeters())
+          .extracting(meter -> meter.measure().iterator().next().getValue())
+          .containsExactlyInAnyOrder(0.0, 1.0, 1.0);
+      assertThatThrownBy(() -> saga.resume("1")).hasMessageContaining("Only a stuck saga");
+      assertThatThrownBy(() -> saga.resume("2")).hasMessageContaining("no saga 2");
+      assertThatThrownBy(() -> saga.start("1", "other")).hasMessageContaining("another payload");
+    }
+  }
+
+  @Test
+  void stepThatCommitsOrSwallowsAnErrorFails() throws SQLException {
+    List<LocalAction> steps =
+        List.of(
+            (connection, call) -> connection.commit(),
+            (connection, call) -> connection.rollback(),
+            (connection, call) -> connection.setAutoCommit(true),
+            (connection, call) -> catchThrowable(() -> add(connection, 1_000, 0)));
+    for (int i = 0; i < steps.size(); i++) {
+      try (Saga saga =
+          saga("misbehaving")
+              .retryIf(e -> e.getCause().getCause().getCause() == e)
+              .step("debit", BANK.east, DEBIT, REFUND)
+              .step("credit", BANK.west, steps.get(i), DEBIT)
+              .build()) {
+        assertThat(saga.start("" + i, "").state()).isEqualTo(SagaState.COMPENSATED);
+      }
+    }
+    assertThat(BANK.balances()).isEqualTo("100 100");
+  }
+
+  @Test
+  void backgroundThreadRetriesAConfirmAndForgetsEndedSagas() throws SQLException {
+    AtomicInteger confirms = new AtomicInteger();
+    try (Saga saga =
+        Saga.builder(BANK.west, "background")
+            .backoff(Backoff.none())
+            .retention(Duration.ofMillis(1))
+            .step("debit", BANK.east, DEBIT, REFUND)
+            .remoteReservation(
+                "seat",
+                NOTHING,
+                call -> assertThat(confirms.incrementAndGet()).isEqualTo(2),
+                NOTHING)
+            .build()) {
+      saga.start("1", "");
+
+      eventually(() -> assertThat(saga.status("1")).isEmpty());
+      assertThat(saga.stats().completed()).isOne();
+      assertThat(saga).hasToString("Saga[background, [debit, seat, confirm seat]]");
+    }
+  }
+
+  @Test
+  void branchThatSwallowsAnErrorRollsBackAll() throws SQLException {
+    try (TwoPhaseCommit coordinator = twoPhases().build()) {
+      assertThatThrownBy(() ->
+              coordinator.run(branches -> {
+                try (Connection east = branches.connection("east")) {
+                  add(east, -30, 0);
+                }
+                add(branches.connection("east"), -1, 0);
+                catchThrowable(() -> add(branches.connection("west"), 1_000, 0));
+              }))
+          .hasMessageContaining("aborted");
+      assertThatThrownBy(() -> coordinator.run(branches -> branches.connection("north")))
+          .hasMessageContaining("not among");
+    }
+    assertThat(BANK.balances()).isEqualTo("100 100");
+  }
+
+  @Test
+  void slowCoordinatorCannotContradictTheRecovery() throws SQLException {
+    try (TwoPhaseCommit slow = twoPhases().timeout(Duration.ofHours(1)).build();
+        TwoPhaseCommit other = twoPhases().build()) {
+      assertThatThrownBy(() ->
+              slow.run(branches -> {
+                add(branches.connection("east"), -30, 0);
+                Databases.update(
+                    BANK.west, "update ashlar_sharding.decision set expires = '-infinity'");
+                other.recover();
+                add(branches.connection("west"), 30, 0);
+              }))
+          .isInstanceOf(SQLTransactionRollbackException.class);
+      assertThat(other).hasToString("TwoPhaseCommit[test, [east, west]]");
+    }
+    assertThat(BANK.balances()).isEqualTo("100 100");
+  }
+
+  @Test
+  void recoveryLeavesALiveCoordinatorAlone() throws SQLException {
+    Outage observer = new Outage();
+    try (TwoPhaseCommit live =
+            TwoPhaseCommit.builder(BANK.west)
+                .participant("east", observer.wrap(BANK.east))
+                .timeout(Duration.ofHours(1))
+                .withoutRecovery()
+                .build();
+        TwoPhaseCommit other = twoPhases().build()) {
+      observer.at(event -> catchThrowable(other::recover) != null);
+
+      live.run(branches -> add(branches.connection("east"), -30, 0));
+    }
+    assertThat(BANK.balances()).isEqualTo("70 100");
+  }
+
+  @Test
+  void optionsAreChecked() {
+    assertThatThrownBy(saga("empty")::build).hasMessageContaining("no step");
+    assertThatThrownBy(() -> saga("x").maxAttempts(0)).hasMessageContaining("maxAttempts=0");
+    assertThatThrownBy(
+            () -> saga("x").remoteStep("a", NOTHING, NOTHING).remoteStep("a", NOTHING, NOTHING))
+        .hasMessageContaining("twice");
+    assertThatThrownBy(() -> twoPhases().participant("east", BANK.east))
+        .hasMessageContaining("twice");
+  }
+}
