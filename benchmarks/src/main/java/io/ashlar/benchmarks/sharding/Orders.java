@@ -21,13 +21,6 @@ public final class Orders {
       CREATE TABLE item (id bigint PRIMARY KEY, name text)\
       """;
 
-  /** The newest order has the id 0, and the others are shuffled in time. */
-  private static final String FILL =
-      """
-      INSERT INTO orders SELECT id, 0, at, at FROM generate_series(0::bigint, %s) id,
-        LATERAL (SELECT timestamp '2026-01-01' - id * 7919 %% 1000000 * interval '1 s') t(at) WHERE %s\
-      """;
-
   private Orders() {}
 
   /** Starts and fills the server, prints its URL, and runs until its input ends. */
@@ -40,7 +33,7 @@ public final class Orders {
         Trial.send(server, "CREATE DATABASE " + name);
         try (HikariDataSource pool = Trial.pool(url, name)) {
           Trial.send(pool, SCHEMA);
-          Trial.send(pool, FILL.formatted(ORDERS - 1, own));
+          Trial.send(pool, insertOrders(own));
           String items =
               "SELECT id, 'item ' || id FROM generate_series(0::bigint, "
                   + (ITEMS - 1)
@@ -58,6 +51,15 @@ public final class Orders {
     System.out.println(url);
     System.in.readAllBytes();
     System.exit(0);
+  }
+
+  /** The newest order has the id 0, and the others are shuffled in time. */
+  private static String insertOrders(String condition) {
+    return """
+    INSERT INTO orders SELECT id, 0, at, at FROM generate_series(0::bigint, %s) id,
+      LATERAL (SELECT timestamp '2026-01-01' - id * 7919 %% 1000000 * interval '1 s') t(at) WHERE %s\
+    """
+        .formatted(ORDERS - 1, condition);
   }
 
   /** Returns a data source over the databases with a prefix and the numbers below a count. */
