@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ashlar.benchmarks.fork.Adapters;
 import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Suite;
 import io.ashlar.benchmarks.jmh.JmhCase;
@@ -13,10 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +93,52 @@ class RpcSuiteTest {
   void recordHasAboutOneKibibyte(Class<?> adapter) throws IOException {
     assertThat(new RoundTrips(Duration.ZERO).count(adapter.getName()).get("size"))
         .isBetween(900.0, 2_300.0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {AshlarRemote.class, GrpcRemote.class})
+  void serverRespondsWithEachSetting(Class<?> adapter, @TempDir Path folder) throws Exception {
+    Remote remote = Adapters.create(adapter.getName(), Remote.class);
+    Certificate certificate = Certificate.create(folder);
+    for (Remote.Settings settings : Remote.Settings.values()) {
+      int port = remote.serve(settings, certificate);
+      Remote.Client client = remote.connect(settings, port, certificate);
+      try (client) {
+        assertThat(sizeOf(client.echo(new byte[7]))).isEqualTo(7);
+        assertThat(sizeOf(client.echoSchema())).isEqualTo(Schema.SAMPLE.fields().size());
+        assertThat(client.stream(5_000)).isEqualTo(5_000L * Calling.SIZE);
+      }
+      assertThat(sizeOf(client.echo(new byte[7]))).as("a failed call").isEqualTo(-1);
+      assertThat(sizeOf(client.echoSchema())).as("a failed call").isEqualTo(-1);
+    }
+  }
+
+  private static int sizeOf(Consumer<IntConsumer> call) throws Exception {
+    CompletableFuture<Integer> size = new CompletableFuture<>();
+    call.accept(size::complete);
+    return size.get(1, TimeUnit.MINUTES);
+  }
+
+  /** Loses the fields of the record. */
+  public static final class Lossy implements Encoding {
+    @Override
+    public byte[] encode() {
+      return new byte[0];
+    }
+
+    @Override
+    public int decode(byte[] bytes) {
+      return 0;
+    }
+  }
+
+  @Test
+  void onlyAnEncodingThatKeepsTheRecordIsTimed() throws IOException {
+    RoundTrips trips = new RoundTrips(Duration.ofMillis(50));
+
+    assertThat(trips.count(Encoding.Compact.class.getName()).get("time")).isPositive();
+    assertThatExceptionOfType(AssertionError.class)
+        .isThrownBy(() -> trips.count(Lossy.class.getName()));
   }
 
   /** Responds with other bytes. */
