@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What the linter infers from the name of an entry. A name is split into words at underscores and
- * changes of case, and a word counts only if the value's dimension fits its meaning.
+ * The meaning that the linter infers from the name of an entry. A name is split into words at
+ * underscores and changes of case, and a word counts only if the value's dimension fits its
+ * meaning.
  */
 public enum Meaning {
   PEAK("peak\\w*|bursts?|busy|busiest"),

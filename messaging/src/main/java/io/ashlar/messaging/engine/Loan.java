@@ -46,7 +46,7 @@ public final class Loan {
       """
           .formatted(SENTINEL);
 
-  /** Lets the watchdog act first, because it names the cause. */
+  /** Yields to the watchdog, because it names the cause. */
   private static final long STATEMENT_GRACE_MILLIS = 1_000;
 
   private final Connection connection;

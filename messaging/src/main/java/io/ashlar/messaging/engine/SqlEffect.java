@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** What a string of SQL does to the transaction that runs it, as far as its keywords show. */
+/** The effect of a string of SQL on its transaction, as far as its keywords show. */
 enum SqlEffect {
   NONE,
 

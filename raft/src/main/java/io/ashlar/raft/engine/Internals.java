@@ -26,6 +26,6 @@ public abstract class Internals {
   /** Returns the runtime of a node. */
   public abstract NodeRuntime runtimeOf(RaftNode node);
 
-  /** Lets a simulation shrink the buffers of a member and audit it. */
+  /** A hook for simulations, which shrink the buffers of a member and audit it. */
   public abstract void instrument(RaftNodeBuilder builder, Tuning tuning, EngineObserver observer);
 }

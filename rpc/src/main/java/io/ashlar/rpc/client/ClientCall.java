@@ -154,7 +154,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     return intercepted;
   }
 
-  /** Tells the interceptors how this attempt has ended. */
+  /** Notifies the interceptors of the outcome of this attempt. */
   final void notifyInterceptors(@Nullable Throwable failure) {
     if (intercepted != null) {
       intercepted.end(failure, responseMetadata);

@@ -117,7 +117,7 @@ public final class HttpWire {
         HttpUtil.is100ContinueExpected(head));
   }
 
-  /** Tells the client to send the body. */
+  /** Asks the client for the request body. */
   public void writeContinue() {
     write(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
   }

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the calls of a server share, whichever protocol has brought them: threads, interceptors and
+ * The resources that all calls of a server share, in either protocol: threads, interceptors and
  * limits. Thread-safe.
  */
 final class Handlers {

@@ -12,7 +12,7 @@ interface Origin {
   /** Returns the subject of the caller's certificate, or null. */
   @Nullable Principal peerPrincipal();
 
-  /** Takes a call that has ended, to send its response. */
+  /** Sends the response of a completed call. */
   void enqueue(ServedCall call);
 
   /**

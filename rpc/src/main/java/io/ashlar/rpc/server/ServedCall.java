@@ -267,7 +267,7 @@ public class ServedCall extends CallScope implements Runnable, Call<@Nullable Ob
     }
   }
 
-  /** Takes what the outermost interceptor or the handler has returned. */
+  /** Handles the result of the outermost interceptor or of the handler. */
   void onReturn(@Nullable Object result) {
     if (target.method.isAsync()) {
       await(result);

@@ -51,7 +51,7 @@ final class ServedStream extends ServedCall implements Inbound.Receiver {
   private boolean detached;
 
   /**
-   * What the streams of a call need of their connection.
+   * The connection, as the streams of a call use it.
    *
    * @param messages reads those of the caller's version
    * @param abort sends the failure of a call whose handler is still running

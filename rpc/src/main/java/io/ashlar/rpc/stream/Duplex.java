@@ -143,14 +143,14 @@ public final class Duplex implements FrameSource {
     }
   }
 
-  /** Tells the server that the client's stream is complete. */
+  /** Signals the end of the client's stream to the server. */
   public void writeEnd() {
     Route to = Objects.requireNonNull(route);
     to.connection.beginFrame();
     to.connection.endFrame(FrameLayout.END, 0, to.stream);
   }
 
-  /** Takes over the body of a MESSAGES frame. */
+  /** Receives the body of a MESSAGES frame, and owns it from now on. */
   public void onMessages(ByteInput bytes, Decoder<Object> decoder) throws ProtocolException {
     if (inbound == null) {
       throw new ProtocolException("messages for a call that receives no stream");

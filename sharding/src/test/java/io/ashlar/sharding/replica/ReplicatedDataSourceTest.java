@@ -125,7 +125,7 @@ class ReplicatedDataSourceTest {
       assertThat(read("select count(*) from note")).isEqualTo("51");
       ResultSet again = count.executeQuery();
       assertThat(again.next() ? again.getInt(1) : 0).isEqualTo(51);
-      try (Session stranger = db.openSession(WalPosition.NONE)) {
+      try (Session otherSession = db.openSession(WalPosition.NONE)) {
         assertThat(read("select count(*) from note")).isEqualTo("50");
       }
       // snippet: session
