@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.testkit.process.ChildJvm;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,10 +32,13 @@ class NettyStartTest {
   static final class Container extends ClassLoader {
     public static void main(String[] arguments) throws Exception {
       WeakReference<ClassLoader> loader = deploy();
-      for (int i = 0; i < 100 && loader.get() != null; i++) {
+      // Netty's global executor outlives close() by a second, and up to JDK 23 its thread refers to
+      // the class loaders of its creator's callers.
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+      while (!loader.refersTo(null) && System.nanoTime() - deadline < 0) {
         System.gc();
       }
-      System.out.println("unloaded: " + (loader.get() == null));
+      System.out.println("unloaded: " + loader.refersTo(null));
     }
 
     private static WeakReference<ClassLoader> deploy() throws Exception {
