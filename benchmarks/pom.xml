@@ -439,17 +439,17 @@
             <!-- The main: puts the parts together, exits. -->
             <exclude>io/ashlar/benchmarks/Bench.class</exclude>
             <!-- The main of a process that tests start and kill. -->
-            <exclude>io/ashlar/benchmarks/kv/NodeMain.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/kv/NodeMain.class</exclude>
             <!-- Peers that run in forks only, where each has a class path of its own. -->
-            <exclude>io/ashlar/benchmarks/log/ArtemisLog*.class</exclude>
-            <exclude>io/ashlar/benchmarks/spring/SpringSubject*.class</exclude>
-            <exclude>io/ashlar/benchmarks/spring/SpringConformance.class</exclude>
-            <exclude>io/ashlar/benchmarks/raft/JraftCluster*.class</exclude>
-            <exclude>io/ashlar/benchmarks/raft/RatisCluster*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/log/ArtemisLog*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/spring/SpringSubject*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/spring/SpringConformance.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/raft/JraftCluster*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/raft/RatisCluster*.class</exclude>
             <!-- Runs only on the servers that ./bench starts; each workload checks its own work. -->
-            <exclude>io/ashlar/benchmarks/messaging/*.class</exclude>
-            <exclude>io/ashlar/benchmarks/servers/*.class</exclude>
-            <exclude>io/ashlar/benchmarks/sharding/*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/messaging/*.class</exclude>
+            <exclude>io/ashlar/benchmarks/harness/servers/*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/sharding/*.class</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -65,17 +65,17 @@
   </Match>
   <Match>
     <!-- One generator thread owns the tally and the client; constructors that refuse bad arguments may throw. -->
-    <Package name="io.ashlar.benchmarks.load.generator"/>
+    <Package name="io.ashlar.benchmarks.harness.load.generator"/>
     <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE,CT_CONSTRUCTOR_THROW"/>
   </Match>
   <Match>
     <!-- nginx reads line feeds on every system; Netty's futures are ignored on purpose, by name. -->
-    <Package name="io.ashlar.benchmarks.echo"/>
+    <Package name="io.ashlar.benchmarks.suites.echo"/>
     <Bug pattern="VA_FORMAT_STRING_USES_NEWLINE,DLS_DEAD_LOCAL_STORE"/>
   </Match>
   <Match>
     <!-- The peer is a map locked as Collections.synchronizedMap locks it: on an object nobody else has. -->
-    <Class name="io.ashlar.benchmarks.cache.LinkedHashMapCache"/>
+    <Class name="io.ashlar.benchmarks.suites.cache.LinkedHashMapCache"/>
     <Bug pattern="USO_UNSAFE_ACCESSIBLE_OBJECT_SYNCHRONIZATION"/>
   </Match>
 </FindBugsFilter>

@@ -3,14 +3,14 @@ package io.ashlar.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.ashlar.benchmarks.cli.Efforts;
-import io.ashlar.benchmarks.cli.Installation;
-import io.ashlar.benchmarks.goals.GoalsFile;
 import io.ashlar.benchmarks.harness.Plan;
 import io.ashlar.benchmarks.harness.PlannedCase;
 import io.ashlar.benchmarks.harness.Subject;
 import io.ashlar.benchmarks.harness.Suite;
-import io.ashlar.benchmarks.jmh.JmhCase;
+import io.ashlar.benchmarks.harness.cli.Efforts;
+import io.ashlar.benchmarks.harness.cli.Installation;
+import io.ashlar.benchmarks.harness.goals.GoalsFile;
+import io.ashlar.benchmarks.harness.jmh.JmhCase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

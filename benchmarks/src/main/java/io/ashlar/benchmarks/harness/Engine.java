@@ -1,6 +1,6 @@
 package io.ashlar.benchmarks.harness;
 
-import io.ashlar.benchmarks.statistics.Ratios;
+import io.ashlar.benchmarks.harness.statistics.Ratios;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

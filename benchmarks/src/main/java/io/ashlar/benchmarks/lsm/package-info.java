@@ -1,8 +1,0 @@
-/**
- * The suite {@code lsm}: the store of {@code storage-lsm} beside RocksDB through JNI and beside
- * LevelDB's old port to Java, with equal sizes, compression, filters, cache and durability.
- */
-@NullMarked
-package io.ashlar.benchmarks.lsm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.ashlar.benchmarks.overload;
-
-/**
- * One of several simulated clients.
- *
- * @param name its description
- * @param run its result
- */
-record Trial(String name, OverloadRun run) {}

@@ -1,0 +1,115 @@
+package io.ashlar.benchmarks.simulators.balancing;
+
+import io.ashlar.loadbalancer.hash.Balance;
+import io.ashlar.loadbalancer.hash.KeyOwner;
+import io.ashlar.loadbalancer.hash.Migration;
+import io.ashlar.loadbalancer.hash.Placement;
+import io.ashlar.loadbalancer.hash.RingAnalyzer;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The balance of a kind of placement, for equal nodes and several sets of their names. Its text is
+ * a line of a table.
+ *
+ * @param name of the placement
+ * @param deviation standard deviation of the shares over their mean
+ * @param peak largest share over the mean
+ * @param least least share over the mean
+ * @param moved share of keys that get another owner when a node leaves
+ * @param needlessly share of keys that move although neither owner has left
+ */
+record BalanceRow(
+    String name,
+    DoubleSummaryStatistics deviation,
+    DoubleSummaryStatistics peak,
+    DoubleSummaryStatistics least,
+    DoubleSummaryStatistics moved,
+    DoubleSummaryStatistics needlessly) {
+  static final String HEAD =
+      String.format(
+          "%-27s %-21s  %5s   %5s   %10s   %10s%n%-27s %-21s  %5s   %5s   %10s   %10s",
+          "",
+          "stddev/mean",
+          "peak",
+          "least",
+          "moved when",
+          "of these", //
+          "placement",
+          "mean (range)",
+          "/mean",
+          "/mean",
+          "one leaves",
+          "needlessly");
+
+  BalanceRow(String name) {
+    this(
+        name,
+        new DoubleSummaryStatistics(),
+        new DoubleSummaryStatistics(),
+        new DoubleSummaryStatistics(),
+        new DoubleSummaryStatistics(),
+        new DoubleSummaryStatistics());
+  }
+
+  /** Examines a placement that only depends on its nodes. */
+  static BalanceRow of(
+      String name,
+      int nodes,
+      int trials,
+      Function<List<KeyOwner<String>>, Placement<String>> placement) {
+    return of(name, nodes, trials, placement, (before, others) -> placement.apply(others));
+  }
+
+  /** Examines a placement that depends on its earlier changes. */
+  static <P extends Placement<String>> BalanceRow of(
+      String name,
+      int nodes,
+      int trials,
+      Function<List<KeyOwner<String>>, P> placement,
+      BiFunction<P, List<KeyOwner<String>>, P> change) {
+    BalanceRow row = new BalanceRow(name);
+    for (int trial = 0; trial < trials; trial++) {
+      List<KeyOwner<String>> all = nodes(nodes, trial);
+      List<KeyOwner<String>> others = new ArrayList<>(all);
+      others.remove(trial % nodes);
+      P before = placement.apply(all);
+      Balance balance = RingAnalyzer.balance(before);
+      Migration migration = RingAnalyzer.migration(before, change.apply(before, others));
+      row.deviation.accept(balance.deviation());
+      row.peak.accept(balance.peak());
+      row.least.accept(balance.least());
+      row.moved.accept(migration.moved());
+      row.needlessly.accept(migration.movedNeedlessly());
+    }
+    return row;
+  }
+
+  /** Returns equal nodes, with other names in each trial. */
+  static List<KeyOwner<String>> nodes(int count, int trial) {
+    String prefix = trial == 0 ? "node-" : "trial-" + trial + "-node-";
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(i -> new KeyOwner<>(prefix + i, 1, prefix + i))
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return String.format(
+        Locale.ROOT,
+        "%-27s %6.4f (%.3f-%.3f)  %5.2f   %5.2f   %8.2f %%   %8.2f %%",
+        name,
+        deviation.getAverage(),
+        deviation.getMin(),
+        deviation.getMax(),
+        peak.getAverage(),
+        least.getAverage(),
+        100 * moved.getAverage(),
+        100 * needlessly.getAverage());
+  }
+}

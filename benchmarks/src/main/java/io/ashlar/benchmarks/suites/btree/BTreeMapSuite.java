@@ -1,0 +1,270 @@
+package io.ashlar.benchmarks.suites.btree;
+
+import io.ashlar.benchmarks.harness.Case;
+import io.ashlar.benchmarks.harness.Metric;
+import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Suite;
+import io.ashlar.benchmarks.harness.fork.Conformance;
+import io.ashlar.benchmarks.harness.fork.Counting;
+import io.ashlar.benchmarks.harness.jmh.Contender;
+import io.ashlar.benchmarks.harness.jmh.CountCase;
+import io.ashlar.benchmarks.harness.jmh.JmhCase;
+import io.ashlar.benchmarks.harness.jmh.Pace;
+import io.ashlar.benchmarks.harness.jmh.Versions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** The cases for the sorted maps. */
+public final class BTreeMapSuite {
+  private static final String NAME = "btree-map";
+  private static final String JDK = "JDK";
+
+  /** The code is short, and a million puts have compiled it before the warm-up begins. */
+  private static final Pace PACE =
+      new Pace(Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(1));
+
+  /**
+   * An invocation fills a whole map in tens of milliseconds, so there are few invocations until it
+   * is compiled.
+   */
+  private static final Pace FILLING =
+      new Pace(Duration.ofSeconds(3), Duration.ofSeconds(3), Duration.ofSeconds(1));
+
+  /** An invocation takes up to two seconds, and the second is as fast as the tenth. */
+  private static final Pace FILLING_SLOWLY =
+      new Pace(Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1));
+
+  private final List<Case> cases = new ArrayList<>();
+  private final Contender ashlar;
+  private final Contender compact;
+  private final Contender concurrent;
+  private final List<Contender> primitives;
+
+  private BTreeMapSuite(Versions versions) {
+    String version = versions.of(NAME, "ashlar", "ashlar-storage-btree");
+    Subject ours = Subject.ours("ashlar", "Ashlar", version);
+    ashlar = new Contender(ours, SortedMaps.Ashlar.class.getName(), "ashlar");
+    compact = new Contender(ours, SortedMaps.AshlarCompact.class.getName(), "ashlar");
+    concurrent = new Contender(ours, SortedMaps.AshlarConcurrent.class.getName(), "ashlar");
+    Subject fastutil =
+        Subject.peer(
+            "fastutil", "fastutil Long2LongAVLTreeMap", versions.of(NAME, "fastutil", "fastutil"));
+    primitives =
+        List.of(
+            new Contender(ours, LongIndex.Ashlar.class.getName(), "ashlar"),
+            new Contender(fastutil, LongIndex.Avl.class.getName(), "fastutil"));
+  }
+
+  /** Returns the suite, with the versions on the class paths of its forks. */
+  public static Suite suite(Versions versions) {
+    BTreeMapSuite suite = new BTreeMapSuite(versions);
+    suite.addOneThread();
+    suite.addManyThreads();
+    suite.addPointQuery();
+    suite.addFootprints();
+    suite.addPrimitives();
+    return new Suite(
+        NAME, "sorted maps of a million entries, in memory", suite.cases, "get", Set.of("treemap"));
+  }
+
+  private void addOneThread() {
+    List<Contender> maps = List.of(ashlar, redBlackTree());
+    List<Contender> indexes = List.of(ashlar, redBlackTree(), textbook(), hashIndex());
+    timed("get", "get", "get of a present key in random order", PACE, 1, indexes);
+    timed(
+        "insert-random",
+        "insertRandom",
+        "put of a new key in random order",
+        FILLING_SLOWLY,
+        1,
+        maps);
+    timed(
+        "insert-sorted",
+        "insertSorted",
+        "put of a new key that is greater than all others",
+        FILLING,
+        1,
+        maps);
+    timed(
+        "bulk-load",
+        "load",
+        "an entry of a sorted list that is loaded; a TreeMap puts each one",
+        FILLING,
+        1,
+        maps);
+    timed(
+        "copy-sorted-map",
+        "copy",
+        "an entry of a sorted map that is copied; a TreeMap does not look at the keys",
+        FILLING,
+        1,
+        maps);
+    timed(
+        "scan",
+        "scan",
+        "an entry of a scan of all values, without looking into them",
+        PACE,
+        1,
+        maps);
+    timed("scan-sum", "sum", "the same with the sum of the values", PACE, 1, maps);
+    timed(
+        "range-100",
+        "range",
+        "a scan of 100 values from a random key, without looking into them",
+        PACE,
+        1,
+        maps);
+    timed("range-100-sum", "rangeSum", "the same with the sum of the values", PACE, 1, indexes);
+    timed("count-range", "count", "the size of a view of half the map", PACE, 1, maps);
+  }
+
+  private void addManyThreads() {
+    List<Contender> maps = List.of(concurrent, skipList());
+    timed(
+        "mix-90-10-2-threads",
+        "mix90",
+        "nine gets and a put of present keys in random order",
+        PACE,
+        2,
+        maps);
+    timed(
+        "mix-50-50-2-threads",
+        "mix50",
+        "equal numbers of gets and puts of present keys in random order",
+        PACE,
+        2,
+        maps);
+    timed(
+        "concurrent-scan",
+        "scan",
+        "an entry of a scan of all values, without looking into them",
+        PACE,
+        1,
+        maps);
+  }
+
+  private void addPointQuery() {
+    cases.add(
+        new JmhCase(
+            NAME,
+            "point-query",
+            "the value of a present key, against a search through all pairs; 1 thread",
+            IndexBenchmark.class.getName() + ".get",
+            IndexConformance.class.getName(),
+            1,
+            List.of("onebyone=false"),
+            PACE,
+            List.of(),
+            List.of(ashlar, linearScan())));
+  }
+
+  private void addFootprints() {
+    footprint(
+        "bytes",
+        "filled in random order, without key heads",
+        List.of(compact, redBlackTree(), skipList(), textbook(), hashIndex()));
+    footprint("bytes-heads", "filled in random order, with key heads", List.of(ashlar));
+    footprint("bytes-concurrent", "filled in random order, with key heads", List.of(concurrent));
+  }
+
+  private void addPrimitives() {
+    cases.add(
+        new JmhCase(
+            NAME,
+            "long-get",
+            "from long to long: get of a present key in random order; 1 thread",
+            LongIndexBenchmark.class.getName() + ".get",
+            LongIndexConformance.class.getName(),
+            1,
+            List.of(),
+            PACE,
+            List.of(),
+            primitives));
+    cases.add(
+        counted(
+            "long-bytes",
+            "memory of a map from long to long, filled in random order",
+            LongIndexFootprint.class,
+            LongIndexConformance.class,
+            primitives));
+  }
+
+  private static Contender redBlackTree() {
+    return new Contender(
+        Subject.peer("treemap", "TreeMap", JDK), SortedMaps.RedBlackTree.class.getName(), "");
+  }
+
+  private static Contender skipList() {
+    return new Contender(
+        Subject.peer("skiplist", "ConcurrentSkipListMap", JDK),
+        SortedMaps.SkipList.class.getName(),
+        "");
+  }
+
+  private static Contender linearScan() {
+    return new Contender(
+        Subject.peer("linear", "search through a Long[]", JDK),
+        Classroom.LinearScan.class.getName(),
+        "");
+  }
+
+  private static Contender hashIndex() {
+    return new Contender(
+        Subject.peer("hashmap", "HashMap as hash index", JDK),
+        Classroom.HashIndex.class.getName(),
+        "");
+  }
+
+  private static Contender textbook() {
+    return new Contender(
+        Subject.peer("textbook-btree", "textbook B-tree", "1972"),
+        TextbookBTree.class.getName(),
+        "");
+  }
+
+  private void timed(
+      String name, String method, String title, Pace pace, int threads, List<Contender> maps) {
+    cases.add(
+        new JmhCase(
+            NAME,
+            name,
+            title + (threads == 1 ? "; 1 thread" : "; " + threads + " threads"),
+            IndexBenchmark.class.getName() + "." + method,
+            IndexConformance.class.getName(),
+            threads,
+            List.of(),
+            pace,
+            List.of(),
+            maps));
+  }
+
+  private void footprint(String name, String what, List<Contender> maps) {
+    cases.add(
+        counted(
+            name,
+            "memory of a map without its keys and values: " + what,
+            IndexFootprint.class,
+            IndexConformance.class,
+            maps));
+  }
+
+  private static Case counted(
+      String name,
+      String title,
+      Class<? extends Counting> counting,
+      Class<? extends Conformance> conformance,
+      List<Contender> maps) {
+    return new CountCase(
+        NAME,
+        name,
+        title,
+        counting.getName(),
+        conformance.getName(),
+        "footprint",
+        List.of("-Djol.magicFieldOffset=true"),
+        List.of(Metric.lowerIsBetter(IndexFootprint.PER_ENTRY, "B").asExact()),
+        maps);
+  }
+}

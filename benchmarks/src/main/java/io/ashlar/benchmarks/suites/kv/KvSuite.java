@@ -1,0 +1,124 @@
+package io.ashlar.benchmarks.suites.kv;
+
+import io.ashlar.benchmarks.harness.Case;
+import io.ashlar.benchmarks.harness.Metric;
+import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Suite;
+import io.ashlar.benchmarks.harness.fork.CheckedInTheCount;
+import io.ashlar.benchmarks.harness.fork.Counting;
+import io.ashlar.benchmarks.harness.jmh.Contender;
+import io.ashlar.benchmarks.harness.jmh.CountCase;
+import io.ashlar.benchmarks.harness.jmh.ScheduledCase;
+import io.ashlar.benchmarks.harness.jmh.Versions;
+import java.util.List;
+import java.util.Set;
+
+/** The cases of the replicated key-value store: three nodes beside those of two data grids. */
+public final class KvSuite {
+  private static final String NAME = "kv";
+  private static final String LOOPS = "closed-loop";
+
+  private final Versions versions;
+
+  private KvSuite(Versions versions) {
+    this.versions = versions;
+  }
+
+  /** Returns the suite, with the versions that are on the class paths of its forks. */
+  public static Suite suite(Versions versions) {
+    return new Suite(
+        NAME,
+        "replicated stores with three nodes and three copies of 100,000 entries",
+        new KvSuite(versions).cases(),
+        LOOPS,
+        Set.of());
+  }
+
+  private List<Case> cases() {
+    Contender ours = ours("Ashlar, R = W = 2", AshlarStore.class);
+    Contender onDisk = ours("Ashlar on disk, OS_BUFFERED, W = 2", AshlarDiskStore.class);
+    Contender hazelcast =
+        new Contender(
+            Subject.peer(
+                "hazelcast",
+                "Hazelcast in memory, 2 synchronous backups, reads of the primary copy",
+                versions.of(NAME, "hazelcast", "hazelcast")),
+            HazelcastStore.class.getName(),
+            "hazelcast");
+    Contender infinispan =
+        new Contender(
+            Subject.peer(
+                "infinispan",
+                "Infinispan in memory, 3 owners, reads without another node",
+                versions.of(NAME, "infinispan", "infinispan-core")),
+            InfinispanStore.class.getName(),
+            "infinispan");
+    Metric puts = Metric.higherIsBetter(LoopFigures.PUT_64, "calls/s");
+    String oneProcess = "; 16 + 100 bytes, three nodes in one process";
+    return List.of(
+        counted(
+            LOOPS,
+            "calls a second with 64 in flight, asynchronous or by waiting threads, and the median"
+                + " latency with one, beside that of a TCP round trip"
+                + oneProcess,
+            LoopFigures.class,
+            List.of(
+                puts,
+                Metric.higherIsBetter(LoopFigures.GET_64, "calls/s"),
+                Metric.lowerIsBetter(LoopFigures.PUT_P50, "us"),
+                Metric.lowerIsBetter(LoopFigures.GET_P50, "us"),
+                Metric.lowerIsBetter(LoopFigures.TCP_P50, "us")),
+            List.of(ours, hazelcast, infinispan)),
+        counted(
+            "put-on-disk",
+            "puts a second with 64 in flight, ours on disk, the peer's in memory" + oneProcess,
+            PutRate.class,
+            List.of(puts),
+            List.of(onDisk, hazelcast)),
+        new ScheduledCase(
+            counted(
+                "put-latency",
+                "put from when it was due, 6 s at half of what the slower system can bear"
+                    + oneProcess,
+                PutLatency.class,
+                List.of(
+                    Metric.lowerIsBetter(PutLatency.P999, "us"),
+                    Metric.lowerIsBetter(PutLatency.P50, "us")),
+                List.of(ours, hazelcast)),
+            0.5),
+        counted(
+            "node-loss",
+            "the longest call and the failed ones of 2,000 puts and gets a second, while one of"
+                + " three processes is killed",
+            NodeLoss.class,
+            List.of(
+                Metric.lowerIsBetter(NodeLoss.PAUSE, "ms"),
+                Metric.lowerIsBetter(NodeLoss.FAILED, "%")),
+            List.of(ours, hazelcast)));
+  }
+
+  private Contender ours(String title, Class<? extends StoreSystem> adapter) {
+    return new Contender(
+        Subject.ours("ashlar", title, versions.of(NAME, "ashlar", "ashlar-distributed-kv")),
+        adapter.getName(),
+        "ashlar");
+  }
+
+  private static CountCase counted(
+      String name,
+      String title,
+      Class<? extends Counting> counting,
+      List<Metric> metrics,
+      List<Contender> contenders) {
+    return new CountCase(
+        NAME,
+        name,
+        title,
+        counting.getName(),
+        CheckedInTheCount.class.getName(),
+        "fork",
+        NodeMain.FLAGS,
+        metrics,
+        contenders);
+  }
+}

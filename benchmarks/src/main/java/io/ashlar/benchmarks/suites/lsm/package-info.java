@@ -1,0 +1,8 @@
+/**
+ * The suite {@code lsm}: the store of {@code storage-lsm} beside RocksDB through JNI and beside
+ * LevelDB's old port to Java, with equal sizes, compression, filters, cache and durability.
+ */
+@NullMarked
+package io.ashlar.benchmarks.suites.lsm;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,98 @@
+package io.ashlar.benchmarks.suites.messaging;
+
+import io.ashlar.benchmarks.harness.Case;
+import io.ashlar.benchmarks.harness.Metric;
+import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Suite;
+import io.ashlar.benchmarks.harness.jmh.Contender;
+import io.ashlar.benchmarks.harness.jmh.CountCase;
+import io.ashlar.benchmarks.harness.jmh.Versions;
+import io.ashlar.benchmarks.harness.servers.SharedServers;
+import io.ashlar.benchmarks.harness.servers.WithServers;
+import java.util.List;
+import java.util.Set;
+
+/** The cases of the messaging module. Every payload has 200 bytes. */
+public final class MessagingSuite {
+  static final String NAME = "messaging";
+
+  private static final String PACKAGE = MessagingSuite.class.getPackageName();
+  private static final List<Metric> RATE = List.of(Metric.higherIsBetter(Workload.RATE, "ops/s"));
+
+  /** C2 would occupy one of two cores for longer than a fork runs, and delay every thread. */
+  private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
+
+  private static final SharedServers SERVERS = new SharedServers(NAME, PACKAGE + ".Servers");
+
+  private MessagingSuite() {}
+
+  /** The suite, with the versions that are on the class paths of its forks. */
+  public static Suite suite(Versions versions) {
+    Subject ours =
+        Subject.ours("ashlar", "Ashlar", versions.of(NAME, "ashlar", "ashlar-messaging"));
+    String driver = versions.of(NAME, "ashlar", "postgresql");
+    String kafka = versions.of(NAME, "ashlar", "kafka-clients");
+    Subject scheduler =
+        Subject.peer(
+            "db-scheduler",
+            "db-scheduler, lock-and-fetch",
+            versions.of(NAME, "db-scheduler", "db-scheduler"));
+    List<Case> cases =
+        List.of(
+            count(
+                "transactions",
+                "transactions that insert an order and a message, 8 threads",
+                RATE,
+                contender(ours, "Transactions$WithOutbox"),
+                contender(
+                    Subject.limit("plain", "the same without the message", driver),
+                    "Transactions$Plain")),
+            count(
+                "backlog",
+                "a backlog through relay, Kafka and consumer, in batches of up to 500",
+                RATE,
+                contender(ours, "Backlog$ThroughInbox"),
+                contender(
+                    Subject.peer("id-table", "a consumer that inserts each id", kafka),
+                    "Backlog$ThroughIdTable")),
+            count(
+                    "latency",
+                    "from the start of a transaction to its handler's commit, 200 a second, through Kafka",
+                    List.of(Metric.lowerIsBetter("p50", "ms"), Metric.lowerIsBetter("p99", "ms")),
+                    contender(ours, "CommitToHandled"))
+                .withFlags(WITHOUT_C2),
+            count(
+                "bus",
+                "messages sent and received, without fsync",
+                RATE,
+                contender(ours, "Streaming$OnLogBus"),
+                contender(
+                    Subject.peer("kafka", "Kafka, one broker, acks=all", kafka),
+                    "Streaming$OnKafka")),
+            count(
+                "tasks",
+                "a backlog of empty tasks, 8 workers, every write synced",
+                RATE,
+                contender(ours, "ShortTasks$OnRedis"),
+                new Contender(scheduler, PACKAGE + ".ScheduledInPostgres", "db-scheduler")));
+    return new Suite(
+        NAME,
+        "an outbox, an inbox, an embedded bus and a task queue",
+        cases,
+        "transactions",
+        Set.of());
+  }
+
+  private static Contender contender(Subject subject, String workload) {
+    return new Contender(subject, PACKAGE + "." + workload, "ashlar");
+  }
+
+  private static WithServers count(
+      String name, String title, List<Metric> metrics, Contender... contenders) {
+    String runner = Workload.Runner.class.getName();
+    return new WithServers(
+        SERVERS,
+        new CountCase(
+            NAME, name, title, runner, runner, "fork", List.of(), metrics, List.of(contenders)));
+  }
+}

@@ -1,0 +1,145 @@
+package io.ashlar.benchmarks.suites.raft;
+
+import io.ashlar.benchmarks.harness.fork.Counting;
+import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
+import io.ashlar.benchmarks.suites.lsm.RawLog;
+import io.ashlar.benchmarks.suites.lsm.StoreSubject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Measures a cluster under load. Beside each figure it reports the time of a force, measured just
+ * before on the same disk.
+ */
+final class ClusterLoad {
+  static final String RATE = "rate";
+  static final String MEDIAN = "p50";
+  static final String P99 = "p99";
+  static final String FORCE = "raw-force";
+
+  /** The number of requests in flight when the rate is measured. */
+  static final int WINDOW = 1_024;
+
+  private static final int FORCES = 300;
+  private static final double NANOS_PER_MICRO = 1e3;
+
+  private final Duration warmUp;
+  private final Duration measuring;
+
+  ClusterLoad() {
+    this(Duration.ofSeconds(10), Duration.ofSeconds(4));
+  }
+
+  ClusterLoad(Duration warmUp, Duration measuring) {
+    this.warmUp = warmUp;
+    this.measuring = measuring;
+  }
+
+  Map<String, Double> commands(String adapter) {
+    return measure(
+        adapter,
+        cluster -> {
+          double unused = Requests.rate(commandsOf(cluster), WINDOW, warmUpOf(cluster));
+          return Map.of(RATE, Requests.rate(commandsOf(cluster), WINDOW, measuring));
+        });
+  }
+
+  Map<String, Double> latency(String adapter) {
+    return measure(
+        adapter,
+        cluster -> {
+          Histogram unused = Requests.latencies(commandsOf(cluster), warmUpOf(cluster));
+          Histogram latencies = Requests.latencies(commandsOf(cluster), measuring);
+          return Map.of(
+              MEDIAN,
+              latencies.getValueAtPercentile(50) / NANOS_PER_MICRO,
+              P99,
+              latencies.getValueAtPercentile(99) / NANOS_PER_MICRO);
+        });
+  }
+
+  Map<String, Double> reads(String adapter) {
+    return measure(
+        adapter,
+        cluster -> {
+          // JRaft refuses reads until its leader has committed something.
+          double unusedFirst = Requests.rate(commandsOf(cluster), 1, Duration.ZERO);
+          double unused = Requests.rate(cluster::read, WINDOW, warmUpOf(cluster));
+          return Map.of(RATE, Requests.rate(cluster::read, WINDOW, measuring));
+        });
+  }
+
+  private Duration warmUpOf(Cluster cluster) {
+    return Duration.ofNanos((long) (warmUp.toNanos() * cluster.warmUpFactor()));
+  }
+
+  private static Consumer<Cluster.Answer> commandsOf(Cluster cluster) {
+    byte[] command = new byte[Cluster.COMMAND_BYTES];
+    return answer -> cluster.command(command, answer);
+  }
+
+  private static Map<String, Double> measure(
+      String adapter, Function<Cluster, Map<String, Double>> load) {
+    try (TemporaryFolder folder = TemporaryFolder.create();
+        Cluster cluster = Cluster.named(adapter)) {
+      double force = rawForceMicros(folder.path());
+      cluster.start(folder.path());
+      Map<String, Double> values = new TreeMap<>(load.apply(cluster));
+      values.put(FORCE, force);
+      return values;
+    }
+  }
+
+  /** Returns the median time of an append to a file whose blocks exist, and its force. */
+  static double rawForceMicros(Path folder) {
+    Histogram forces = new Histogram(3);
+    try (RawLog log = new RawLog()) {
+      log.open(folder, new StoreSubject.Settings(true, false, 0));
+      byte[] entry = new byte[Cluster.COMMAND_BYTES];
+      for (int i = 0; i < FORCES; i++) {
+        long begin = System.nanoTime();
+        log.put(entry, entry);
+        forces.recordValue(System.nanoTime() - begin);
+      }
+    }
+    return forces.getValueAtPercentile(50) / NANOS_PER_MICRO;
+  }
+
+  /** Durable commands, {@value #WINDOW} in flight. */
+  public static final class Commands implements Counting {
+    /** Called by name. */
+    public Commands() {}
+
+    @Override
+    public Map<String, Double> count(String adapter) {
+      return new ClusterLoad().commands(adapter);
+    }
+  }
+
+  /** Durable commands, one after the other. */
+  public static final class Latency implements Counting {
+    /** Called by name. */
+    public Latency() {}
+
+    @Override
+    public Map<String, Double> count(String adapter) {
+      return new ClusterLoad().latency(adapter);
+    }
+  }
+
+  /** Linearizable reads, {@value #WINDOW} in flight. */
+  public static final class Reads implements Counting {
+    /** Called by name. */
+    public Reads() {}
+
+    @Override
+    public Map<String, Double> count(String adapter) {
+      return new ClusterLoad().reads(adapter);
+    }
+  }
+}

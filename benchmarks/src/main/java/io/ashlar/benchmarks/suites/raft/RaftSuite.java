@@ -1,0 +1,107 @@
+package io.ashlar.benchmarks.suites.raft;
+
+import io.ashlar.benchmarks.harness.Case;
+import io.ashlar.benchmarks.harness.Metric;
+import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Suite;
+import io.ashlar.benchmarks.harness.fork.Counting;
+import io.ashlar.benchmarks.harness.jmh.Contender;
+import io.ashlar.benchmarks.harness.jmh.CountCase;
+import io.ashlar.benchmarks.harness.jmh.Versions;
+import java.util.List;
+import java.util.Set;
+
+/** The cases of the raft module. */
+public final class RaftSuite {
+  private static final String NAME = "raft";
+
+  /** Beside each figure, so that a slow disk is not taken for a slow protocol. */
+  private static final Metric FORCE = Metric.lowerIsBetter(ClusterLoad.FORCE, "us");
+
+  private final Contender ours;
+  private final Contender jraft;
+  private final Contender ratis;
+
+  private RaftSuite(Versions versions) {
+    ours =
+        new Contender(
+            Subject.ours("ashlar", "Ashlar", versions.of(NAME, "ashlar", "ashlar-raft")),
+            AshlarCluster.class.getName(),
+            "ashlar");
+    jraft =
+        new Contender(
+            Subject.peer(
+                "jraft", "SOFAJRaft, log in RocksDB", versions.of(NAME, "jraft", "jraft-core")),
+            JraftCluster.class.getName(),
+            "jraft");
+    ratis =
+        new Contender(
+            Subject.peer(
+                "ratis", "Apache Ratis over gRPC", versions.of(NAME, "ratis", "ratis-server")),
+            RatisCluster.class.getName(),
+            "ratis");
+  }
+
+  /** The suite, with the versions that are on the class paths of its forks. */
+  public static Suite suite(Versions versions) {
+    return new Suite(
+        NAME,
+        "three members that replicate a log, each write forced",
+        new RaftSuite(versions).cases(),
+        "commands-1024",
+        Set.of());
+  }
+
+  private List<Case> cases() {
+    return List.of(
+        count(
+            "commands-1024",
+            "durable commands of 256 bytes, 1,024 in flight, three members in one JVM",
+            ClusterLoad.Commands.class,
+            List.of(Metric.higherIsBetter(ClusterLoad.RATE, "ops/s"), FORCE),
+            List.of(ours, jraft, ratis)),
+        count(
+            "command-latency",
+            "durable commands of 256 bytes, one after the other, three members in one JVM",
+            ClusterLoad.Latency.class,
+            List.of(
+                Metric.lowerIsBetter(ClusterLoad.MEDIAN, "us"),
+                Metric.lowerIsBetter(ClusterLoad.P99, "us"),
+                FORCE),
+            List.of(ours, jraft)),
+        count(
+            "reads-1024",
+            "linearizable reads confirmed by a majority, 1,024 in flight, three members in one JVM",
+            ClusterLoad.Reads.class,
+            List.of(Metric.higherIsBetter(ClusterLoad.RATE, "ops/s"), FORCE),
+            List.of(ours, jraft)),
+        count(
+            "takeover",
+            "from the kill of the leader to the next commit, 10 times, three JVMs",
+            Takeover.class,
+            List.of(
+                Metric.lowerIsBetter(Takeover.MEDIAN, "ms"),
+                Metric.lowerIsBetter(Takeover.P99, "ms"),
+                Metric.lowerIsBetter(Takeover.LOST, "writes").asExact(),
+                FORCE),
+            List.of(ours)));
+  }
+
+  private static Case count(
+      String name,
+      String title,
+      Class<? extends Counting> counting,
+      List<Metric> metrics,
+      List<Contender> contenders) {
+    return new CountCase(
+        NAME,
+        name,
+        title,
+        counting.getName(),
+        ClusterConformance.class.getName(),
+        "fork",
+        List.of(),
+        metrics,
+        contenders);
+  }
+}

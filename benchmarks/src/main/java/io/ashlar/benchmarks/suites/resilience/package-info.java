@@ -1,0 +1,8 @@
+/**
+ * Suite {@code resilience}: {@code io.ashlar.resilience} beside Resilience4j, Failsafe, Bucket4j,
+ * Guava and Netflix's concurrency-limits.
+ */
+@NullMarked
+package io.ashlar.benchmarks.suites.resilience;
+
+import org.jspecify.annotations.NullMarked;

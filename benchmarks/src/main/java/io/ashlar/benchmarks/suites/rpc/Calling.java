@@ -1,0 +1,46 @@
+package io.ashlar.benchmarks.suites.rpc;
+
+import io.ashlar.benchmarks.harness.fork.Adapters;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A client and a server of one system in this JVM, with one connection over loopback.
+ *
+ * <p>The service returns the {@value #SIZE} bytes that it gets.
+ */
+public interface Calling extends AutoCloseable {
+  /** The size of the payload. */
+  int SIZE = 32;
+
+  /** Starts the client and the server of an adapter's class. */
+  static Calling named(String adapter) {
+    return Adapters.create(adapter, Calling.class);
+  }
+
+  /** Returns the payload of all calls. */
+  static byte[] payload() {
+    byte[] bytes = new byte[SIZE];
+    for (int i = 0; i < SIZE; i++) {
+      bytes[i] = (byte) (i * 7);
+    }
+    return bytes;
+  }
+
+  /**
+   * Starts a call.
+   *
+   * @param answer takes the bytes of the answer, in any thread
+   */
+  void call(Consumer<byte[]> answer);
+
+  /** Makes a call and waits for its answer. */
+  default byte[] callAndWait() {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    call(answer::complete);
+    return answer.join();
+  }
+
+  @Override
+  void close();
+}

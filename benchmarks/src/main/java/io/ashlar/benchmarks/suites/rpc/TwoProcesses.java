@@ -1,0 +1,181 @@
+package io.ashlar.benchmarks.suites.rpc;
+
+import io.ashlar.benchmarks.harness.fork.Adapters;
+import io.ashlar.benchmarks.harness.fork.Counting;
+import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.ToIntFunction;
+
+/**
+ * Calls per second between two processes, in closed loops. Each response is checked. All workloads
+ * use the same two JVMs, so that the long warm-up is paid once; the tuned settings come last.
+ */
+public final class TwoProcesses implements Counting {
+  private static final int LARGE = 64 << 10;
+
+  /** Scales all durations. */
+  private final double pace;
+
+  /** Called by name. */
+  public TwoProcesses() {
+    this(1);
+  }
+
+  TwoProcesses(double pace) {
+    this.pace = pace;
+  }
+
+  /**
+   * Runs the servers until the parent closes this process's input.
+   *
+   * @param arguments the class of a {@link Remote}, and the folder of the certificate
+   */
+  public static void main(String[] arguments) throws IOException {
+    Remote remote = Adapters.create(arguments[0], Remote.class);
+    for (Remote.Settings settings : Remote.Settings.values()) {
+      System.out.println(remote.serve(settings, new Certificate(Path.of(arguments[1]))));
+    }
+    System.in.transferTo(OutputStream.nullOutputStream());
+    System.exit(0);
+  }
+
+  @Override
+  public Map<String, Double> count(String adapter) throws IOException {
+    try (TemporaryFolder temporary = TemporaryFolder.create()) {
+      Path folder = temporary.path();
+      Certificate certificate = Certificate.create(folder);
+      Process server = start(adapter, folder);
+      try (BufferedReader ports = server.inputReader()) {
+        Map<Remote.Settings, Integer> port = new EnumMap<>(Remote.Settings.class);
+        for (Remote.Settings settings : Remote.Settings.values()) {
+          port.put(settings, Integer.valueOf(ports.readLine()));
+        }
+        return measure(Adapters.create(adapter, Remote.class), port::get, certificate);
+      } finally {
+        server.destroyForcibly().waitFor();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(e);
+    }
+  }
+
+  private static Process start(String adapter, Path folder) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(flag -> flag.startsWith("-X"))
+        .forEach(command::add);
+    command.addAll(
+        List.of(
+            "-cp",
+            System.getProperty("java.class.path"),
+            TwoProcesses.class.getName(),
+            adapter,
+            folder.toString()));
+    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+  }
+
+  private Map<String, Double> measure(
+      Remote remote, ToIntFunction<Remote.Settings> ports, Certificate certificate)
+      throws IOException, InterruptedException {
+    Map<String, Double> rates = new HashMap<>();
+    try (Remote.Client client =
+        remote.connect(
+            Remote.Settings.DEFAULT, ports.applyAsInt(Remote.Settings.DEFAULT), certificate)) {
+      rates.put("small", rateOf(client.echo(Calling.payload()), Calling.SIZE, 64, 15));
+      rates.put("large", rateOf(client.echo(new byte[LARGE]), LARGE, 8, 6));
+      double unused = streamRate(client, 1.5);
+      rates.put("stream", streamRate(client, 1));
+    }
+    try (Remote.Client client =
+        remote.connect(Remote.Settings.TLS, ports.applyAsInt(Remote.Settings.TLS), certificate)) {
+      rates.put("nested-tls", rateOf(client.echoSchema(), Schema.SAMPLE.fields().size(), 64, 8));
+    }
+    try (Remote.Client client =
+        remote.connect(
+            Remote.Settings.TUNED, ports.applyAsInt(Remote.Settings.TUNED), certificate)) {
+      rates.put("small-tuned", rateOf(client.echo(Calling.payload()), Calling.SIZE, 64, 4));
+    }
+    return rates;
+  }
+
+  private long nanos(double seconds) {
+    return (long) (seconds * pace * 1e9);
+  }
+
+  private double rateOf(
+      Consumer<IntConsumer> call, int expected, int inFlight, double warmUpSeconds)
+      throws InterruptedException {
+    Loop loop = new Loop(call, expected, inFlight);
+    for (int i = 0; i < inFlight; i++) {
+      call.accept(loop);
+    }
+    TimeUnit.NANOSECONDS.sleep(nanos(warmUpSeconds));
+    long start = System.nanoTime();
+    long before = loop.responses.sum();
+    TimeUnit.NANOSECONDS.sleep(nanos(1.5));
+    double rate = (loop.responses.sum() - before) * 1e9 / (System.nanoTime() - start);
+    loop.stopped = true;
+    if (!loop.ended.await(1, TimeUnit.MINUTES) || loop.wrong) {
+      throw new AssertionError("a call has failed, or its response is wrong");
+    }
+    return rate;
+  }
+
+  private double streamRate(Remote.Client client, double seconds) {
+    int count = (int) (200_000 * pace);
+    long start = System.nanoTime();
+    long messages = 0;
+    do {
+      if (client.stream(count) != (long) count * Calling.SIZE) {
+        throw new AssertionError("a stream is incomplete");
+      }
+      messages += count;
+    } while (System.nanoTime() - start < nanos(seconds));
+    return messages * 1e9 / (System.nanoTime() - start);
+  }
+
+  /** Each response starts the next call. */
+  private static final class Loop implements IntConsumer {
+    final LongAdder responses = new LongAdder();
+    final CountDownLatch ended;
+    private final Consumer<IntConsumer> call;
+    private final int expected;
+    volatile boolean stopped;
+    volatile boolean wrong;
+
+    Loop(Consumer<IntConsumer> call, int expected, int inFlight) {
+      this.call = call;
+      this.expected = expected;
+      this.ended = new CountDownLatch(inFlight);
+    }
+
+    @Override
+    public void accept(int size) {
+      responses.increment();
+      if (size != expected) {
+        wrong = true;
+      }
+      if (stopped || wrong) {
+        ended.countDown();
+      } else {
+        call.accept(this);
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The suite {@code sharding}. */
+@NullMarked
+package io.ashlar.benchmarks.suites.sharding;
+
+import org.jspecify.annotations.NullMarked;
