@@ -62,6 +62,8 @@ import io.ashlar.storage.lsm.WriteStallException;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.nio.file.Files;
+import io.ashlar.sharding.jdbc.Errors;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -228,6 +230,10 @@ class FailureTableTest {
   }
 
   private static RuntimeException create(String row) throws ReflectiveOperationException {
+    if (row.startsWith("SQL")) {
+      // As JdbcTemplate and Hibernate do, because SQLException is checked.
+      return new IllegalStateException(createSql(row));
+    }
     if (row.startsWith("RpcException")) {
       Failure failure =
           row.contains("timed out") ? Failure.NO_RESPONSE : Failure.lost(false, "refused", null);
@@ -253,6 +259,22 @@ class FailureTableTest {
             Stream.of(constructor.getParameterTypes())
                 .map(each -> argument(each, type))
                 .toArray()));
+  }
+
+  private static SQLException createSql(String row) {
+    String state = row.split(": ")[1].substring(0, 5);
+    SQLException failure =
+        switch (state) {
+          case "0A000" -> Errors.rejected("reason", "remedy");
+          case "08001" -> Errors.unavailable("text", new SQLException("refused", "08001"));
+          case "40001" -> Errors.conflict("text");
+          default ->
+              row.contains("unknown")
+                  ? Errors.ofCommit("s0", new SQLException("lost", "08006"))
+                  : Errors.invalid("text", state);
+        };
+    assertThat(row).startsWith(failure.getClass().getSimpleName() + ": " + failure.getSQLState());
+    return failure;
   }
 
   /** Many constructors are not public, and their arguments do not matter here. */

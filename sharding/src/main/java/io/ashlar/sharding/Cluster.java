@@ -195,6 +195,8 @@ final class Cluster {
     if (!Catalog.fingerprint(home).equals(current.catalog().fingerprint())) {
       current = newPlanner(home);
       planner = current;
+      // A shard that returns to the schema that was noted last must still count as changed.
+      shards.values().forEach(shard -> shard.fingerprint = "");
     }
     checkedHints = hints;
     return current;

@@ -27,7 +27,7 @@ record Route(List<String> shards, BitSet buckets, boolean isScattered) {
     }
     Scatter scatter = plan.scatter();
     if (scatter == null) {
-      throw plan.rejection();
+      throw plan.rejected();
     }
     return new Route(map.ownersOf(scatter.buckets(parameters)), new BitSet(), true);
   }

@@ -1,5 +1,7 @@
 package io.ashlar.sharding.plan;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Parameters;
 import java.sql.SQLException;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param pins one for each use of a sharded table; empty if one of them is not fixed
  * @param insert the rows of an insert into a sharded table, or null
  * @param scatter how a query runs on several shards, or null
- * @param whyNot the reason and the way out if the statement cannot run on several shards
+ * @param rejection why the statement cannot run on several shards, or null
  */
 public record Plan(
     Kind kind,
@@ -22,7 +24,7 @@ public record Plan(
     List<Pin> pins,
     @Nullable Insert insert,
     @Nullable Scatter scatter,
-    List<String> whyNot) {
+    @Nullable Rejection rejection) {
 
   /** The kinds of routes. */
   public enum Kind {
@@ -45,7 +47,7 @@ public record Plan(
   }
 
   static Plan of(Kind kind, Access access) {
-    return new Plan(kind, access, List.of(), null, null, List.of());
+    return new Plan(kind, access, List.of(), null, null, null);
   }
 
   /** Returns whether it makes the same change on every shard. */
@@ -70,7 +72,8 @@ public record Plan(
   }
 
   /** Returns the exception for an execution that needs several shards and cannot have them. */
-  public SQLException rejection() {
-    return Errors.rejected(whyNot.get(0), whyNot.get(1));
+  public SQLException rejected() {
+    Rejection known = requireNonNull(rejection);
+    return Errors.rejected(known.reason(), known.remedy());
   }
 }

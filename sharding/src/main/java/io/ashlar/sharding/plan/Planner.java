@@ -264,27 +264,27 @@ public final class Planner {
     Table example = free != null ? free : insert != null ? insert.table() : pins.get(0).table();
     String fix = "ix " + example.name() + "." + example.key() + " to one value with = in WHERE";
     Scatter scatter = null;
-    List<String> whyNot;
+    Rejection rejection;
     if (access == Access.WRITE) {
-      whyNot =
-          List.of(
+      rejection =
+          new Rejection(
               "The " + sql.at(0).name().toUpperCase(Locale.ROOT) + " is not confined to one shard",
               "F" + fix + ", and use a batch for several keys");
     } else if (access == Access.LOCK) {
-      whyNot = List.of("FOR UPDATE or FOR SHARE across shards can deadlock undetected", "F" + fix);
+      rejection = new Rejection("FOR UPDATE or FOR SHARE across shards can deadlock undetected", "F" + fix);
     } else {
       ScatterCheck check = new ScatterCheck(catalog, sql, blocks, analysis);
-      whyNot = check.obstacle().stream().toList();
-      if (whyNot.isEmpty()) {
+      rejection = check.rejection();
+      if (rejection == null) {
         scatter = new Scatter(catalog, sql, blocks.get(0), analysis.uses(), check.anchor());
       } else {
-        whyNot = List.of(whyNot.get(0), whyNot.get(1) + ", or f" + fix);
+        rejection = new Rejection(rejection.reason(), rejection.remedy() + ", or f" + fix);
       }
     }
     Plan plan =
-        new Plan(Kind.SHARDED, access, free == null ? pins : List.of(), insert, scatter, whyNot);
+        new Plan(Kind.SHARDED, access, free == null ? pins : List.of(), insert, scatter, rejection);
     if (free != null && scatter == null) {
-      throw plan.rejection();
+      throw plan.rejected();
     }
     return plan;
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a query can run on each shard separately.
@@ -42,13 +43,13 @@ final class ScatterCheck {
     this.uses = analysis.uses();
   }
 
-  /** Returns the first sharded table, which is in the outermost query if there is no obstacle. */
+  /** Returns the first sharded table, which is in the outermost query unless the query is rejected. */
   Analysis.Use anchor() {
     return uses.stream().filter(Analysis.Use::isSharded).findFirst().orElseThrow();
   }
 
-  /** Returns the reason and the way out, or nothing if the query can be scattered. */
-  List<String> obstacle() {
+  /** Returns the rejection, or null if the query can be scattered. */
+  @Nullable Rejection rejection() {
     if (blocks.size() != 1
         || !sql.at(0).is("select")
         || Stream.of("union", "intersect", "except")
@@ -65,11 +66,11 @@ final class ScatterCheck {
     if (sql.at(1).is("distinct") && sql.at(2).is("on")) {
       return unsupported("DISTINCT ON", "Use GROUP BY");
     }
-    List<String> joins = joinObstacle();
-    return joins.isEmpty() ? expressionObstacle() : joins;
+    Rejection ofJoins = checkJoins();
+    return ofJoins != null ? ofJoins : checkExpressions();
   }
 
-  private List<String> joinObstacle() {
+  private @Nullable Rejection checkJoins() {
     List<Block.Source> sources = blocks.get(0).sources();
     Analysis.Use anchor = anchor();
     if (uses.indexOf(anchor) >= sources.size()) {
@@ -100,10 +101,10 @@ final class ScatterCheck {
             "Compare the keys of tables that are sharded alike with =, in a JOIN or EXISTS");
       }
     }
-    return List.of();
+    return null;
   }
 
-  private List<String> expressionObstacle() {
+  private @Nullable Rejection checkExpressions() {
     Block.Clauses clauses = requireNonNull(blocks.get(0).clauses());
     Sql output = Scatter.afterWhere(clauses);
     String varying = new Calls(catalog, output).firstUnrepeatable();
@@ -150,10 +151,10 @@ final class ScatterCheck {
         return unsupported("A subquery together with aggregates outside WHERE", "Use a JOIN");
       }
     }
-    return List.of();
+    return null;
   }
 
-  private static List<String> unsupported(String what, String wayOut) {
-    return List.of(what + " is not supported across shards", wayOut);
+  private static Rejection unsupported(String what, String remedy) {
+    return new Rejection(what + " is not supported across shards", remedy);
   }
 }

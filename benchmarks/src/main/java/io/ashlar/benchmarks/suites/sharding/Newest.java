@@ -10,11 +10,14 @@ public final class Newest {
 
   private static Map<String, Double> measure(DataSource source) throws SQLException {
     String query = "SELECT * FROM orders ORDER BY %s DESC LIMIT 10";
-    String indexed = query.formatted("paid");
-    String scan = query.formatted("placed");
-    return Map.of(
-        "indexed", Trial.rate(1_500, 500, () -> Trial.expect(0, Trial.send(source, indexed))),
-        "scan", Trial.rate(100, 600, () -> Trial.expect(0, Trial.send(source, scan))));
+    String byIndex = query.formatted("paid");
+    String byScan = query.formatted("placed");
+    Trial.Request indexed = () -> Trial.expect(0, Trial.send(source, byIndex));
+    Trial.Request scan = () -> Trial.expect(0, Trial.send(source, byScan));
+    Trial.warmUp(indexed); // Both queries run the same Java code.
+    double indexedRate = Trial.rate(1_000, indexed);
+    Trial.rate(300, scan); // Plans the query and loads the pages.
+    return Map.of("indexed", indexedRate, "scan", Trial.rate(1_000, scan));
   }
 
   /** On four shards. */

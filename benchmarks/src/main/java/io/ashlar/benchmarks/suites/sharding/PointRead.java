@@ -18,13 +18,14 @@ public final class PointRead {
   private PointRead() {}
 
   private static Map<String, Double> measure(
-      long warmUpMillis, String query, IntFunction<DataSource> source) throws SQLException {
+      String query, IntFunction<DataSource> source) throws SQLException {
     Trial.Request read =
         () -> {
           int id = ThreadLocalRandom.current().nextInt(Orders.ITEMS);
           Trial.expect(id, Trial.send(source.apply(id), query, id));
         };
-    return Map.of("rate", Trial.rate(warmUpMillis, 1_000, read));
+    Trial.warmUp(read);
+    return Map.of("rate", Trial.rate(3_000, read));
   }
 
   /** Through Ashlar. */
@@ -32,7 +33,7 @@ public final class PointRead {
     @Override
     public Map<String, Double> run() throws SQLException {
       DataSource sharded = Orders.sharded("s", 4);
-      return measure(3_000, QUERY, id -> sharded);
+      return measure(QUERY, id -> sharded);
     }
   }
 
@@ -51,11 +52,11 @@ public final class PointRead {
           }
         }
       }
-      return measure(3_000, QUERY, id -> pools[id]);
+      return measure(QUERY, id -> pools[id]);
     }
   }
 
-  /** Through the peer, which only its own forks have on their class path. It compiles longer. */
+  /** Through the peer, which only its own forks have on their class path. */
   public static final class ShardingSphere implements Trial {
     private static final String RULES =
         """
@@ -81,7 +82,7 @@ public final class PointRead {
                       "org.apache.shardingsphere.driver.api.yaml.YamlShardingSphereDataSourceFactory")
                   .getMethod("createDataSource", Map.class, byte[].class)
                   .invoke(null, pools, RULES.getBytes(StandardCharsets.UTF_8));
-      return measure(7_000, QUERY.replace("item", "peer_item"), id -> sphere);
+      return measure(QUERY.replace("item", "peer_item"), id -> sphere);
     }
   }
 }

@@ -6,6 +6,8 @@ import io.ashlar.benchmarks.harness.fork.Conformance;
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.servers.SharedServers;
 import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -24,21 +26,31 @@ public interface Trial {
     void send() throws SQLException;
   }
 
-  /** Returns the requests a second of one thread, after a warm-up. */
-  static double rate(long warmUpMillis, long millis, Request request) throws SQLException {
-    double rate = 0;
-    for (long phase : new long[] {warmUpMillis, millis}) {
-      long start = System.nanoTime();
-      long count = 0;
-      long elapsed;
-      do {
-        request.send();
-        count++;
-        elapsed = System.nanoTime() - start;
-      } while (elapsed < TimeUnit.MILLISECONDS.toNanos(phase));
-      rate = count * 1e9 / (double) elapsed;
+  /**
+   * Sends requests until the JIT compiler has been 95 % idle for two seconds, or for 30 seconds.
+   * The subjects need very different times for that.
+   */
+  static void warmUp(Request request) throws SQLException {
+    CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+    int idleSeconds = 0;
+    for (int second = 0; second < 30 && idleSeconds < 2; second++) {
+      long before = compiler.getTotalCompilationTime();
+      rate(1_000, request);
+      idleSeconds = compiler.getTotalCompilationTime() - before < 50 ? idleSeconds + 1 : 0;
     }
-    return rate;
+  }
+
+  /** Returns the requests a second of one thread. */
+  static double rate(long millis, Request request) throws SQLException {
+    long start = System.nanoTime();
+    long count = 0;
+    long elapsed;
+    do {
+      request.send();
+      count++;
+      elapsed = System.nanoTime() - start;
+    } while (elapsed < TimeUnit.MILLISECONDS.toNanos(millis));
+    return count * 1e9 / (double) elapsed;
   }
 
   /** Returns a pool for a database of the shared server. */

@@ -1,0 +1,118 @@
+package io.ashlar.sharding;
+
+import static io.ashlar.sharding.Databases.table;
+import static io.ashlar.sharding.Databases.update;
+import static io.ashlar.sharding.Databases.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.FailureKind;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.metrics.ShardingMetrics;
+import io.ashlar.sharding.plan.Table;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.ByteArrayInputStream;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.sql.Timestamp;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGConnection;
+
+import org.junit.jupiter.api.TestInstance;
+
+/** Three shards with four accounts before each test. Account {@code n} is on shard {@code n % 3}. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class AccountsFixture {
+  final Databases databases = new Databases();
+  final List<HikariDataSource> shards = databases.create(3);
+  final AtomicLong nanos = new AtomicLong();
+  ShardedDataSource db;
+
+  ShardedDataSourceBuilder builder(List<? extends DataSource> pools) {
+    return Databases.shards(pools)
+        .ticker(nanos::get)
+        .tableByModulo("account", "id", 3)
+        .table("other", "id")
+        .copiedTable("country")
+        .copiedTable("lookup");
+  }
+
+  @BeforeAll
+  void start() throws SQLException {
+    db = builder(shards).build();
+    update(
+        db,
+        "create table country(code text primary key); create table plain(id serial, note text)");
+    update(
+        db,
+        "create table account(id int primary key, cents int, photo bytea, country text references country deferrable initially deferred)");
+  }
+
+  @BeforeEach
+  void reset() throws SQLException {
+    update(db, "delete from plain");
+    for (DataSource pool : shards) {
+      update(
+          pool,
+          "delete from account; delete from country; drop table if exists other, lookup cascade");
+    }
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+    assertThat(
+            update(
+                db,
+                "insert into account(cents, id) values (10, 0), (10, ?), (?, 2), (10, 3)",
+                1,
+                10))
+        .isEqualTo(4);
+  }
+
+  @AfterAll
+  void stop() {
+    db.close();
+    databases.close();
+  }
+
+  static void assertRejected(ThrowingCallable call, String reason) {
+    assertThatThrownBy(call)
+        .isInstanceOf(SQLFeatureNotSupportedException.class)
+        .hasMessageContaining(reason);
+  }
+
+  Connection transaction() throws SQLException {
+    Connection connection = db.getConnection();
+    connection.setAutoCommit(false);
+    return connection;
+  }
+
+}

@@ -1,0 +1,236 @@
+package io.ashlar.sharding;
+
+import static io.ashlar.sharding.Databases.table;
+import static io.ashlar.sharding.Databases.update;
+import static io.ashlar.sharding.Databases.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.FailureKind;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.metrics.ShardingMetrics;
+import io.ashlar.sharding.plan.Table;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.ByteArrayInputStream;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.sql.Timestamp;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGConnection;
+
+/** Configuration, schema changes by other processes, and shards that fail. */
+class OperationsTest extends AccountsFixture {
+
+  @Test
+  void operatorsGetReasons() throws SQLException {
+    assertThat(db.describe()).contains("other: HASH id (does not exist)");
+    assertThatThrownBy(() -> db.shardOf("missing", 1)).hasMessageContaining("no key");
+    assertThatThrownBy(() -> builder(shards).tableByModulo("a", "id", 1_025))
+        .hasMessageContaining("1025");
+    assertThatThrownBy(() -> builder(shards).tableByRange("a", "id")).hasMessageContaining("bounds");
+    assertThatThrownBy(
+            () -> builder(shards).tableByRange("a", "id", LongStream.range(0, 1_024).toArray()))
+        .hasMessageContaining("bounds");
+    try (Connection other = shards.get(0).getConnection()) {
+      Jdbc.update(other, "select pg_advisory_lock(" + (Jdbc.INSTALL_LOCK + 3) + ")");
+      assertThatThrownBy(Rebalancer.builder(db, shard -> "").build()::recover)
+          .hasMessageContaining("Another rebalancer");
+      Jdbc.update(other, "select pg_advisory_unlock_all()");
+    }
+    update(shards.get(1), "update ashlar_sharding.shard set format = 2");
+    Throwable newer = catchThrowable(builder(shards)::build);
+    update(shards.get(1), "update ashlar_sharding.shard set format = 1");
+    assertThat(newer).hasMessageContaining("Upgrade");
+  }
+
+  @Test
+  void viewsAndFunctionsAreRejectedEvenIfAnotherProcessHasJustCreatedThem() throws SQLException {
+    update(shards.get(0), "create view rich as select * from account");
+    assertRejected(() -> table(db, "select * from plain, rich"), "view");
+
+    for (DataSource pool : shards) {
+      update(
+          pool, "create function twice(int) returns int immutable language sql as 'select 2 * $1'");
+    }
+    assertRejected(() -> table(db, "select twice(cents) from account"), "trustedFunction");
+    try (ShardedDataSource trusting = builder(shards).trustedFunction("Twice").build()) {
+      assertThat(value(trusting, "select sum(twice(cents)) from account")).isEqualTo("80");
+    }
+  }
+
+  @Test
+  void noticesThatAnotherProcessHasUndoneItsDdl() throws SQLException {
+    update(db, "create table other(id int)");
+    update(db, "insert into other values (1)");
+    for (DataSource shard : shards) {
+      update(shard, "drop table other");
+    }
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+
+    value(db, "select count(*) from account");
+
+    assertThat(db.describe()).containsPattern("table other: .*does not exist");
+  }
+
+  @Test
+  void cachedPlanFollowsDdlOfAnotherProcess() throws SQLException {
+    update(db, "create table other(id int)");
+    assertThat(table(db, "select * from other order by id")).containsExactly("id:int4");
+
+    for (DataSource pool : shards) {
+      update(pool, "alter table other add note text");
+    }
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+
+    assertThat(table(db, "select * from other order by id")).containsExactly("id:int4 | note:text");
+  }
+
+  @Tag("ci")
+  @Test
+  void slowShardEndsAtTheTimeoutOrDeadlineAndIsNamed() throws SQLException {
+    try (Connection blocker = shards.get(1).getConnection()) {
+      blocker.setAutoCommit(false);
+      Jdbc.update(blocker, "lock account");
+
+      assertThatThrownBy(() ->
+              Deadline.after(Duration.ofMillis(900))
+                  .call(() -> value(db, "select count(*) from account")))
+          .isInstanceOf(SQLTimeoutException.class)
+          .hasMessageMatching("(?s).*(Shard s1|deadline).*");
+      assertThat(value(db, "select cents from account where id = 2")).isEqualTo("10");
+      blocker.rollback();
+    }
+  }
+
+  @Test
+  void deadShardFailsOnlyTheStatementsThatNeedIt() throws SQLException {
+    Outage outage = new Outage();
+    try (ShardedDataSource partly =
+        builder(List.of(outage.wrap(shards.get(0)), shards.get(1), shards.get(2))).build()) {
+      outage.at(event -> true);
+
+      assertThatThrownBy(() -> table(partly, "select id from account"))
+          .hasMessageContaining("Shard s0");
+      assertThatThrownBy(() -> table(partly, "select count(*) from account"))
+          .hasMessageContaining("Shard s0");
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+      assertThat(update(partly, "update account set cents = 0 where id = 1")).isOne();
+    }
+  }
+
+  @Test
+  void commitAnsweredByALostConnectionHasAnUnknownOutcome() throws SQLException {
+    Outage outage = new Outage();
+    try (ShardedDataSource lossy =
+        builder(List.of(shards.get(0), shards.get(1), outage.wrap(shards.get(2)))).build()) {
+      outage.at("after commit"::equals);
+      Throwable one =
+          catchThrowable(() ->
+              Jdbc.transaction(
+                  lossy, c -> Jdbc.update(c, "update account set cents = 0 where id = 2")));
+      outage.end();
+      outage.at("before commit"::equals);
+      Throwable several =
+          catchThrowable(() -> update(lossy, "insert into account(id) values (7), (8)"));
+
+      assertThat(one)
+          .hasMessageContaining("outcome is unknown")
+          .hasFieldOrPropertyWithValue("SQLState", "08007");
+      assertThat(FailureKind.of(one)).isEqualTo(FailureKind.UNCERTAIN);
+      assertThat(value(db, "select cents from account where id = 2")).isEqualTo("0");
+      assertThat(several).hasMessageContaining("[s1] have committed");
+      assertThat(FailureKind.of(catchThrowable(() -> update(db, "delete from account"))))
+          .isEqualTo(FailureKind.REJECTED);
+    }
+  }
+
+  @Tag("ci")
+  @Test
+  void mistakesInTheConfigurationAreRejected() throws SQLException {
+    DataSource fresh = databases.create();
+    assertThatThrownBy(builder(List.of(shards.get(0), shards.get(2), shards.get(1)))::build)
+        .hasMessageContaining("given as s1 is the shard s2");
+    assertThatThrownBy(builder(shards.subList(0, 2))::build)
+        .hasMessageContaining("The map has the shards");
+    assertThatThrownBy(builder(List.of(shards.get(0), shards.get(1), fresh))::build)
+        .hasMessageContaining("replaced");
+    assertThatThrownBy(Databases.shards(shards).table("account", "cents")::build)
+        .hasMessageContaining("distributed by MODULO id");
+    update(db, "insert into plain(id) select generate_series(1, 20)");
+    assertThatThrownBy(builder(shards).table("plain", "id")::build)
+        .hasMessageContaining("already has rows");
+    assertThatThrownBy(builder(shards).copiedTable("plain")::build)
+        .hasMessageContaining("already has rows");
+    assertThatThrownBy(builder(shards).table("plain", "typo")::build)
+        .hasMessageContaining("Table plain");
+    ShardedDataSource.builder().shard("s2", fresh).build().close();
+    assertThatThrownBy(builder(List.of(shards.get(0), shards.get(1), fresh))::build)
+        .hasMessageContaining("different sharded clusters");
+
+    for (ThrowingCallable option :
+        List.<ThrowingCallable>of(
+            () -> builder(shards).shard("s0", fresh),
+            () -> builder(shards).table("account", "id"),
+            () -> builder(shards).table("a.b", "id"),
+            () -> builder(shards).tableByModulo("a", "id", 0),
+            () -> builder(shards).tableByRange("a", "id", 2, 1),
+            () -> builder(shards).maxMergeBytes(0))) {
+      assertThatThrownBy(option).isInstanceOf(IllegalArgumentException.class);
+    }
+    assertThatThrownBy(ShardedDataSource.builder()::build).hasMessageContaining("no shard");
+  }
+
+  @Test
+  void instanceOfAnOlderReleaseFollowsRulesThatItDoesNotDeclare() throws SQLException {
+    ShardedDataSource older = Databases.shards(shards).name("older").build();
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    ShardingMetrics metrics = ShardingMetrics.of(older).withTags(Tags.of("zone", "a"));
+    metrics.bindTo(registry);
+
+    assertThat(value(older, "select count(*) from account")).isEqualTo("4");
+    assertThat(registry.get("ashlar.sharding.statements.scattered").functionCounter().count())
+        .isOne();
+    assertThat(registry.getMeters())
+        .hasSize(4)
+        .allMatch(meter -> meter.measure().iterator().next().getValue() >= 0);
+    assertThatThrownBy(() -> metrics.bindTo(registry)).hasMessageContaining("another name");
+    assertThat(older.unwrap(ShardedDataSource.class).getLoginTimeout()).isZero();
+    assertThatThrownBy(() -> older.unwrap(String.class)).isInstanceOf(SQLException.class);
+    assertRejected(() -> older.getConnection("a", "b"), "pools");
+    assertRejected(() -> older.setLoginTimeout(1), "pools");
+
+    older.close();
+    assertThat(registry.getMeters()).isEmpty();
+    assertThatThrownBy(older::getConnection).hasMessageContaining("closed");
+  }
+}
