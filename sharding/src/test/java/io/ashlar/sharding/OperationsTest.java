@@ -7,46 +7,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.FailureKind;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.metrics.ShardingMetrics;
-import io.ashlar.sharding.plan.Table;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.ByteArrayInputStream;
-import java.io.StringReader;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
-import java.sql.Savepoint;
-import java.sql.Statement;
-import java.sql.Timestamp;
-import java.sql.Types;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Calendar;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.postgresql.PGConnection;
 
 /** Configuration, schema changes by other processes, and shards that fail. */
 class OperationsTest extends AccountsFixture {
@@ -57,7 +34,8 @@ class OperationsTest extends AccountsFixture {
     assertThatThrownBy(() -> db.shardOf("missing", 1)).hasMessageContaining("no key");
     assertThatThrownBy(() -> builder(shards).tableByModulo("a", "id", 1_025))
         .hasMessageContaining("1025");
-    assertThatThrownBy(() -> builder(shards).tableByRange("a", "id")).hasMessageContaining("bounds");
+    assertThatThrownBy(() -> builder(shards).tableByRange("a", "id"))
+        .hasMessageContaining("bounds");
     assertThatThrownBy(
             () -> builder(shards).tableByRange("a", "id", LongStream.range(0, 1_024).toArray()))
         .hasMessageContaining("bounds");

@@ -5,48 +5,17 @@ import static io.ashlar.sharding.Databases.update;
 import static io.ashlar.sharding.Databases.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.zaxxer.hikari.HikariDataSource;
-import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.FailureKind;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.ashlar.sharding.plan.Table;
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.ByteArrayInputStream;
-import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
-import java.sql.SQLTimeoutException;
-import java.sql.Savepoint;
-import java.sql.Statement;
-import java.sql.Timestamp;
 import java.sql.Types;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Calendar;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
-import java.util.stream.LongStream;
-import javax.sql.DataSource;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.postgresql.PGConnection;
 
 /** The shard of a key, as Java and as PostgreSQL compute it. */
 class RoutingTest extends AccountsFixture {

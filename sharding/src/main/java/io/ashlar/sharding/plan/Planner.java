@@ -271,7 +271,8 @@ public final class Planner {
               "The " + sql.at(0).name().toUpperCase(Locale.ROOT) + " is not confined to one shard",
               "F" + fix + ", and use a batch for several keys");
     } else if (access == Access.LOCK) {
-      rejection = new Rejection("FOR UPDATE or FOR SHARE across shards can deadlock undetected", "F" + fix);
+      rejection =
+          new Rejection("FOR UPDATE or FOR SHARE across shards can deadlock undetected", "F" + fix);
     } else {
       ScatterCheck check = new ScatterCheck(catalog, sql, blocks, analysis);
       rejection = check.rejection();

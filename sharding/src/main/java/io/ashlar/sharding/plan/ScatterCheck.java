@@ -43,7 +43,9 @@ final class ScatterCheck {
     this.uses = analysis.uses();
   }
 
-  /** Returns the first sharded table, which is in the outermost query unless the query is rejected. */
+  /**
+   * Returns the first sharded table, which is in the outermost query unless the query is rejected.
+   */
   Analysis.Use anchor() {
     return uses.stream().filter(Analysis.Use::isSharded).findFirst().orElseThrow();
   }

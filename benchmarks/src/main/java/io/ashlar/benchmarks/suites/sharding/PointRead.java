@@ -17,8 +17,8 @@ public final class PointRead {
 
   private PointRead() {}
 
-  private static Map<String, Double> measure(
-      String query, IntFunction<DataSource> source) throws SQLException {
+  private static Map<String, Double> measure(String query, IntFunction<DataSource> source)
+      throws SQLException {
     Trial.Request read =
         () -> {
           int id = ThreadLocalRandom.current().nextInt(Orders.ITEMS);
