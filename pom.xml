@@ -110,6 +110,7 @@
     <!-- The system for which PostgreSQL is downloaded; profiles below set it for others. -->
     <ashlar.postgres.platform>linux-amd64</ashlar.postgres.platform>
     <xz.version>1.12</xz.version>
+    <grpc.version>1.84.1</grpc.version>
     <netty-pkitesting.version>4.2.18.Final</netty-pkitesting.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>

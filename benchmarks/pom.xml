@@ -38,7 +38,6 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <ribbon.version>2.7.18</ribbon.version>
     <finagle.version>24.2.0</finagle.version>
-    <grpc.version>1.84.1</grpc.version>
     <rsocket.version>1.1.5</rsocket.version>
     <jraft.version>1.4.1</jraft.version>
     <ratis.version>3.3.0</ratis.version>

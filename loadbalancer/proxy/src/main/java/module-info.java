@@ -1,16 +1,21 @@
 /**
- * An HTTP/1.1 reverse proxy in front of the load balancer. See {@link
+ * An HTTP reverse proxy in front of the load balancer. See {@link
  * io.ashlar.loadbalancer.proxy.ReverseProxy}.
  */
 module io.ashlar.loadbalancer.proxy {
   requires info.picocli;
   requires io.ashlar.loadbalancer;
+  requires io.ashlar.network;
   requires io.netty.buffer;
   requires io.netty.codec;
+  requires io.netty.codec.haproxy;
+  requires io.netty.codec.http2;
   requires io.netty.common;
+  requires io.netty.handler;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
   requires jdk.httpserver;
+  requires jdk.unsupported;
   requires org.jctools.core;
   requires org.slf4j;
   requires org.snakeyaml.engine;

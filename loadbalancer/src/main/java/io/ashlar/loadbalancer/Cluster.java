@@ -1,5 +1,10 @@
 package io.ashlar.loadbalancer;
 
+import io.ashlar.loadbalancer.health.ActiveChecks;
+import io.ashlar.loadbalancer.health.OutlierRules;
+import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
+import java.util.function.UnaryOperator;
+
 import io.ashlar.loadbalancer.policy.BalancingPolicy;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyContext;
@@ -37,14 +42,15 @@ final class Cluster implements Caretaker {
   private final PolicyContext context;
   private final HealthLog log;
   private final Panic panic;
-  private final @Nullable ScheduledExecutorService ownScheduler;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by the lock.
   private final Membership membership = new Membership(this::newMember);
   private final OutlierJudge judge;
   private final Handicap handicap;
-  private final @Nullable ActiveProber prober;
+  private @Nullable ScheduledExecutorService ownScheduler;
+  private @Nullable ActiveProber prober;
+  private @Nullable UnaryOperator<CircuitBreakerBuilder> breakerOptions;
   private BalancingPolicy policy;
   private String policyName;
   private boolean closed;
@@ -73,35 +79,29 @@ final class Cluster implements Caretaker {
     this.panic = new Panic(options.panicThreshold);
     this.judge = new OutlierJudge(options.outliers, log, fleet.ticker.getAsLong());
     this.handicap = new Handicap(options.slowStartNanos);
-    this.ownScheduler =
-        options.checks == null || options.scheduler != null
-            ? null
-            : ProbeThread.start(options.name);
-    ScheduledExecutorService scheduler =
-        options.scheduler == null ? ownScheduler : options.scheduler;
-    this.prober =
-        options.checks == null || scheduler == null
-            ? null
-            : new ActiveProber(
-                options.checks, scheduler, options.random, log, fleet, this::refresh);
+    this.breakerOptions = options.breaker;
+this.prober = options.checks == null ? null : newProber(options.checks);
     this.policyName = options.policy.name();
     this.policy = Policies.byPriority(options.policy).create(context);
     ClusterSnapshot empty = snapshot(fleet.ticker.getAsLong());
     this.view = new View(empty, policy.picker(empty), policyName);
   }
 
+  private ActiveProber newProber(ActiveChecks checks) {
+    ScheduledExecutorService scheduler = options.scheduler == null ? ownScheduler : options.scheduler;
+    if (scheduler == null) {
+      scheduler = ProbeThread.start(options.name);
+      ownScheduler = scheduler;
+    }
+    return new ActiveProber(checks, scheduler, options.random, log, fleet, this::refresh);
+  }
+
   private Member newMember(Endpoint endpoint) {
-    CircuitBreaker breaker =
-        options.breaker == null
-            ? null
-            : options
-                .breaker
-                .apply(
-                    CircuitBreaker.builder()
-                        .name(options.name + "/" + endpoint.id())
-                        .ticker(options.ticker))
-                .build();
-    return new Member(endpoint, fleet, breaker);
+    return new Member(endpoint, fleet, breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
+  }
+
+  private CircuitBreaker newBreaker(UnaryOperator<CircuitBreakerBuilder> breaker, String id) {
+    return breaker.apply(CircuitBreaker.builder().name(options.name + "/" + id).ticker(options.ticker)).build();
   }
 
   View view() {
@@ -124,17 +124,71 @@ final class Cluster implements Caretaker {
     lock.lock();
     try {
       if (!closed && membership.update(endpoints)) {
-        judge.follow(membership.members(), fleet.ticker.getAsLong());
-        if (prober != null) {
-          prober.follow(Set.copyOf(membership.members()));
-        }
-        publish(fleet.ticker.getAsLong());
-        for (MemberListener listener : listeners) {
-          BestEffort.run(() -> listener.update(membership.members()));
-        }
+        onMembersChanged();
       }
     } finally {
       lock.unlock();
+    }
+  }
+
+  private void onMembersChanged() {
+    judge.follow(membership.members(), fleet.ticker.getAsLong());
+    if (prober != null) {
+      prober.follow(Set.copyOf(membership.members()));
+    }
+    publish(fleet.ticker.getAsLong());
+    for (MemberListener listener : listeners) {
+      BestEffort.run(() -> listener.update(membership.members()));
+    }
+  }
+
+  void setSlowStart(long nanos) {
+    change(() -> handicap.setSlowStart(nanos, fleet.ticker.getAsLong()));
+  }
+
+  void setOutliers(OutlierRules rules) {
+    change(() -> {
+      judge.setRules(rules, fleet.ticker.getAsLong());
+      fleet.setAlarm(rules.consecutiveFailures());
+    });
+  }
+
+  void setChecks(@Nullable ActiveChecks checks) {
+    change(() -> {
+      if (prober != null) {
+        prober.follow(Set.of());
+      }
+      prober = checks == null ? null : newProber(checks);
+      if (prober != null) {
+        prober.follow(Set.copyOf(membership.members()));
+      } else {
+        membership.members().forEach(member -> log.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
+      }
+    });
+  }
+
+  void setBreaker(@Nullable UnaryOperator<CircuitBreakerBuilder> next) {
+    if (next != null) {
+      CircuitBreaker unused = newBreaker(next, "validation"); // throws before anything changes
+    }
+    change(() -> {
+      breakerOptions = next;
+      membership.renew();
+      onMembersChanged();
+    });
+  }
+
+  private void change(Runnable change) {
+    lock.lock();
+    try {
+      if (closed) {
+        throw new IllegalStateException("the balancer " + options.name + " is closed");
+      }
+      change.run();
+      publish(fleet.ticker.getAsLong());
+    } finally {
+      lock.unlock();
+      log.write();
     }
   }
 

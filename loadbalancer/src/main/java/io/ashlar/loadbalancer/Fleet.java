@@ -32,7 +32,7 @@ final class Fleet {
   private final Caretaker caretaker;
 
   /** Consecutive failures after which a member is judged immediately; 0 for never. */
-  private final int alarm;
+  private volatile int alarm;
 
   /** When all members are judged next. Written under the balancer's lock. */
   private volatile long due;
@@ -78,9 +78,14 @@ final class Fleet {
     due = nanos;
   }
 
+  void setAlarm(int consecutiveFailures) {
+    alarm = consecutiveFailures;
+  }
+
   /** Returns whether a member with as many consecutive failures is judged now. */
   boolean isAlarm(int consecutiveFailures) {
-    return alarm > 0 && consecutiveFailures > 0 && consecutiveFailures % alarm == 0;
+    int limit = alarm;
+return limit > 0 && consecutiveFailures > 0 && consecutiveFailures % limit == 0;
   }
 
   void judge(Member member, long now) {

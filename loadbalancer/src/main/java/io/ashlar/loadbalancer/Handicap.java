@@ -27,7 +27,7 @@ final class Handicap {
   private static final double NO_DOUBT = 1;
   private static final double NO_TRUST = 8;
 
-  private final long slowStartNanos;
+  private long slowStartNanos;
 
   /** The time since which each member has been serving without a break. */
   private Map<Member, Long> serving = new HashMap<>();
@@ -37,6 +37,12 @@ final class Handicap {
 
   Handicap(long slowStartNanos) {
     this.slowStartNanos = slowStartNanos;
+  }
+
+  /** Changes the duration. Members whose slow start is over keep their full share. */
+  void setSlowStart(long nanos, long now) {
+    serving.replaceAll((member, since) -> now - since >= slowStartNanos ? now - nanos : since);
+    slowStartNanos = nanos;
   }
 
   /** Sets the serving members. Called before the shares are requested. */

@@ -1,5 +1,11 @@
 package io.ashlar.loadbalancer;
 
+import io.ashlar.loadbalancer.health.ActiveChecks;
+import io.ashlar.loadbalancer.health.OutlierRules;
+import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.policy.Picker;
 import io.ashlar.loadbalancer.policy.Policies;
@@ -332,6 +338,46 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public void setPolicy(PolicyFactory policy) {
     cluster.setPolicy(Objects.requireNonNull(policy, "policy"));
+  }
+
+  /**
+   * Changes the {@linkplain LoadBalancerBuilder#slowStart slow start}. Endpoints that have their full share keep it.
+   *
+   * @param duration time until the full share, not negative; zero for none
+   * @throws IllegalStateException if the balancer is closed
+   */
+  public void setSlowStart(Duration duration) {
+    cluster.setSlowStart(LoadBalancerBuilder.slowStartNanos(duration));
+  }
+
+  /**
+   * Changes the conditions for ejections. Current ejections and trials continue.
+   *
+   * @param rules {@link OutlierRules#none} for never
+   * @throws IllegalStateException if the balancer is closed
+   */
+  public void setOutliers(OutlierRules rules) {
+    cluster.setOutliers(Objects.requireNonNull(rules, "rules"));
+  }
+
+  /**
+   * Changes the active health checks. An endpoint that has failed the previous checks stays unhealthy until it passes a new probe.
+   *
+   * @param checks the probe and its schedule; null removes the checks and their results
+   * @throws IllegalStateException if the balancer is closed
+   */
+  public void setChecks(@Nullable ActiveChecks checks) {
+    cluster.setChecks(checks);
+  }
+
+  /**
+   * Replaces the {@linkplain LoadBalancerBuilder#breaker circuit breakers} with new, closed ones. Drains and failed probes stay in effect. Counts and ejections are reset.
+   *
+   * @param options sets the options of each breaker; null for no breakers
+   * @throws IllegalStateException if the balancer is closed
+   */
+  public void setBreaker(@Nullable UnaryOperator<CircuitBreakerBuilder> options) {
+    cluster.setBreaker(options);
   }
 
   /**

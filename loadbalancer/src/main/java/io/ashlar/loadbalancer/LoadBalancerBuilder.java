@@ -144,11 +144,15 @@ public final class LoadBalancerBuilder {
    * @return this
    */
   public LoadBalancerBuilder slowStart(Duration duration) {
+    this.slowStartNanos = slowStartNanos(duration);
+    return this;
+  }
+
+  static long slowStartNanos(Duration duration) {
     if (duration.isNegative()) {
       throw new IllegalArgumentException("slowStart=" + duration + ", must not be negative");
     }
-    this.slowStartNanos = duration.toNanos();
-    return this;
+    return duration.toNanos();
   }
 
   /**

@@ -47,6 +47,24 @@ final class Membership {
     return true;
   }
 
+  /** Replaces all members with new ones, which inherit drains and failed probes. */
+  void renew() {
+    members = members.stream().map(this::successor).toList();
+    known.clear();
+    members.forEach(member -> known.put(member.endpoint().id(), member));
+    topology++;
+  }
+
+  private Member successor(Member member) {
+    Member next = newMember.apply(member.endpoint());
+    for (HealthReason reason : List.of(HealthReason.DRAINED, HealthReason.PROBE_FAILED)) {
+      if (member.has(reason)) {
+        next.raise(reason);
+      }
+    }
+    return next;
+  }
+
   private static void requireDistinctIds(List<Endpoint> endpoints) {
     Set<String> ids = new HashSet<>();
     for (Endpoint endpoint : endpoints) {

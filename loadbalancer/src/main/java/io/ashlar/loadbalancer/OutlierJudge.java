@@ -41,10 +41,10 @@ final class OutlierJudge {
     }
   }
 
-  private final OutlierRules rules;
-  private final OutlierDetector detector;
+  private OutlierRules rules;
+  private OutlierDetector detector;
   private final HealthLog log;
-  private final long sliceNanos;
+  private long sliceNanos;
 
   /** In the order of the members. */
   private List<Standing> standings = List.of();
@@ -63,8 +63,20 @@ final class OutlierJudge {
     this.rules = rules;
     this.detector = new OutlierDetector(rules);
     this.log = log;
-    this.sliceNanos = Math.max(1, rules.window().toNanos() / CallWindow.SLICES);
+    this.sliceNanos = sliceNanos(rules);
     this.nextSlice = now + sliceNanos;
+  }
+
+  private static long sliceNanos(OutlierRules rules) {
+    return Math.max(1, rules.window().toNanos() / CallWindow.SLICES);
+  }
+
+  /** Changes the rules. Current ejections and trials continue. */
+  void setRules(OutlierRules next, long now) {
+    rules = next;
+    detector = new OutlierDetector(next);
+    sliceNanos = sliceNanos(next);
+    nextSlice = now + sliceNanos;
   }
 
   /** Sets the members to judge, and forgets the records of all others. */

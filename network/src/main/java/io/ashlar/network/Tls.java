@@ -1,5 +1,11 @@
 package io.ashlar.network;
 
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Locale;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -35,6 +41,9 @@ public final class Tls {
     /** Mutual TLS: each client must present a trusted certificate. */
     REQUIRED
   }
+
+  /** The type of a subject alternative name: RFC 5280, section 4.2.1.6. */
+  private static final int DNS_NAME = 2;
 
   private final @Nullable Credentials identity;
   private final @Nullable Credentials trust;
@@ -163,6 +172,26 @@ public final class Tls {
     return Stream.concat(Stream.ofNullable(identity), Stream.ofNullable(trust))
         .flatMap(credentials -> credentials.files().stream())
         .toList();
+  }
+
+  /** Returns the DNS names of this side's certificates, in lower case. */
+  List<String> hostNames() throws IOException, GeneralSecurityException {
+    if (identity == null) {
+      return List.of();
+    }
+    List<String> names = new ArrayList<>();
+    KeyStore store = identity.load();
+    for (String alias : Collections.list(store.aliases())) {
+      if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate own) {
+        Collection<List<?>> alternatives = own.getSubjectAlternativeNames();
+        for (List<?> name : alternatives == null ? List.<List<?>>of() : alternatives) {
+          if (name.get(0).equals(DNS_NAME)) {
+            names.add(name.get(1).toString().toLowerCase(Locale.ROOT));
+          }
+        }
+      }
+    }
+    return List.copyOf(names);
   }
 
   /** Reads and checks the certificates. */

@@ -20,19 +20,14 @@ import org.slf4j.LoggerFactory;
 
 /** Creates the TLS handlers of new connections, from certificates that may be replaced. */
 final class TlsHandlers {
-  private static final Logger LOG = LoggerFactory.getLogger(TlsHandlers.class);
-  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  
   private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LOGGED = 32;
-  private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+  
 
   private final Tls options;
 
-  /** The times and sizes of the files in use; guarded by this object, as the context is. */
-  private List<Object> versions;
-
-  private long lastCheck = System.nanoTime();
-  private SSLContext context;
+  private final TlsContext context;
 
   /** The failed handshakes that were logged in the last minute; guarded by this object. */
   private final Set<String> logged = new HashSet<>();
@@ -41,44 +36,15 @@ final class TlsHandlers {
 
   TlsHandlers(Tls options) {
     this.options = options;
-    try {
-      versions = versions();
-      context = options.load();
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      throw new UncheckedIOException(new IOException("cannot use " + options + ": " + e, e));
-    }
+    this.context = TlsContext.of(options);
   }
 
   SslHandler forClient(InetSocketAddress address) {
-    SSLEngine engine = context().createSSLEngine(address.getHostString(), address.getPort());
-    engine.setUseClientMode(true);
-    SSLParameters parameters = engine.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm("HTTPS"); // verifies the host name
-    engine.setSSLParameters(parameters);
-    return handlerOf(engine);
+    return new SslHandler(context.newClientEngine(address.getHostString(), address.getPort()));
   }
 
   SslHandler forServer() {
-    SSLEngine engine = context().createSSLEngine();
-    engine.setUseClientMode(false);
-    if (options.clientAuth() == Tls.ClientAuth.REQUIRED) {
-      engine.setNeedClientAuth(true);
-    } else {
-      engine.setWantClientAuth(options.clientAuth() == Tls.ClientAuth.OPTIONAL);
-    }
-    return handlerOf(engine);
-  }
-
-  private SslHandler handlerOf(SSLEngine engine) {
-    if (!options.hasOwnProtocols()) {
-      engine.setEnabledProtocols(PROTOCOLS);
-    }
-    return new SslHandler(engine);
-  }
-
-  private synchronized SSLContext context() {
-    refresh();
-    return context;
+    return new SslHandler(context.newServerEngine());
   }
 
   /** Checks that this side can be a server. */
@@ -98,31 +64,5 @@ final class TlsHandlers {
     return logged.size() < MAX_LOGGED && logged.add(failure);
   }
 
-  /** Keeps the old certificates while the new ones are incomplete or invalid. */
-  private void refresh() {
-    long now = System.nanoTime();
-    if (now - lastCheck < CHECK_NANOS) {
-      return;
-    }
-    lastCheck = now;
-    try {
-      List<Object> current = versions();
-      if (!current.equals(versions)) {
-        context = options.load();
-        versions = current;
-        LOG.info("uses new certificates: {}", options);
-      }
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      LOG.warn("keeps its certificates, because the new ones cannot be used: {}", options, e);
-    }
-  }
-
-  private List<Object> versions() throws IOException {
-    List<Object> found = new ArrayList<>();
-    for (Path file : options.files()) {
-      found.add(Files.getLastModifiedTime(file));
-      found.add(Files.size(file));
-    }
-    return found;
-  }
+  
 }

@@ -1,22 +1,34 @@
 package io.ashlar.loadbalancer.proxy;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reloads the configuration of a proxy when its file has changed. Used by one thread.
+ * Reloads the configuration of a proxy when its file has changed, and on SIGHUP. No error ends it. Thread-safe.
  *
- * <p>It compares the text, so it also works where files are replaced through symbolic links, as for
- * a ConfigMap of Kubernetes.
+ * <p>It compares the contents, so it also works where files are replaced through symbolic links, as for a ConfigMap of Kubernetes. A file with an error is parsed again and again, because the error may be a certificate that is still missing.
  */
 final class ConfigWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigWatch.class);
   private static final long PAUSE_NANOS = 1_000_000_000;
 
   private final Path file;
   private final ReverseProxy proxy;
-  private String latest = "";
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Guarded by the lock.
+  /** The contents that were last parsed without an error. */
+  private @Nullable String parsed;
+
+  private @Nullable String reportedError;
 
   ConfigWatch(Path file, ReverseProxy proxy) {
     this.file = file;
@@ -25,44 +37,64 @@ final class ConfigWatch {
 
   /** Starts a thread that checks the file every second. */
   void start() {
-    Thread thread =
-        new Thread(
-            () -> {
-              while (proxy.isOpen()) {
-                LockSupport.parkNanos(PAUSE_NANOS);
-                check();
-              }
-            },
-            "ashlar-proxy-config");
+    Thread thread = new Thread(() -> {
+      while (proxy.isOpen()) {
+        LockSupport.parkNanos(PAUSE_NANOS);
+        check(false);
+      }
+    }, "ashlar-proxy-config");
     thread.setDaemon(true);
     thread.start();
   }
 
-  /** Reloads the file if its text has changed. An error is reported once. */
-  void check() {
+  /** Handles SIGHUP, which would otherwise stop the JVM. The compiler warns about any direct use of this API. */
+  void reloadOnHangUp() {
     try {
-      String text = Files.readString(file);
-      if (!text.equals(latest)) {
-        latest = text;
-        reload(text);
-      }
-    } catch (IOException e) {
-      // It is being replaced, or was removed: the current configuration stays.
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      Runnable reload = () -> {
+        LOG.info("SIGHUP: reloading {}", file);
+        check(true);
+      };
+      MethodHandle run = MethodHandles.publicLookup().findVirtual(Runnable.class, "run", MethodType.methodType(void.class)).bindTo(reload);
+      signal.getMethod("handle", signal, handler).invoke(null, signal.getConstructor(String.class).newInstance("HUP"), MethodHandleProxies.asInterfaceInstance(handler, MethodHandles.dropArguments(run, 0, signal)));
+    } catch (ReflectiveOperationException e) {
+      LOG.info("SIGHUP is not available here; changes of {} are still applied", file);
     }
   }
 
-  private void reload(String text) {
-    ProxyConfig next;
+  /**
+   * Reloads the file if it has changed. Each error is reported once.
+   *
+   * @param isForced whether to reload and to report in any case
+   */
+  void check(boolean isForced) {
+    lock.lock();
     try {
-      next = ProxyConfig.parse(file.toString(), text);
-    } catch (ProxyConfigException e) {
-      proxy.refuse(e);
-      return;
+      String contents = ProxyConfig.read(file);
+      if (isForced || !contents.equals(parsed)) {
+        ProxyConfig next = ProxyConfig.parse(file.toString(), contents);
+        parsed = contents;
+        reportedError = null;
+        reload(next);
+      }
+    } catch (RuntimeException | LinkageError e) {
+      String error = e instanceof ProxyConfigException ? String.valueOf(e.getMessage()) : e.toString();
+      if (proxy.isOpen() && (isForced || !error.equals(reportedError))) {
+        proxy.reject(error);
+      }
+      reportedError = error;
+      parsed = null;
+    } finally {
+      lock.unlock();
     }
+  }
+
+  private void reload(ProxyConfig next) {
     try {
       proxy.reload(next);
-    } catch (ProxyConfigException | IllegalStateException e) {
-      // The proxy has reported the error, or is closed.
+    } catch (ProxyConfigException e) {
+      LOG.debug("the proxy has reported the error", e);
     }
   }
 }

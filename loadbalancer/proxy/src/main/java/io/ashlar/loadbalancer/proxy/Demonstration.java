@@ -59,6 +59,7 @@ final class Demonstration implements AutoCloseable {
           demo:
             endpoints: %s
             check: /
+            policy: peak-ewma
         routes:
           - cluster: demo
         """

@@ -1,5 +1,13 @@
 package io.ashlar.loadbalancer.proxy;
 
+import io.ashlar.loadbalancer.proxy.config.ConfigOption;
+import io.ashlar.loadbalancer.proxy.config.ListenerConfig;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.security.Security;
+import java.util.List;
+import java.util.Properties;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -38,7 +46,7 @@ public final class ProxyApp implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Use this configuration, and follow its changes.")
+      description = "Use this configuration, and reload it when it changes or on SIGHUP.")
   private Optional<Path> config = Optional.empty();
 
   @Option(names = "--check", description = "Only check the configuration.")
@@ -65,6 +73,17 @@ public final class ProxyApp implements Callable<Integer> {
    * @param arguments see {@code --help}
    */
   public static void main(String[] arguments) {
+    Properties properties = System.getProperties();
+    properties.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
+    properties.putIfAbsent("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
+    properties.putIfAbsent("org.slf4j.simpleLogger.showShortLogName", "true");
+    // The admin server would otherwise wait indefinitely for the rest of a request.
+    properties.putIfAbsent("sun.net.httpserver.maxReqTime", "10");
+    // The JVM's defaults of 30 and 10 seconds would override a shorter resolveInterval.
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    if (Security.getProperty("networkaddress.cache.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "1");
+    }
     System.exit(new CommandLine(new ProxyApp()).execute(arguments));
   }
 
@@ -97,8 +116,10 @@ public final class ProxyApp implements Callable<Integer> {
         out.flush();
       } else {
         ReverseProxy proxy = ReverseProxy.start(valid);
-        new ConfigWatch(config.get(), proxy).start();
-        run(proxy, out);
+        ConfigWatch watch = new ConfigWatch(config.get(), proxy);
+watch.start();
+watch.reloadOnHangUp();
+run(proxy, valid.settings.listeners().stream().map(ListenerConfig::usesTls).toList(), out);
       }
       return 0;
     } catch (ProxyConfigException | IOException e) {
@@ -109,7 +130,7 @@ public final class ProxyApp implements Callable<Integer> {
 
   private int demonstrate(PrintWriter out) throws IOException {
     try (Demonstration servers = new Demonstration()) {
-      run(start(servers), out);
+      run(start(servers), List.of(false), out);
       return 0;
     }
   }
@@ -123,18 +144,23 @@ public final class ProxyApp implements Callable<Integer> {
     }
   }
 
-  private void run(ReverseProxy proxy, PrintWriter out) {
+  private void run(ReverseProxy proxy, List<Boolean> usesTls, PrintWriter out) {
     Thread closing = new Thread(proxy::close, "ashlar-proxy-close");
     Runtime.getRuntime().addShutdownHook(closing);
-    String address = "http://127.0.0.1:" + proxy.address().getPort() + "/";
-    out.println("proxy       " + address);
-    proxy
-        .adminAddress()
-        .ifPresent(admin -> out.println("admin page  http://127.0.0.1:" + admin.getPort() + "/"));
-    out.println("try         curl " + address);
+    for (int index = 0; index < usesTls.size(); index++) {
+      out.println("proxy       " + url(usesTls.get(index), proxy.addresses().get(index)));
+    }
+    proxy.adminAddress().ifPresent(admin -> out.println("admin page  " + url(false, admin)));
+    proxy.metricsAddress().ifPresent(metrics -> out.println("metrics     " + url(false, metrics) + "metrics"));
+    out.println("try         curl " + url(usesTls.get(0), proxy.address()));
     out.flush();
     untilStopped.run();
     Runtime.getRuntime().removeShutdownHook(closing);
     proxy.close();
+  }
+
+  private static String url(boolean usesTls, InetSocketAddress address) {
+    String host = address.getAddress().isAnyLocalAddress() ? "127.0.0.1" : address.getHostString();
+    return (usesTls ? "https://" : "http://") + NetUtil.toSocketAddressString(host, address.getPort()) + "/";
   }
 }

@@ -1,36 +1,30 @@
 package io.ashlar.loadbalancer.proxy;
 
-import io.ashlar.loadbalancer.LoadBalancer;
-import io.netty.channel.Channel;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.proxy.admin.AdminServer;
+import io.ashlar.loadbalancer.proxy.config.ConfigDiff;
+import io.ashlar.loadbalancer.proxy.config.Settings;
+import io.ashlar.loadbalancer.proxy.log.AccessLog;
+import io.ashlar.loadbalancer.proxy.relay.Engine;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP/1.1 reverse proxy. It accepts requests as soon as it is started.
+ * A reverse proxy for HTTP/1.1 and HTTP/2, with or without TLS. It accepts requests as soon as it is started.
  *
  * <pre>{@code
  * try (ReverseProxy proxy = ReverseProxy.start(ProxyConfig.load(Path.of("lb.yaml")))) {
@@ -42,197 +36,165 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReverseProxy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReverseProxy.class);
-  private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final MultiThreadIoEventLoopGroup group;
-  private final ProxyContext context;
-  private final Listener listener;
-  private final Channel channel;
-  private final @Nullable AdminServer admin;
-  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final EventLoopGroup group;
+  private final Engine engine;
 
-  /** Those of the current clusters, and of former ones that may still have requests. */
-  private final Set<LoadBalancer> balancers = ConcurrentHashMap.newKeySet();
+  /** Orders reloads and the close. */
+  private final ReentrantLock changing = new ReentrantLock();
 
-  private final ReentrantLock reloading = new ReentrantLock();
+  // Written during the start.
+  private volatile @Nullable AdminServer admin;
+  private volatile @Nullable AdminServer metrics;
 
-  /** Guarded by the lock. */
-  private ProxyConfig config;
+  /** Written under the lock. */
+  private volatile boolean isClosed;
 
-  private ReverseProxy(ProxyConfig config) throws IOException {
-    this.config = config;
-    int threads = config.threads == 0 ? Runtime.getRuntime().availableProcessors() : config.threads;
-    AccessLog accessLog = new AccessLog(output(config.accessLog), InstantSource.system());
-    group =
-        new MultiThreadIoEventLoopGroup(
-            threads, new DefaultThreadFactory("ashlar-proxy", true), config.transport.handlers());
-    WarmUp.run(group, config.transport, config.warmUp);
-    context =
-        new ProxyContext(
-            "ashlar-" + Integer.toHexString(ThreadLocalRandom.current().nextInt()),
-            System::nanoTime,
-            config.transport,
-            accessLog,
-            Settings.of(config, new Router(config.routes, clusters(config, Map.of()))));
-    listener = new Listener(group, context, config.addresses());
-    AdminServer started = null;
-    try {
-      channel = listener.open(config.listen);
-      started =
-          config.admin == null ? null : new AdminServer(config.admin, context, listener.loops());
-    } catch (IOException | RuntimeException e) {
-      stop(null);
-      throw e;
-    }
-    admin = started;
+  private ReverseProxy(Settings settings, LongSupplier ticker) throws IOException {
+    AccessLog accessLog = AccessLog.open(settings.accessLog());
+    int threads = settings.threads() == 0 ? Runtime.getRuntime().availableProcessors() : settings.threads();
+    group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("ashlar-proxy", true), settings.transport().handlers());
+    engine = new Engine(group, settings, accessLog, ticker);
   }
 
   /**
-   * Starts a proxy. It first serves requests of its own for the configured time, so that the
-   * requests of its first clients are fast.
+   * Starts a proxy. It first sends requests to itself for the configured time, so that the requests of its first clients are fast.
    *
    * @param config the configuration
    * @return an open proxy
    * @throws IOException if an address cannot be used, or the access log cannot be opened
+   * @throws ProxyConfigException if a cluster has the option {@code source}
    */
   public static ReverseProxy start(ProxyConfig config) throws IOException {
-    return new ReverseProxy(config);
-  }
-
-  private static @Nullable OutputStream output(@Nullable String accessLog) throws IOException {
-    if (accessLog == null) {
-      return null;
-    }
-    if (!accessLog.equals("-")) {
-      return Files.newOutputStream(
-          Path.of(accessLog), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    }
-    return new PrintStream(System.out, false, StandardCharsets.UTF_8) {
-      @Override
-      public void close() {
-        flush(); // the program around the proxy may go on and print
-      }
-    };
-  }
-
-  /** Returns the clusters of a configuration. Those that exist already keep their state. */
-  private Map<String, Cluster> clusters(ProxyConfig next, Map<String, Cluster> current) {
-    Map<String, Cluster> clusters = new LinkedHashMap<>();
-    next.clusters.forEach((name, options) -> {
-      Cluster known = current.get(name);
-      Cluster cluster = known == null ? Cluster.open(name, options) : known.changedTo(options);
-      balancers.add(cluster.balancer());
-      clusters.put(name, cluster);
-    });
-    return clusters;
+    return start(config, Map.of());
   }
 
   /**
-   * Changes the configuration while requests continue. Each request uses the old one or the new
-   * one. Servers that both contain keep their connections and statistics. Running requests to
-   * removed servers are completed.
+   * Starts a proxy whose clusters may get their servers from a registry. A cluster names one of the sources with its option {@code source}. Endpoints with a priority above 0 are backups.
+   *
+   * @param config the configuration
+   * @param sources by name; the proxy subscribes now, and unsubscribes when it is closed
+   * @return an open proxy
+   * @throws IOException if an address cannot be used, or the access log cannot be opened
+   * @throws ProxyConfigException if a cluster names a source that is missing
+   */
+  public static ReverseProxy start(ProxyConfig config, Map<String, ? extends EndpointSource> sources) throws IOException {
+    return start(config, sources, System::nanoTime);
+  }
+
+  static ReverseProxy start(ProxyConfig config, Map<String, ? extends EndpointSource> sources, LongSupplier ticker) throws IOException {
+    Settings settings = config.settings;
+    ReverseProxy proxy = new ReverseProxy(settings, ticker);
+    boolean isStarted = false;
+    try {
+      WarmUp.run(proxy.group, settings);
+      proxy.engine.start(sources);
+      proxy.admin = proxy.serve(settings.admin(), false);
+      proxy.metrics = proxy.serve(settings.metrics(), true);
+      isStarted = true;
+      return proxy;
+    } catch (IllegalArgumentException e) {
+      throw new ProxyConfigException(String.valueOf(e.getMessage()), e);
+    } finally {
+      if (!isStarted) {
+        proxy.close();
+      }
+    }
+  }
+
+  private @Nullable AdminServer serve(@Nullable InetSocketAddress address, boolean isReadOnly) throws IOException {
+    return address == null ? null : new AdminServer(address, engine, isReadOnly);
+  }
+
+  /**
+   * Changes the configuration while requests continue. Servers that both configurations contain keep their health and statistics. In-flight requests to removed servers are completed. Blocks while new names are resolved.
    *
    * @param next the new configuration
    * @return the changes, a line for each; empty if there are none
-   * @throws ProxyConfigException if {@code listen}, {@code admin}, {@code threads} or {@code
-   *     accessLog} differ, which needs a restart; then nothing changes
+   * @throws ProxyConfigException if the addresses of the listeners, {@code admin}, {@code metrics}, {@code threads}, {@code transport} or {@code accessLog} differ, which needs a restart; then nothing changes
    * @throws IllegalStateException if the proxy is closed
    */
   public List<String> reload(ProxyConfig next) {
-    reloading.lock();
+    changing.lock();
     try {
-      if (isClosed.get()) {
+      if (isClosed) {
         throw new IllegalStateException("the proxy is closed");
       }
-      List<String> changes = config.changesTo(next);
+      List<String> changes = ConfigDiff.between(engine.context().settings(), next.settings);
       if (changes.isEmpty()) {
-        return changes;
+        engine.context().reloads().clearError();
+      } else {
+        engine.update(next.settings);
+        engine.context().reloads().apply();
+        LOG.info("the configuration has changed: {}", changes);
       }
-      Map<String, Cluster> clusters = clusters(next, context.router().clusters());
-      context.switchTo(Settings.of(next, new Router(next.routes, clusters)));
-      listener.loops().forEach(loop -> loop.keep(next.addresses()));
-      closeOthers(clusters);
-      config = next;
-      context.reloads().apply();
-      LOG.info("the configuration has changed: {}", changes);
       return changes;
-    } catch (ProxyConfigException e) {
-      refuse(e);
-      throw e;
+    } catch (IllegalArgumentException e) {
+      reject(String.valueOf(e.getMessage()));
+      throw new ProxyConfigException(String.valueOf(e.getMessage()), e);
     } finally {
-      reloading.unlock();
+      changing.unlock();
     }
   }
 
   boolean isOpen() {
-    return !isClosed.get();
+    return !isClosed;
   }
 
   /** Counts and logs a configuration that cannot be used. The current one stays. */
-  void refuse(ProxyConfigException reason) {
-    context.reloads().refuse(String.valueOf(reason.getMessage()));
-    LOG.warn("the configuration stays as it was: {}", reason.getMessage());
+  void reject(String reason) {
+    engine.context().reloads().reject(reason);
+    LOG.warn("the new configuration is rejected, and the current one stays: {}", reason);
   }
 
-  /** Closes the balancers of former clusters when no request can need them any more. */
-  private void closeOthers(Map<String, Cluster> current) {
-    for (LoadBalancer balancer : balancers) {
-      if (current.values().stream().noneMatch(cluster -> cluster.balancer() == balancer)) {
-        ScheduledFuture<?> unused =
-            group.schedule(
-                () -> close(balancer), 2 * config.timeout.toNanos(), TimeUnit.NANOSECONDS);
-      }
-    }
-  }
-
-  private void close(LoadBalancer balancer) {
-    if (balancers.remove(balancer)) {
-      balancer.close();
-    }
-  }
-
-  /**
-   * Returns the address for clients.
-   *
-   * @return the address with the actual port
-   */
+  /** {@return the address of the first listener, with its actual port} */
   public InetSocketAddress address() {
-    return (InetSocketAddress) channel.localAddress();
+    return addresses().get(0);
   }
 
-  /**
-   * Returns the address of the admin page.
-   *
-   * @return the address with the actual port, or empty if there is none
-   */
+  /** {@return the addresses of all listeners in the order of the configuration, with their actual ports} */
+  public List<InetSocketAddress> addresses() {
+    return List.copyOf(engine.context().addresses());
+  }
+
+  /** {@return the address of the admin page with its actual port, or empty if there is none} */
   public Optional<InetSocketAddress> adminAddress() {
     return Optional.ofNullable(admin).map(AdminServer::address);
   }
 
+  /** {@return the read-only address for metrics and probes with its actual port, or empty if there is none} */
+  public Optional<InetSocketAddress> metricsAddress() {
+    return Optional.ofNullable(metrics).map(AdminServer::address);
+  }
+
   /**
-   * Stops accepting connections, waits up to ten seconds for running requests, and closes all
-   * connections. Does nothing the second time.
+   * Stops accepting connections, waits up to {@code drainTimeout} for in-flight requests, and closes all connections. Does nothing the second time.
    */
   @Override
   public void close() {
-    if (isClosed.getAndSet(true)) {
-      return;
+    changing.lock();
+    try {
+      if (!isClosed) {
+        isClosed = true;
+        stop();
+      }
+    } finally {
+      changing.unlock();
     }
-    channel.close().awaitUninterruptibly();
-    context.drain();
-    long start = System.nanoTime();
-    while (context.clients().get() > 0 && System.nanoTime() - start < DRAIN_NANOS) {
-      LockSupport.parkNanos(10_000_000);
-    }
-    stop(admin);
   }
 
-  private void stop(@Nullable AdminServer running) {
-    if (running != null) {
-      running.close();
+  private void stop() {
+    try {
+      engine.close();
+    } finally {
+      Stream.of(admin, metrics).filter(Objects::nonNull).forEach(AdminServer::close);
+      group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+      engine.context().recorder().accessLog().close();
     }
-    group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
-    balancers.forEach(LoadBalancer::close);
-    context.accessLog().close();
+  }
+
+  @Override
+  public String toString() {
+    return "ReverseProxy[" + addresses() + ", " + engine.context().settings() + "]";
   }
 }

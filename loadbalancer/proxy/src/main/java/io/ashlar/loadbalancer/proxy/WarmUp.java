@@ -1,5 +1,10 @@
 package io.ashlar.loadbalancer.proxy;
 
+import io.ashlar.loadbalancer.proxy.config.Settings;
+import io.ashlar.loadbalancer.proxy.config.Transport;
+import io.ashlar.loadbalancer.proxy.log.AccessLog;
+import io.ashlar.loadbalancer.proxy.relay.Engine;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.channel.Channel;
@@ -32,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
   private static final int CLIENTS = 8;
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
   private static final String FIELDS =
       """
       Host: warm-up\r
@@ -62,12 +67,12 @@ final class WarmUp {
   }
 
   /** Returns after the duration. Without a free port, it returns immediately. */
-  static void run(EventLoopGroup group, Transport transport, Duration duration) {
-    if (duration.isZero()) {
+  static void run(EventLoopGroup group, Settings settings) {
+if (settings.warmUp().isZero()) {
       return;
     }
     try {
-      new WarmUp(duration).serve(group, transport);
+      new WarmUp(settings.warmUp()).serve(group, settings.transport());
     } catch (IOException e) {
       LOG.warn("the first requests will be slow, because the warm-up has failed", e);
     }
@@ -77,28 +82,25 @@ final class WarmUp {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (ServerSocket server = new ServerSocket(0, CLIENTS, loopback)) {
       start("server", () -> accept(server));
-      ProxyConfig config =
-          ProxyConfig.parse(
-              "warm-up",
-              "{clusters: {a: {endpoints: ['127.0.0.1:%d']}}, routes: [{path: /a, cluster: a},"
-                      .formatted(server.getLocalPort())
-                  + " {cluster: a}]}");
-      Map<String, Cluster> clusters = new HashMap<>();
-      config.clusters.forEach((name, options) -> clusters.put(name, Cluster.open(name, options)));
-      Settings settings = Settings.of(config, new Router(config.routes, clusters));
-      AccessLog noLog = new AccessLog(null, InstantSource.system());
-      ProxyContext context =
-          new ProxyContext("warm-up", System::nanoTime, transport, noLog, settings);
-      Listener listener = new Listener(group, context, config.addresses());
-      Channel channel = listener.open(new InetSocketAddress(loopback, 0));
-      List<Thread> clients = new ArrayList<>();
-      for (int i = 0; i < CLIENTS; i++) {
-        clients.add(start("client", () -> request((InetSocketAddress) channel.localAddress())));
+      String yaml = """
+          listen: 127.0.0.1:0
+          transport: %s
+          drainTimeout: 0s
+          clusters: {a: {endpoints: ['127.0.0.1:%d']}}
+          routes: [{path: /a, cluster: a}, {cluster: a}]
+          """.formatted(transport.name(), server.getLocalPort());
+      Settings settings = Settings.parse("warm-up", yaml, Map.of());
+      Engine engine = new Engine(group, settings, AccessLog.open(null), System::nanoTime);
+      try {
+        engine.start(Map.of());
+        List<Thread> clients = new ArrayList<>();
+        for (int i = 0; i < CLIENTS; i++) {
+          clients.add(start("client", () -> request(engine.context().addresses().get(0))));
+        }
+        clients.forEach(WarmUp::join);
+      } finally {
+        engine.close();
       }
-      clients.forEach(WarmUp::join);
-      channel.close().awaitUninterruptibly();
-      listener.loops().forEach(ProxyLoop::stop);
-      clusters.values().forEach(cluster -> cluster.balancer().close());
     }
   }
 
@@ -135,7 +137,7 @@ final class WarmUp {
   private void request(InetSocketAddress proxy) throws IOException {
     try (Socket socket = new Socket(proxy.getAddress(), proxy.getPort())) {
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       InputStream in = socket.getInputStream();
       for (int i = 0; System.nanoTime() - end < 0; i++) {
         String request = REQUESTS.get(i % REQUESTS.size());
@@ -151,11 +153,11 @@ final class WarmUp {
   private static void accept(ServerSocket server) throws IOException {
     while (true) {
       Socket socket = server.accept();
-      start("server", () -> answer(socket));
+      start("server", () -> respond(socket));
     }
   }
 
-  private static void answer(Socket socket) throws IOException {
+  private static void respond(Socket socket) throws IOException {
     try (socket) {
       socket.setTcpNoDelay(true);
       InputStream in = new BufferedInputStream(socket.getInputStream());

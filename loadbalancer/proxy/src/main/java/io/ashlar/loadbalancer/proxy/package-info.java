@@ -1,5 +1,5 @@
 /**
- * An HTTP/1.1 reverse proxy that distributes requests with a {@link
+ * An HTTP reverse proxy that distributes requests with a {@link
  * io.ashlar.loadbalancer.LoadBalancer} for each cluster of servers.
  *
  * <p>{@link io.ashlar.loadbalancer.proxy.ReverseProxy} starts it in any process, and {@link

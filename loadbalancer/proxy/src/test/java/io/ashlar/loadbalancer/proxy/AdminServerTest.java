@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy;
 
+import java.time.Duration;
+import static org.awaitility.Awaitility.await;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +29,7 @@ class AdminServerTest {
   }
 
   @Test
-  void showsWhatTheProxyDoes() throws IOException {
+  void showsMetricsAndStatus() throws IOException {
     try (Origin origin = Origin.of(OK);
         ReverseProxy proxy = Proxies.with("", "    policy: ring\n    key: path\n", origin);
         Client client = new Client(proxy.address())) {
@@ -111,14 +114,7 @@ class AdminServerTest {
     Origin dead = Origin.of(OK);
     dead.close();
     try (ReverseProxy proxy = Proxies.with("", "    check: /\n", dead);
-        Client client = new Client(proxy.address())) {
-      for (int i = 0; i < 10 && get(proxy, "/ready").contains("200 OK"); i++) {
-        try (Client failing = new Client(proxy.address())) {
-          failing.get("/").rest();
-        }
-        LockSupport.parkNanos(200_000_000);
-      }
-      assertThat(get(proxy, "/ready")).contains("503");
+         Client client = new Client(proxy.address())) { await().atMost(Duration.ofSeconds(30)).until(() -> get(proxy, "/ready").startsWith("HTTP/1.1 503"));
       assertThat(client.get("/").rest()).startsWith("HTTP/1.1 502");
     }
   }
@@ -141,12 +137,12 @@ class AdminServerTest {
         .contains(
             "\"client\":\"127.0.0.1\",\"method\":\"GET\",\"target\":\"/a\\\"b\",\"cluster\":\"shop\"",
             "\"status\":200,\"bytes\":2,",
-            "\"attempts\":1}");
+            "\"attempts\":1,\"protocol\":\"HTTP/1.1\",\"host\":\"shop.example\",\"userAgent\":\"\",\"requestId\":\"");
   }
 
   /** Red if all requests share one thread. */
   @Test
-  void answersBesideAnIncompleteRequest() throws IOException {
+  void respondsDespiteAnIncompleteRequest() throws IOException {
     try (Origin origin = Origin.of(BackEnd.RESPONSE);
         ReverseProxy proxy = Proxies.of(origin);
         Client incomplete = new Client(proxy.adminAddress().orElseThrow());

@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -13,7 +16,11 @@ final class Client implements AutoCloseable {
   final Socket socket;
 
   Client(InetSocketAddress address) throws IOException {
-    socket = new Socket(address.getAddress(), address.getPort());
+    this(new Socket(address.getAddress(), address.getPort()));
+}
+
+Client(Socket socket) throws IOException {
+this.socket = socket;
     socket.setSoTimeout(PATIENCE_MILLIS);
   }
 
@@ -25,6 +32,12 @@ final class Client implements AutoCloseable {
   /** Sends a GET request. */
   Client get(String path) throws IOException {
     return send("GET " + path + " HTTP/1.1\r\nHost: shop.example\r\n\r\n");
+  }
+
+  /** Sends a request without a body. The host is {@code shop.example} unless a field names it. */
+  Client request(String methodAndTarget, String... fields) throws IOException {
+    String lines = Stream.of(fields).map(field -> field + "\r\n").collect(Collectors.joining());
+    return send(methodAndTarget + " HTTP/1.1\r\n" + (lines.startsWith("Host:") ? "" : "Host: shop.example\r\n") + lines + "\r\n");
   }
 
   String response() throws IOException {

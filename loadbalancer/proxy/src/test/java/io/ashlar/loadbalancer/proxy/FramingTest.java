@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy;
 
+import io.ashlar.loadbalancer.proxy.message.StatusText;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;

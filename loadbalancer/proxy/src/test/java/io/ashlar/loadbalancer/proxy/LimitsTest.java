@@ -33,7 +33,7 @@ class LimitsTest {
   private static final Pattern BUSY = Pattern.compile("ashlar_proxy_endpoint_inflight\\{.*} [1-9]");
 
   @Test
-  void requestsWaitForTheirTurn() throws Exception {
+  void requestsWaitForAPermit() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     Origin.Handler waiting =
         (request, out) -> {
@@ -64,7 +64,7 @@ class LimitsTest {
 
   /** Red if a client that has left keeps its place, or takes a turn and never ends it. */
   @Test
-  void clientsThatLeaveGiveUpTheirTurn() throws Exception {
+  void clientsThatDisconnectLeaveTheQueue() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     Origin.Handler waiting =
         (request, out) -> {
@@ -113,14 +113,14 @@ class LimitsTest {
   }
 
   @Test
-  void furtherClientsAreRefused() throws IOException {
+  void furtherClientsAreRejected() throws IOException {
     try (Origin origin = Origin.of(BackEnd.RESPONSE);
         ReverseProxy proxy = Proxies.with("maxClients: 1\n", "", origin);
         Client first = new Client(proxy.address())) {
       assertThat(first.get("/").response()).isEqualTo(BackEnd.RESPONSE);
 
       try (Client second = new Client(proxy.address())) {
-        assertThat(second.rest()).endsWith("503 too many clients\n");
+        assertThat(second.get("/").rest()).endsWith("503 too many clients\n");
       }
 
       assertThat(first.get("/").response()).isEqualTo(BackEnd.RESPONSE);

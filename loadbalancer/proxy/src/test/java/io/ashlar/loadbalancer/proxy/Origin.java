@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy;
 
+import java.util.function.UnaryOperator;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -36,7 +38,11 @@ final class Origin implements AutoCloseable {
   }
 
   Origin(int port, Handler handler) throws IOException {
-    this.listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+    this(new ServerSocket(port, 200, InetAddress.getLoopbackAddress()), handler);
+}
+
+Origin(ServerSocket listener, Handler handler) {
+this.listener = listener;
     this.handler = handler;
     start(this::accept);
   }
@@ -47,6 +53,32 @@ final class Origin implements AutoCloseable {
       out.write(response.getBytes(ISO_8859_1));
       return true;
     });
+  }
+
+  /** Responds with its name. */
+  static Origin named(String name) throws IOException {
+    return responding(request -> response(200, name));
+  }
+
+  static Origin responding(UnaryOperator<String> responses) throws IOException {
+    return new Origin((request, out) -> {
+      out.write(responses.apply(request).getBytes(ISO_8859_1));
+      return true;
+    });
+  }
+
+  static String response(int status, String body) {
+    return "HTTP/1.1 " + status + " Status\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+  }
+
+  String lastRequest() {
+    return requests.get(requests.size() - 1);
+  }
+
+  /** Returns the endpoint for a configuration. */
+  @Override
+  public String toString() {
+    return "127.0.0.1:" + port();
   }
 
   private static void start(Runnable task) {

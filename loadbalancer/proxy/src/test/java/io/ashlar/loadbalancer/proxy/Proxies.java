@@ -1,5 +1,10 @@
 package io.ashlar.loadbalancer.proxy;
 
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -34,5 +39,39 @@ final class Proxies {
             + "\n"
             + clusterOptions
             + "routes:\n  - cluster: shop\n");
+  }
+
+  /** Parses a configuration with free ports, unless it names its listeners. */
+  static ProxyConfig yaml(String yaml, Object... values) {
+    return ProxyConfig.parse("test", (yaml.contains("listen:") ? "" : "listen: 127.0.0.1:0\n") + "admin: 127.0.0.1:0\nthreads: 1\nwarmUp: 0s\ndrainTimeout: 0s\nheadTimeout: 1m\n" + yaml.formatted(values));
+  }
+
+  static ReverseProxy start(String yaml, Object... values) throws IOException {
+    return ReverseProxy.start(yaml(yaml, values));
+  }
+
+  /** Sends a GET request on a new connection, and returns the response. */
+  static String get(ReverseProxy proxy, String target, String... fields) throws IOException {
+    return request(proxy.address(), "GET " + target, fields);
+  }
+
+  static String admin(ReverseProxy proxy, String target) throws IOException {
+    return request(proxy.adminAddress().orElseThrow(), "GET " + target);
+  }
+
+  static String request(InetSocketAddress address, String start, String... fields) throws IOException {
+    try (Client client = new Client(address)) {
+      return client.request(start, fields).response();
+    }
+  }
+
+  /** Waits until a page of the admin server contains a string. */
+  static void awaitAdmin(ReverseProxy proxy, String target, String expected) {
+    await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> assertThat(admin(proxy, target)).contains(expected));
+  }
+
+  /** Waits until a cause has been counted as often as expected. */
+  static void awaitCause(ReverseProxy proxy, String cause, int count) {
+    awaitAdmin(proxy, "/metrics", "errors_total{cause=\"" + cause + "\"} " + count + "\n");
   }
 }

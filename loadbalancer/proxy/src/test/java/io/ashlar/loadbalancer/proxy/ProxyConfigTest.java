@@ -1,5 +1,12 @@
 package io.ashlar.loadbalancer.proxy;
 
+import io.ashlar.loadbalancer.proxy.config.Settings;
+import io.ashlar.loadbalancer.proxy.route.Action;
+import java.util.Map;
+import java.util.Objects;
+
+import io.ashlar.loadbalancer.proxy.config.ConfigOption;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -26,13 +33,83 @@ class ProxyConfigTest {
 
   @Test
   void readsAFileWithDefaults() {
-    ProxyConfig config = ProxyConfig.parse("lb", VALID);
+    Settings settings = ProxyConfig.parse("lb", VALID).settings;
 
-    assertThat(config.timeout).isEqualTo(Duration.ofMinutes(2));
-    assertThat(config.admin.getPort()).isEqualTo(9900);
-    assertThat(config.clusters.get("shop").policy().name()).isEqualTo("peak-ewma");
-    assertThat(config.clusters.get("shop").endpoints().get(1).weight()).isEqualTo(3);
-    assertThat(config.routes).containsExactly(new ProxyConfig.Route("", "/", "shop"));
+    assertThat(settings.timeouts().pauseNanos()).isEqualTo(Duration.ofMinutes(2).toNanos());
+    assertThat(settings.admin().getPort()).isEqualTo(9900);
+    assertThat(settings.clusters().get("shop").policy().name()).isEqualTo("least-connections");
+    assertThat(settings.clusters().get("shop").endpoints().get(1).weight()).isEqualTo(3);
+    assertThat(settings.routes()).singleElement().extracting(route -> route.match() + " " + route.action()).isEqualTo("/** shop");
+  }
+
+  @Test
+  void replacesVariablesWithoutChangingTheStructure() {
+    String yaml = "{listen: '${HOST:-127.0.0.1}:${PORT}', routes: [{respond: {body: '${BODY} $${PORT}'}}]}";
+
+    Settings settings = ProxyConfig.parse("lb", yaml, Map.of("PORT", "81", "BODY", "'}, {$1")).settings;
+
+    assertThat(settings.listeners().get(0).address().getPort()).isEqualTo(81);
+    assertThat(((Action.Respond) settings.routes().get(0).action()).body()).isEqualTo("'}, {$1 ${PORT}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2k, 2048", "1m, 1048576", "10MiB, 10485760", "1GB, 1000000000"})
+  void readsSizes(String size, long bytes) {
+    assertThat(ProxyConfig.parse("lb", VALID + "maxBodySize: " + size).settings.routes().get(0).maxBodyBytes()).isEqualTo(bytes);
+  }
+
+  /** Red if an option is accepted although it cannot work as it reads. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+      timeout: 0s | | | write none for no time limit
+      timeout: 999999999m | | | exceeds the maximum
+      maxClients: 0 | | | not a number from 1
+      maxBodySize: 0 | | | positive size
+      rateLimit: 10 | | | not a rate
+      adminToken: short | | | at least 16 characters
+      traceSampling: 2 | | | not a share
+      allow: none | | | ambiguous
+      accessLog: '${NO_SUCH_VARIABLE}' | | | NO_SUCH_VARIABLE is not set
+      accessLog: '${oops' | | | a variable is written as
+      listen: [{address: '127.0.0.1:0', redirectToHttps: true}] | | | needs a listener with certificates
+      listen: [{address: '127.0.0.1:0', proxyProtocol: true}] | | | needs trustedProxies
+      listen: ['127.0.0.1:81', '127.0.0.1:81'] | | | listed twice
+      listen: {address: '127.0.0.1:0', certificates: {certificate: no.pem, key: no.key}} | | | no.pem
+      | check: health | | begins with a slash
+      | check: /is alive | | has no spaces
+      | check: {path: tcp, host: a} | | no host and no status
+      | check: {path: /, interval: 0s} | | not above 0
+      | check: {path: /, status: ok} | | not a status
+      | policy: ring | | needs a key
+      | key: client | | ignores keys
+      | protocol: https | | not http1 or http2
+      | tls: on | | not true, false or a map
+      | tls: {ca: no.pem} | | no.pem
+      | breaker: {failureRate: 0} | | clusters.a.breaker
+      | ejection: {failureRate: 0} | | clusters.a.ejection
+      | source: registry | | either endpoints or a source
+      | | {host: 'shop.example:8080', cluster: a} | without scheme and port
+      | | {host: 'shop.*', cluster: a} | routes[0].host
+      | | {path: '/api/*', cluster: a} | already matches all paths below it
+      | | {path: /a/../b, cluster: a} | can never match
+      | | {path: /a, exactPath: /b, cluster: a} | cannot be combined
+      | | {cluster: a}, {path: /a, cluster: a} | routes[1] can never match
+      | | {host: '*.example', cluster: a}, {host: a.example, respond: 404} | routes[1] can never match
+      | | {clusters: {a: 0}} | above 0
+      | | {cluster: a, respond: 200} | exactly one of
+      | | {cluster: a, stripPrefix: true} | needs a path
+      | | {respond: 200, retries: 1} | no effect
+      | | {respond: {status: 204, body: a}} | has no body
+      | | {redirect: {to: /a, status: 304}} | is not 301
+      | | {redirect: 'https://$host/'} | $host is not a placeholder
+      | | {redirect: 'https://a{uri}'} | {uri} is not a placeholder
+      | | {cluster: a, requestHeaders: {set: {Host: a}}} | use rewriteHost
+      | | {cluster: a, responseHeaders: {remove: Content-Length}} | managed by the proxy
+      """)
+  void rejectsOptionsThatCannotWork(String general, String cluster, String routes, String message) {
+    String yaml = "%s%nclusters: {a: {endpoints: '127.0.0.1:1', %s}}%nroutes: [%s]".formatted(Objects.toString(general, ""), Objects.toString(cluster, ""), Objects.toString(routes, "{cluster: a}"));
+
+    assertThatExceptionOfType(ProxyConfigException.class).isThrownBy(() -> ProxyConfig.parse("lb", yaml)).withMessageContaining(message);
   }
 
   /** Each error names the option. The first text is replaced by the second. */
@@ -40,23 +117,22 @@ class ProxyConfigTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "timeout: 2m | timeout: 2h | lb: timeout: 2h is not a duration",
+        "timeout: 2m | timeout: 2w | lb: timeout: 2w is not a duration",
         "timeout: 2m | timeot: 2m | lb: timeot is unknown, there are [accessLog, admin",
         "timeout: 2m | transport: fast | lb: transport: transport fast is not auto or nio",
         "timeout: 2m | threads: many | lb: threads: many is not a number",
         "timeout: 2m | timeout: [1] | lb: timeout is not a single value",
         "timeout: 2m | trustedProxies: [10.0.0.0/33] | trustedProxies: 10.0.0.0/33 is not an IP",
         "timeout: 2m | trustedProxies: [front] | lb: trustedProxies: front is not an IP address",
-        "timeout: 2m | trustedProxies: 10.0.0.1 | lb: trustedProxies is not a list",
-        "127.0.0.1:8080 | 8080 | lb: listen: 8080 is not host:port",
-        "127.0.0.1:9001 | nowhere.invalid:1 | clusters.shop.endpoints: unknown host nowhere.invalid",
-        "weight=3 | weight=x | clusters.shop.endpoints: weight x is not a whole number",
+        "127.0.0.1:8080 | 8080 | lb: listen[0].address: 8080 is not host:port",
+        "127.0.0.1:9001 | 10.0.0.300:1 | clusters.shop.endpoints: 10.0.0.300:1 is not host:port",
+        "weight=3 | weight=x | clusters.shop.endpoints: x is not a number",
         "endpoints: | policy: best, endpoints: | lb: ",
-        "[::1]:9002 | 127.0.0.1:9001 | lb: endpoint 127.0.0.1:9001 is listed twice",
+        "[::1]:9002 | 127.0.0.1:9001 | endpoints: 127.0.0.1:9001 is listed twice",
         "endpoints: | servers: | lb: clusters.shop.servers is unknown",
-        "- cluster: shop | - path: / | lb: routes[0].cluster is missing",
-        "- cluster: shop | - cluster: stop | there is no cluster stop for the route /, only [shop]",
-        "- cluster: shop | - {cluster: shop, path: a} | path a of a route does not begin with a slash",
+        "- cluster: shop | - path: / | lb: routes[0] needs exactly one of",
+        "- cluster: shop | - cluster: stop | there is no cluster stop, only [shop]",
+        "- cluster: shop | - {cluster: shop, path: a} | routes[0].path: a does not begin with a slash",
         "- cluster: shop | [] | lb: routes is not a list with at least one item",
         "routes: | routes: { | lb: ",
         "  shop: | '  a b:' | lb: clusters: a b is not a name",
@@ -69,7 +145,7 @@ class ProxyConfigTest {
   }
 
   @Test
-  void refusesWhatIsNoConfiguration() {
+  void rejectsInputThatIsNoConfiguration() {
     assertThatExceptionOfType(ProxyConfigException.class)
         .isThrownBy(() -> ProxyConfig.parse("lb", ""))
         .withMessage("lb: the file is not a map");

@@ -33,7 +33,7 @@ class ReloadTest {
 
       assertThat(proxy.reload(Proxies.config("", "    policy: round-robin\n", stays, joins)))
           .containsExactly(
-              "clusters.shop.endpoints: 127.0.0.1:" + joins.port() + " weight=1 is new");
+              "clusters.shop.endpoints: 127.0.0.1:%1$d, 127.0.0.1:%2$d instead of 127.0.0.1:%1$d".formatted(stays.port(), joins.port()));
 
       client.get("/").response();
       client.get("/").response();
@@ -75,12 +75,7 @@ class ReloadTest {
       String general = "timeout: 20s\ntrustedProxies: [10.0.0.0/8]\n";
 
       assertThat(proxy.reload(Proxies.config(general, options, origin)))
-          .containsExactly(
-              "timeout: PT20S instead of PT30S",
-              "trustedProxies: [10.0.0.0/8] instead of none",
-              "clusters.shop.policy: ring instead of peak-ewma",
-              "clusters.shop.key: path instead of none",
-              "clusters.shop.check: / instead of none");
+          .contains("timeout: 20s instead of 30s", "trustedProxies: 10.0.0.0/8 instead of none", "clusters.shop.policy: ring instead of least-connections", "clusters.shop.key: path instead of none", "clusters.shop.check.path: / instead of none");
 
       assertThat(client.get("/").response()).isEqualTo(BackEnd.RESPONSE);
       assertThat(proxy.reload(Proxies.config(general, options, origin))).isEmpty();
@@ -88,7 +83,7 @@ class ReloadTest {
   }
 
   @Test
-  void refusesWhatNeedsARestart() throws IOException {
+  void rejectsChangesThatNeedARestart() throws IOException {
     try (Origin origin = Origin.of(BackEnd.RESPONSE);
         ReverseProxy proxy = Proxies.of(origin);
         Client client = new Client(proxy.address())) {
@@ -99,7 +94,7 @@ class ReloadTest {
           .withMessage("accessLog needs a restart to change from none to /tmp/other.log");
 
       assertThat(client.get("/").response()).isEqualTo(BackEnd.RESPONSE);
-      assertThat(metrics(proxy)).contains("reloads_total{result=\"refused\"} 1");
+      assertThat(metrics(proxy)).contains("reloads_total{result=\"rejected\"} 1");
     }
   }
 
@@ -119,15 +114,15 @@ class ReloadTest {
         ConfigWatch watch = new ConfigWatch(file, proxy);
 
         Files.writeString(file, "clusters: none");
-        watch.check();
+        watch.check(false);
         client.get("/").response();
         assertThat(first.requests).hasSize(1);
-        assertThat(metrics(proxy)).contains("reloads_total{result=\"refused\"} 1");
+        assertThat(metrics(proxy)).contains("reloads_total{result=\"rejected\"} 1");
 
         Files.delete(file);
-        watch.check();
+        watch.check(false);
         Files.writeString(file, text.formatted(second.port()));
-        watch.check();
+        watch.check(false);
         client.get("/").response();
         assertThat(second.requests).hasSize(1);
       }

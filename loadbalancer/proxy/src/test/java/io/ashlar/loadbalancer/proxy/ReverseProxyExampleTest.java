@@ -44,7 +44,7 @@ class ReverseProxyExampleTest {
 
     ProxyConfig config = ProxyConfig.parse("README", yaml.substring(0, yaml.indexOf("```")));
 
-    assertThat(config.clusters).containsOnlyKeys("shop", "carts");
+    assertThat(config.settings.clusters()).containsOnlyKeys("shop", "carts");
   }
 
   @Test

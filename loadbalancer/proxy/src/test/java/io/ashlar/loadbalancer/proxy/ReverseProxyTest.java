@@ -33,19 +33,19 @@ class ReverseProxyTest {
 
       assertThat(client.response())
           .isEqualTo("HTTP/1.1 201 Made\r\nX-Id: 7\r\nContent-Length: 2\r\n\r\nok");
-      assertThat(origin.requests.get(0).replaceFirst("ashlar-\\w+", "ID"))
+      assertThat(origin.requests.get(0).replaceFirst("ashlar-\\w+", "ID").replaceFirst("[0-9a-f]{32}", "RANDOM"))
           .isEqualTo(
               "POST /a?b=c HTTP/1.1\r\nHost: shop.example\r\nAccept: x\r\n"
                   + "X-Forwarded-For: 127.0.0.1\r\nX-Forwarded-Host: shop.example\r\n"
                   + "X-Forwarded-Proto: http\r\n"
                   + "Forwarded: for=127.0.0.1;host=\"shop.example\";proto=http\r\n"
-                  + "Via: 1.1 ID\r\nContent-Length: 2\r\n\r\nhi");
+                  + "X-Request-Id: RANDOM\r\nVia: 1.1 ID\r\nContent-Length: 2\r\n\r\nhi");
     }
   }
 
   /** Red if servers learn that a client uses HTTP although it uses HTTPS. */
   @Test
-  void believesATrustedProxyInFront() throws IOException {
+  void trustsAConfiguredProxyInFront() throws IOException {
     String request =
         "GET / HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: 203.0.113.7\r\n"
             + "X-Forwarded-Host: shop.example\r\nX-Forwarded-Proto: https\r\n\r\n";
@@ -94,7 +94,7 @@ class ReverseProxyTest {
 
       assertThat(client.response()).isEqualTo(OK);
       assertThat(origin.requests.get(0))
-          .contains("X-Kept: 2\r\n", "X-Forwarded-For: 10.0.0.1, 127.0.0.1\r\n")
+          .contains("X-Kept: 2\r\n", "X-Forwarded-For: 127.0.0.1\r\n")
           .doesNotContain("Secret", "Authorization", "TE:", "Upgrade", "Settings", "10.0.0.2");
     }
   }
@@ -116,7 +116,7 @@ class ReverseProxyTest {
 
   /** Red if a response is mixed up with the next one, or a connection is not used again. */
   @Test
-  void answersPipelinedRequestsInOrderOnOneConnection() throws IOException {
+  void servesPipelinedRequestsInOrderOnOneConnection() throws IOException {
     try (Origin origin =
             new Origin((request, out) -> {
               String path = request.split(" ")[1];
@@ -252,7 +252,7 @@ class ReverseProxyTest {
 
   /** Each server closes its connection after a response, without saying so. */
   @Test
-  void repeatsARequestWhoseIdleConnectionWasClosed() throws IOException {
+  void retriesARequestWhoseIdleConnectionWasClosed() throws IOException {
     try (Origin origin =
             new Origin((request, out) -> {
               out.write(OK.getBytes());
@@ -289,7 +289,7 @@ class ReverseProxyTest {
    */
   @ParameterizedTest
   @CsvSource({"auto, true", "auto, false", "nio, true", "nio, false"})
-  void passesOnAnAnswerToARequestThatWasNotRead(String transport, boolean hasLength)
+  void passesOnAResponseToARequestThatWasNotRead(String transport, boolean hasLength)
       throws IOException {
     String options = "transport: " + transport + "\n";
     String answer =
@@ -365,7 +365,7 @@ class ReverseProxyTest {
 
   /** A server may have processed the request before it failed. */
   @Test
-  void doesNotRepeatARequestThatIsNotIdempotent() throws IOException {
+  void doesNotRetryARequestThatIsNotIdempotent() throws IOException {
     Origin.Handler dying = (request, out) -> false;
     try (Origin first = new Origin(dying);
         Origin second = new Origin(dying);
@@ -386,7 +386,7 @@ class ReverseProxyTest {
         "HTTP/1.1 2000 OK\r\n\r\n",
         "HTTP/1.1 101 Switching Protocols\r\n\r\n"
       })
-  void refusesMalformedResponses(String response) throws IOException {
+  void rejectsMalformedResponses(String response) throws IOException {
     try (Origin origin = Origin.of(response);
         ReverseProxy proxy = Proxies.of(origin);
         Client client = new Client(proxy.address())) {
@@ -407,7 +407,7 @@ class ReverseProxyTest {
   }
 
   @Test
-  void answersForAServerThatTakesTooLong() throws IOException {
+  void returns504IfTheServerTakesTooLong() throws IOException {
     CountDownLatch end = new CountDownLatch(1);
     try (Origin origin =
             new Origin((request, out) -> {

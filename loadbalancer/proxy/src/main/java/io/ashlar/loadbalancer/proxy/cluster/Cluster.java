@@ -1,0 +1,309 @@
+package io.ashlar.loadbalancer.proxy.cluster;
+
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.HealthReason;
+import io.ashlar.loadbalancer.HealthState;
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.Member;
+import io.ashlar.loadbalancer.NoEndpointException;
+import io.ashlar.loadbalancer.health.ActiveChecks;
+import io.ashlar.loadbalancer.health.HealthProbe;
+import io.ashlar.loadbalancer.health.TcpProbe;
+import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
+import io.ashlar.loadbalancer.proxy.config.HealthConfig;
+import io.ashlar.loadbalancer.proxy.log.RequestStats;
+import io.ashlar.loadbalancer.proxy.message.RequestHead;
+import io.ashlar.resilience.retry.RetryBudget;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named group of servers for the same requests. A reload changes its options in place, so health, statistics and limits stay in effect. Thread-safe.
+ */
+public final class Cluster {
+  /** The key in the metadata of backup servers. */
+  static final String BACKUP = "backup";
+
+  /** Sends the request of a health check, with the protocol of the cluster. */
+  @FunctionalInterface
+  public interface Prober {
+    /** Returns a stage that fails with the reason if the server is unhealthy. */
+    CompletionStage<Boolean> probe(Cluster cluster, Endpoint endpoint, HealthConfig.Check check);
+  }
+
+  private static final Duration FAST_INTERVAL = Duration.ofSeconds(1);
+
+  private final String name;
+  private final Prober prober;
+  private final ScheduledExecutorService scheduler;
+  private final EndpointFeed feed = new EndpointFeed(List.of());
+  private final LoadBalancer balancer;
+  private final Discovery discovery;
+  private final RequestStats stats = new RequestStats();
+  private final RetryBudget budget = RetryBudget.ofDefaults();
+  private final RequestLimit limit = new RequestLimit();
+  private final Blame blame = new Blame();
+
+  /** The latest failure of each listed server, by its id. */
+  private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+  /** Orders reloads and the updates of a source. */
+  private final ReentrantLock updating = new ReentrantLock();
+
+  /** Guarded by the lock. */
+  private EndpointSource.@Nullable Subscription subscription;
+
+  /** The latest list of the current source, set by its thread. */
+  private volatile List<Endpoint> fromSource = List.of();
+
+  // Written under the lock.
+  private volatile ClusterConfig config;
+
+  // Written by the discovery.
+  private volatile Map<String, InetSocketAddress> listed = Map.of();
+  private volatile boolean hasBackups;
+  private volatile @Nullable Affinity affinity;
+
+  /** Creates a cluster without servers. {@link #update} adds them. */
+  Cluster(String name, ClusterConfig config, Prober prober, ScheduledExecutorService scheduler) {
+    this.name = name;
+    this.config = config;
+    this.prober = prober;
+    this.scheduler = scheduler;
+    // As in other proxies, health is ignored only if no server is healthy.
+    this.balancer = LoadBalancer.builder().name(name).source(feed).policy(config.policy()).slowStart(config.slowStart()).outliers(config.health().ejection()).panicThreshold(0).build();
+    this.discovery = new Discovery(scheduler, this::publish);
+    balancer.setBreaker(config.health().breaker());
+    balancer.setChecks(checks(config.health().check()));
+  }
+
+  /**
+   * Applies validated options. Blocks while new names are resolved.
+   *
+   * @param source the source that the options name, or null
+   */
+  public void update(ClusterConfig next, @Nullable EndpointSource source) {
+    updating.lock();
+    try {
+      ClusterConfig before = config;
+      config = next;
+      if (!before.policy().name().equals(next.policy().name())) {
+        balancer.setPolicy(next.policy());
+      }
+      if (!before.slowStart().equals(next.slowStart())) {
+        balancer.setSlowStart(next.slowStart());
+      }
+      if (!before.health().ejection().equals(next.health().ejection())) {
+        balancer.setOutliers(next.health().ejection());
+      }
+      if (!Objects.equals(before.health().breaker(), next.health().breaker())) {
+        balancer.setBreaker(next.health().breaker());
+      }
+      if (!Objects.equals(before.health().check(), next.health().check())) {
+        balancer.setChecks(checks(next.health().check()));
+      }
+      limit.setLimits(next.maxRequests(), next.maxWaiting());
+      unsubscribe();
+      subscription = source == null ? null : source.subscribe(this::onSourceChanged);
+      discovery.declare(source == null ? next.endpoints() : fromSource, next.resolveInterval());
+    } finally {
+      updating.unlock();
+    }
+  }
+
+  private void unsubscribe() {
+    if (subscription != null) {
+      subscription.close();
+      subscription = null;
+    }
+  }
+
+  /** Leaves the lookups to another thread, because the listener of a source must not block. */
+  private void onSourceChanged(List<Endpoint> endpoints) {
+    fromSource = endpoints;
+    scheduler.execute(() -> {
+      updating.lock();
+      try {
+        if (subscription != null) {
+          discovery.declare(fromSource, config.resolveInterval());
+        }
+      } finally {
+        updating.unlock();
+      }
+    });
+  }
+
+  private void publish(List<Endpoint> endpoints) {
+    ClusterConfig.Cookie cookie = config.affinity();
+    affinity = cookie == null ? null : new Affinity(name, cookie, endpoints);
+    listed = endpoints.stream().collect(Collectors.toUnmodifiableMap(Endpoint::id, Endpoint::address));
+    hasBackups = endpoints.stream().anyMatch(Cluster::isBackup);
+    failures.keySet().retainAll(listed.keySet());
+    feed.publish(endpoints);
+  }
+
+  private @Nullable ActiveChecks checks(HealthConfig.@Nullable Check check) {
+    if (check == null) {
+      return null;
+    }
+    HealthProbe probe = (endpoint, timeout) ->
+        (check.path() == null ? new TcpProbe().probe(endpoint, timeout) : prober.probe(this, endpoint, check))
+            .whenComplete((healthy, failure) -> {
+              if (failure != null) {
+                noteFailure(endpoint, "health check: " + Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+              }
+            });
+    Duration fast = check.interval().compareTo(FAST_INTERVAL) < 0 ? check.interval() : FAST_INTERVAL;
+    return ActiveChecks.by(probe).every(check.interval(), fast).within(check.timeout()).thresholds(check.rise(), check.fall());
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public ClusterConfig config() {
+    return config;
+  }
+
+  public LoadBalancer balancer() {
+    return balancer;
+  }
+
+  public RequestStats stats() {
+    return stats;
+  }
+
+  public RequestLimit limit() {
+    return limit;
+  }
+
+  public Blame blame() {
+    return blame;
+  }
+
+  public RetryBudget retryBudget() {
+    return budget;
+  }
+
+  public @Nullable Affinity affinity() {
+    return affinity;
+  }
+
+  /** Returns the declared endpoints whose names have never been resolved. */
+  public List<Endpoint> unresolved() {
+    return discovery.unresolved();
+  }
+
+  /** Returns whether a server still belongs to the cluster. */
+  public boolean lists(Endpoint endpoint) {
+    return endpoint.address().equals(listed.get(endpoint.id()));
+  }
+
+  public static boolean isBackup(Endpoint endpoint) {
+    return endpoint.metadata().containsKey(BACKUP);
+  }
+
+  /** Remembers a failure for the admin page. */
+  public void noteFailure(Endpoint endpoint, String description) {
+    if (lists(endpoint)) {
+      failures.put(endpoint.id(), description);
+    }
+  }
+
+  public String lastFailure(Endpoint endpoint) {
+    return failures.getOrDefault(endpoint.id(), "");
+  }
+
+  public boolean hasHealthyServer() {
+    return balancer.snapshot().members().stream().anyMatch(Cluster::isServing);
+  }
+
+  /** Explains why no server can be selected. */
+  public String describeServers() {
+    StringJoiner text = new StringJoiner("; ").setEmptyValue("the cluster has no endpoints");
+    unresolved().stream().limit(5).forEach(endpoint -> text.add(endpoint.id() + ": the name cannot be resolved"));
+    balancer.snapshot().members().stream().limit(5).forEach(member -> text.add(member.endpoint().id() + ": " + reasons(member)));
+    return text.toString();
+  }
+
+  /** Returns why a server gets no requests, or an empty string. */
+  public static String reasons(Member member) {
+    StringJoiner text = new StringJoiner(", ");
+    for (HealthReason reason : HealthReason.values()) {
+      if (member.has(reason)) {
+        text.add(reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+      }
+    }
+    return (member.endpoint().weight() == 0 ? text.add("drained in the configuration") : text).toString();
+  }
+
+  private static boolean isServing(Member member) {
+    return member.health() == HealthState.HEALTHY && member.endpoint().weight() > 0;
+  }
+
+  /** Returns the id of the server in a request's affinity cookie, or null. */
+  public @Nullable String stickyServer(RequestHead request) {
+    Affinity cookies = affinity;
+    return cookies == null ? null : cookies.serverOf(request);
+  }
+
+  /**
+   * Selects a server that has not been tried.
+   *
+   * @param preferred the id of the server to use if it is available, or null
+   * @return null if there is no server
+   */
+  public @Nullable Lease lease(RequestHead request, String client, @Nullable String preferred, List<String> tried) {
+    String key = config.key().of(request, client);
+    if (preferred == null && tried.isEmpty() && !hasBackups) {
+      try {
+        return key == null ? balancer.lease() : balancer.lease(key);
+      } catch (NoEndpointException e) {
+        return null;
+      }
+    }
+    Predicate<Endpoint> untried = endpoint -> !tried.contains(endpoint.id());
+    Predicate<Endpoint> regular = untried.and(endpoint -> !isBackup(endpoint));
+    boolean prefersRegular = hasBackups && balancer.snapshot().members().stream().anyMatch(member -> isServing(member) && regular.test(member.endpoint()));
+    Lease lease = preferred == null ? null : lease(key, (prefersRegular ? regular : untried).and(endpoint -> endpoint.id().equals(preferred)));
+    if (lease == null && prefersRegular) {
+      lease = lease(key, regular);
+    }
+    return lease == null ? lease(key, untried) : lease;
+  }
+
+  private @Nullable Lease lease(@Nullable String key, Predicate<Endpoint> allowed) {
+    try {
+      return key == null ? balancer.lease(allowed) : balancer.lease(balancer.hash(key), allowed);
+    } catch (NoEndpointException e) {
+      return null;
+    }
+  }
+
+  /** Stops lookups and health checks. In-flight requests can complete. */
+  public void close() {
+    updating.lock();
+    try {
+      unsubscribe();
+      discovery.declare(List.of(), config.resolveInterval());
+      balancer.close();
+    } finally {
+      updating.unlock();
+    }
+  }
+}

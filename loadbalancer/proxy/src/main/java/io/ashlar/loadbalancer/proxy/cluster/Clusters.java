@@ -1,0 +1,89 @@
+package io.ashlar.loadbalancer.proxy.cluster;
+
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Opens, updates and closes the clusters of a proxy. Not thread-safe: used under the reload lock. */
+public final class Clusters {
+  private static final int THREADS = 4;
+
+  private final Cluster.Prober prober;
+  private final ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(THREADS, new DefaultThreadFactory("ashlar-proxy-discovery", true), new ThreadPoolExecutor.DiscardPolicy());
+
+  /** Copies of the user's sources. Clusters subscribe to these, which cannot fail during a reload. */
+  private final Map<String, EndpointFeed> feeds = new TreeMap<>();
+
+  private final List<EndpointSource.Subscription> subscriptions = new ArrayList<>();
+
+  /** The current clusters, and removed ones with requests in flight. Thread-safe. */
+  private final Set<Cluster> open = ConcurrentHashMap.newKeySet();
+
+  private Map<String, Cluster> current = Map.of();
+
+  public Clusters(Cluster.Prober prober) {
+    this.prober = prober;
+    scheduler.setRemoveOnCancelPolicy(true);
+  }
+
+  /** Subscribes to a source that clusters may name. */
+  public void addSource(String name, EndpointSource source) {
+    EndpointFeed feed = new EndpointFeed(List.of());
+    subscriptions.add(source.subscribe(feed::publish));
+    feeds.put(name, feed);
+  }
+
+  /**
+   * Applies the options of all clusters, and returns the clusters by name.
+   *
+   * @throws IllegalArgumentException if a source is unknown; then nothing changes
+   */
+  public Map<String, Cluster> update(Map<String, ClusterConfig> configs) {
+    configs.forEach((name, config) -> {
+      if (config.source() != null && !feeds.containsKey(config.source())) {
+        throw new IllegalArgumentException("clusters." + name + ".source: " + config.source() + " was not passed to ReverseProxy.start, only " + feeds.keySet());
+      }
+    });
+    Map<String, Cluster> next = new LinkedHashMap<>();
+    configs.forEach((name, config) -> {
+      Cluster known = current.get(name);
+      Cluster cluster = known == null ? new Cluster(name, config, prober, scheduler) : known;
+      open.add(cluster);
+      cluster.update(config, config.source() == null ? null : feeds.get(config.source()));
+      next.put(name, cluster);
+    });
+    current.values().stream().filter(cluster -> !next.containsKey(cluster.name())).forEach(this::closeWhenIdle);
+    current = Collections.unmodifiableMap(next);
+    return current;
+  }
+
+  /** The delay covers requests that have read the previous routes, but have no permit yet. */
+  private void closeWhenIdle(Cluster cluster) {
+    Future<?> unused = scheduler.schedule(() -> {
+      if (!cluster.limit().isIdle()) {
+        closeWhenIdle(cluster);
+      } else if (open.remove(cluster)) {
+        cluster.close();
+      }
+    }, 5, TimeUnit.SECONDS);
+  }
+
+  public void close() {
+    open.forEach(Cluster::close);
+    scheduler.shutdownNow();
+    subscriptions.forEach(EndpointSource.Subscription::close);
+  }
+}

@@ -1,0 +1,247 @@
+package io.ashlar.loadbalancer.proxy.config;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A map of the configuration file with typed access. Its errors name the option. */
+final class ConfigSection {
+  private static final Pattern VARIABLE = Pattern.compile("\\$(\\$)(?=\\{)|\\$\\{(\\w+)(?::-([^}]*))?}|\\$\\{");
+
+  private final String path;
+  private final String pattern;
+  private final Map<String, Object> values = new LinkedHashMap<>();
+  private final Map<String, String> environment;
+
+  /** All values that were read from any section of the file, by their path. */
+  private final Map<String, List<String>> read;
+
+  /** Creates the section of a whole file. */
+  static ConfigSection ofFile(Object file, Map<String, String> environment) {
+    return new ConfigSection("", "", file, environment, new LinkedHashMap<>());
+  }
+
+  /**
+   * Checks that all options are known.
+   *
+   * @param path the position in the file with a final dot, or empty for the whole file
+   * @param pattern the same as in {@link ConfigOption}
+   */
+  private ConfigSection(String path, String pattern, Object value, Map<String, String> environment, Map<String, List<String>> read) {
+    this.path = path;
+    this.pattern = pattern;
+    this.environment = environment;
+    this.read = read;
+    if (!(value instanceof Map<?, ?> map)) {
+      throw new IllegalArgumentException(name() + " is not a map");
+    }
+    map.forEach((key, item) -> values.put(String.valueOf(key), item == null ? "" : item));
+    Set<String> known = new TreeSet<>();
+    for (ConfigOption option : ConfigOption.ALL) {
+      String rest = option.path().startsWith(pattern) ? option.path().substring(pattern.length()) : ".";
+      if (rest.indexOf('.') < 0) {
+        known.add(rest);
+      }
+    }
+    for (String key : values.keySet()) {
+      if (!known.contains(key)) {
+        throw new IllegalArgumentException(path + key + " is unknown, there are " + known);
+      }
+    }
+  }
+
+  String name() {
+    return path.isEmpty() ? "the file" : path.substring(0, path.length() - 1);
+  }
+
+  Map<String, List<String>> read() {
+    return read;
+  }
+
+  /** Returns a value, or the option's default. */
+  private Object value(String key) {
+    Object value = values.get(key);
+    if (value != null) {
+      return value;
+    }
+    for (ConfigOption option : ConfigOption.ALL) {
+      if (option.path().equals(pattern + key) && option.fallback() != null) {
+        return option.fallback();
+      }
+    }
+    throw new IllegalArgumentException(path + key + " is missing");
+  }
+
+  /** Returns whether the file contains the option. */
+  boolean has(String key) {
+    return values.containsKey(key);
+  }
+
+  boolean is(String key, String word) {
+    return value(key) instanceof String text && expand(key, text).equals(word);
+  }
+
+  boolean isNone(String key) {
+    return is(key, Values.NONE);
+  }
+
+  IllegalArgumentException error(String key, @Nullable String message) {
+    return new IllegalArgumentException(path + key + ": " + message);
+  }
+
+  /** Runs a step that uses several options, and adds the section's name to its errors. */
+  <T> T validated(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(name() + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Replaces variables. This happens after the YAML is parsed, so their values cannot change its structure. */
+  private String expand(String key, String text) {
+    return VARIABLE.matcher(text).replaceAll(variable -> {
+      if (variable.group(1) != null) {
+        return "\\$";
+      }
+      if (variable.group(2) == null) {
+        throw error(key, "a variable is written as ${NAME} or ${NAME:-default}");
+      }
+      String value = environment.get(variable.group(2));
+      if (value == null || (value.isEmpty() && variable.group(3) != null)) {
+        value = variable.group(3);
+      }
+      if (value == null) {
+        throw error(key, "the environment variable " + variable.group(2) + " is not set");
+      }
+      return Matcher.quoteReplacement(value);
+    });
+  }
+
+  private String scalar(String key, @Nullable Object value) {
+    if (value == null || value instanceof Map || value instanceof List) {
+      throw new IllegalArgumentException(path + key + " is not a single value");
+    }
+    return expand(key, value.toString());
+  }
+
+  /** Converts a value and adds the option's name to errors. */
+  <T> T parsed(String key, Function<String, T> parser) {
+    String text = scalar(key, value(key));
+    read.put(path + key, List.of(text));
+    return converted(key, text, parser);
+  }
+
+  /** Converts a value, or returns null if it is {@code none}. */
+  <T> @Nullable T optional(String key, Function<String, T> parser) {
+    return isNone(key) ? null : parsed(key, parser);
+  }
+
+  private <T> T converted(String key, String text, Function<String, T> parser) {
+    try {
+      return parser.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw error(key, e.getMessage());
+    }
+  }
+
+  int number(String key, int min, int max) {
+    return parsed(key, text -> Values.number(text, min, max));
+  }
+
+  /** Returns the converted items of a list. A single value is a list of one, and {@code none} is empty. */
+  <T> List<T> list(String key, Function<String, T> parser) {
+    List<String> texts = items(key).stream().map(item -> scalar(key, item)).toList();
+    read.put(path + key, texts);
+    return texts.stream().map(text -> converted(key, text, parser)).toList();
+  }
+
+  private List<?> items(String key) {
+    if (!(value(key) instanceof List<?> list)) {
+      return isNone(key) ? List.of() : List.of(value(key));
+    }
+    if (list.isEmpty()) {
+      throw new IllegalArgumentException(path + key + " is not a list with at least one item");
+    }
+    return list;
+  }
+
+  /** Returns the converted values of a map with free names. */
+  <T> Map<String, T> map(String key, UnaryOperator<String> names, Function<String, T> parser) {
+    Map<String, T> map = new LinkedHashMap<>();
+    entries(key).forEach((name, item) -> {
+      String text = scalar(key + "." + name, item);
+      read.put(path + key + "." + name, List.of(text));
+      map.put(converted(key, String.valueOf(name), names), converted(key + "." + name, text, parser));
+    });
+    return Collections.unmodifiableMap(map);
+  }
+
+  private Map<?, ?> entries(String key) {
+    if (isNone(key)) {
+      return Map.of();
+    }
+    if (!(value(key) instanceof Map<?, ?> map) || map.isEmpty()) {
+      throw new IllegalArgumentException(path + key + " is not a map with at least one name");
+    }
+    return map;
+  }
+
+  /**
+   * Returns a nested map, or null if the value is {@code none} or {@code false}.
+   *
+   * @param shorthand the option that a single value stands for; null if only {@code true} is accepted, for all defaults
+   */
+  @Nullable ConfigSection section(String key, @Nullable String shorthand) {
+    Object value = value(key);
+    if (!(value instanceof Map)) {
+      String text = scalar(key, value);
+      if (text.equals(Values.NONE) || text.equals("false")) {
+        return null;
+      }
+      if (shorthand == null && !text.equals("true")) {
+        throw error(key, text + " is not true, false or a map");
+      }
+      value = shorthand == null ? Map.of() : Map.of(shorthand, value);
+    }
+    read.put(path + key, List.of("true"));
+    return new ConfigSection(path + key + ".", pattern + key + ".", value, environment, read);
+  }
+
+  /**
+   * Returns the maps in a list.
+   *
+   * @param shorthand the option that a single value stands for, or null
+   */
+  List<ConfigSection> sections(String key, @Nullable String shorthand) {
+    List<ConfigSection> sections = new ArrayList<>();
+    for (Object item : items(key)) {
+      Object map = item == null ? "" : item instanceof Map || shorthand == null ? item : Map.of(shorthand, item);
+      sections.add(new ConfigSection(path + key + "[" + sections.size() + "].", pattern + key + "[].", map, environment, read));
+    }
+    return sections;
+  }
+
+  /** Returns the maps in a map with free names. */
+  Map<String, ConfigSection> named(String key) {
+    Map<String, ConfigSection> sections = new LinkedHashMap<>();
+    entries(key).forEach((name, item) -> {
+      String text = String.valueOf(name);
+      if (!text.matches("[\\w.-]+")) {
+        throw error(key, text + " is not a name");
+      }
+      sections.put(text, new ConfigSection(path + key + "." + text + ".", pattern + key + ".NAME.", item == null ? "" : item, environment, read));
+    });
+    return sections;
+  }
+}

@@ -1,0 +1,84 @@
+package io.ashlar.loadbalancer.proxy.log;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts requests by status and duration. Thread-safe. */
+public final class RequestStats {
+  /** Upper bounds of the histogram's buckets in microseconds. */
+  private static final long[] BOUNDS = {
+    250,
+    500,
+    1_000,
+    2_500,
+    5_000,
+    10_000,
+    25_000,
+    50_000,
+    100_000,
+    250_000,
+    500_000,
+    1_000_000,
+    2_500_000,
+    5_000_000,
+    10_000_000,
+    30_000_000
+  };
+
+  /** By the first digit of the status, from 1 to 5. */
+  private final LongAdder[] statuses = adders(6);
+
+  /** By bucket; the last one has no bound. */
+  private final LongAdder[] durations = adders(BOUNDS.length + 1);
+
+  private final LongAdder nanos = new LongAdder();
+  private final LongAdder retries = new LongAdder();
+
+  private static LongAdder[] adders(int count) {
+    LongAdder[] adders = new LongAdder[count];
+    Arrays.setAll(adders, index -> new LongAdder());
+    return adders;
+  }
+
+  public void finished(int status, long durationNanos) {
+    statuses[Math.min(5, status / 100)].increment();
+    int bucket = Arrays.binarySearch(BOUNDS, TimeUnit.NANOSECONDS.toMicros(durationNanos));
+    durations[bucket < 0 ? -bucket - 1 : bucket].increment();
+    nanos.add(durationNanos);
+  }
+
+  public void retried() {
+    retries.increment();
+  }
+
+  public long retries() {
+    return retries.sum();
+  }
+
+  /** Returns the requests with a status of the class, for example 2 for 200 to 299. */
+  public long requests(int statusClass) {
+    return statuses[statusClass].sum();
+  }
+
+  public long requests() {
+    return Arrays.stream(statuses).mapToLong(LongAdder::sum).sum();
+  }
+
+  public double seconds() {
+    return nanos.sum() / 1e9;
+  }
+
+  public static int buckets() {
+    return BOUNDS.length;
+  }
+
+  public static double boundSeconds(int bucket) {
+    return BOUNDS[bucket] / 1e6;
+  }
+
+  /** Returns the requests in a bucket; the one after the last bound has all longer ones. */
+  public long count(int bucket) {
+    return durations[bucket].sum();
+  }
+}

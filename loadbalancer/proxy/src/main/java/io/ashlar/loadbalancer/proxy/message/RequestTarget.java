@@ -1,0 +1,133 @@
+package io.ashlar.loadbalancer.proxy.message;
+
+import java.util.HexFormat;
+import java.util.Locale;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+/**
+ * Validates request targets and computes the normal form of their paths.
+ *
+ * <p>Servers treat many spellings of a path as equal. If routes compared the raw bytes, {@code /%61dmin} would bypass the route for {@code /admin}. So routes compare the normal form: percent-encoded bytes are decoded, a backslash is a slash, repeated slashes are merged, and path parameters ({@code ;jsessionid=1}) are removed. The server still gets the client's spelling.
+ */
+public final class RequestTarget {
+  private static final int MAX_BYTES = 8 * 1024;
+
+  private RequestTarget() {}
+
+  /** Returns the target in a head. Bytes above 127 are percent-encoded in the query, and rejected in the path. */
+  public static String read(byte[] head, int from, int to) throws MalformedMessageException {
+    int ascii = from;
+    while (ascii < to && head[ascii] >= 0) {
+      ascii++;
+    }
+    String start = new String(head, from, ascii - from, ISO_8859_1);
+    if (ascii == to) {
+      return start;
+    }
+    if (start.indexOf('?') < 0) {
+      throw new MalformedMessageException(400, "non-ASCII character in the target");
+    }
+    StringBuilder target = new StringBuilder(start);
+    for (int at = ascii; at < to; at++) {
+      if (head[at] < 0) {
+        target.append('%').append(HexFormat.of().withUpperCase().toHexDigits(head[at]));
+      } else {
+        target.append((char) head[at]);
+      }
+    }
+    return target.toString();
+  }
+
+  /** Rejects a target that is too long, is not a path, or could leave its route. */
+  public static void check(String method, String target) throws MalformedMessageException {
+    if (target.length() > MAX_BYTES) {
+      throw new MalformedMessageException(414, "target exceeds " + MAX_BYTES + " bytes");
+    }
+    if (target.equals("*") && method.equals("OPTIONS")) {
+      return;
+    }
+    if (!target.startsWith("/") || target.indexOf('#') >= 0) {
+      throw new MalformedMessageException(400, "invalid target");
+    }
+    String path = target.substring(0, pathEnd(target));
+    if (path.indexOf('.') >= 0 || path.indexOf('%') >= 0) {
+      checkSegments(path);
+    }
+  }
+
+  /**
+   * Rejects the segments {@code .} and {@code ..}, also in their encoded forms, with parameters, or
+   * between backslashes. Clients remove them, and servers that resolve them would leave the path by
+   * which the route was chosen. Some servers end a path at a zero byte.
+   */
+  private static void checkSegments(String path) throws MalformedMessageException {
+    String plain = path.toLowerCase(Locale.ROOT).replace("%2e", ".").replace("%2f", "/") + "/";
+    plain = plain.replace("%5c", "/").replace("%3b", "/").replace('\\', '/').replace(';', '/');
+    if (plain.contains("/../") || plain.contains("/./")) {
+      throw new MalformedMessageException(400, "dot segment in the path");
+    }
+    if (plain.contains("%00")) {
+      throw new MalformedMessageException(400, "zero byte in the path");
+    }
+  }
+
+  private static int pathEnd(String target) {
+    int query = target.indexOf('?');
+    return query < 0 ? target.length() : query;
+  }
+
+  /** Returns the normal form of a target's path, with one character for each byte. */
+  public static String normalPath(String target) {
+    if (target.equals("*")) {
+      return "/";
+    }
+    int end = pathEnd(target);
+    for (int at = 1; at < end; at++) {
+      char c = target.charAt(at);
+      if (c == '%' || c == '\\' || c == ';' || (c == '/' && target.charAt(at - 1) == '/')) {
+        StringBuilder path = new StringBuilder(end);
+        normalize(target, path, Integer.MAX_VALUE);
+        return path.toString();
+      }
+    }
+    return target.substring(0, end);
+  }
+
+  /**
+   * Removes a prefix from a target, and keeps the spelling of the rest.
+   *
+   * @param prefix a prefix of the normal path that ends with a whole segment and its slash
+   */
+  public static String withoutPrefix(String target, String prefix) {
+    return "/" + target.substring(normalize(target, new StringBuilder(), prefix.length()));
+  }
+
+  /** Appends the normal form up to a length, and returns the position of the first unused character. */
+  private static int normalize(String target, StringBuilder path, int maxLength) {
+    int end = pathEnd(target);
+    int at = 0;
+    while (at < end) {
+      char c = target.charAt(at);
+      int next = at + 1;
+      if (c == ';') {
+        while (at < end && target.charAt(at) != '/') {
+          at++;
+        }
+        continue;
+      }
+      if (c == '%' && at + 2 < end && HexFormat.isHexDigit(target.charAt(at + 1)) && HexFormat.isHexDigit(target.charAt(at + 2))) {
+        c = (char) HexFormat.fromHexDigits(target, at + 1, at + 3);
+        next = at + 3;
+      }
+      c = c == '\\' ? '/' : c;
+      if (c != '/' || path.isEmpty() || path.charAt(path.length() - 1) != '/') {
+        if (path.length() == maxLength) {
+          break;
+        }
+        path.append(c);
+      }
+      at = next;
+    }
+    return at;
+  }
+}

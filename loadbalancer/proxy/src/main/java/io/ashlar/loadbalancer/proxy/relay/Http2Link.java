@@ -1,0 +1,154 @@
+package io.ashlar.loadbalancer.proxy.relay;
+
+import io.ashlar.loadbalancer.proxy.message.HeadBytes;
+import io.ashlar.loadbalancer.proxy.message.HeadParser;
+import io.ashlar.loadbalancer.proxy.message.HeadScanner;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2FrameReader;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP/2 connection on Netty's codec: the part that is the same for clients and servers. Confined to its event loop.
+ *
+ * <p>Flushes are deferred to the end of the loop's iteration, so that the frames of many streams share a system call.
+ */
+abstract class Http2Link extends Http2ConnectionHandler {
+  /** A stream's window bounds the bytes that wait in the proxy for a slow receiver. */
+  private static final int STREAM_WINDOW_BYTES = 256 * 1024;
+
+  final ProxyLoop loop;
+  private final Http2Connection.PropertyKey key;
+  private final int connectionWindowBytes;
+  private @Nullable ChannelHandlerContext context;
+  private boolean isFlushScheduled;
+
+  private final Runnable flushTask = () -> {
+    isFlushScheduled = false;
+    flush(context());
+  };
+
+  /** The decoder and the encoder of one connection. */
+  record Codec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
+    static Codec of(boolean isServer) {
+      Http2Connection connection = new DefaultHttp2Connection(isServer);
+      // RFC 9113 deprecates the priority tree, which is also a target for floods.
+      connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, new UniformStreamByteDistributor(connection)));
+      Http2ConnectionEncoder encoder = new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter(Http2HeadersEncoder.NEVER_SENSITIVE, true));
+      // The reader limits the number of small CONTINUATION frames, and the total size of a block.
+      Http2FrameReader reader = new DefaultHttp2FrameReader(isServer ? new RequestDecoder() : new DefaultHttp2HeadersDecoder(true, false, HeadScanner.MAX_BYTES));
+      return new Codec(new DefaultHttp2ConnectionDecoder(connection, encoder, reader, Http2PromisedRequestVerifier.ALWAYS_VERIFY, true, true, true, true), encoder);
+    }
+  }
+
+  /** Rejects the lengths that Netty would normalize, such as {@code 5, 5}, as HTTP/1.1 does. */
+  private static final class RequestDecoder extends DefaultHttp2HeadersDecoder {
+    RequestDecoder() {
+      super(true, false, HeadScanner.MAX_BYTES);
+    }
+
+    @Override
+    public Http2Headers decodeHeaders(int streamId, ByteBuf block) throws Http2Exception {
+      Http2Headers headers = super.decodeHeaders(streamId, block);
+      if (headers.contains(HttpHeaderNames.CONTENT_LENGTH) && !HeadParser.isDigits(String.join(",", headers.getAll(HttpHeaderNames.CONTENT_LENGTH)))) {
+        throw Http2Exception.streamError(streamId, Http2Error.PROTOCOL_ERROR, "invalid Content-Length");
+      }
+      return headers;
+    }
+  }
+
+  Http2Link(ProxyLoop loop, Codec codec, Http2Settings settings, int connectionWindowBytes) {
+    super(codec.decoder, codec.encoder, settings.initialWindowSize(STREAM_WINDOW_BYTES).maxHeaderListSize(HeadScanner.MAX_BYTES), true);
+    this.loop = loop;
+    this.connectionWindowBytes = connectionWindowBytes;
+    this.key = codec.encoder.connection().newKey();
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext added) throws Exception {
+    context = added;
+    decoder().frameListener(newListener());
+    connection().addListener(new Http2ConnectionAdapter() {
+      @Override
+      public void onStreamClosed(Http2Stream stream) {
+        Http2Flow flow = stream.removeProperty(key);
+        if (flow != null) {
+          flow.onClosed();
+        }
+      }
+    });
+    super.handlerAdded(added);
+    decoder().flowController().incrementWindowSize(connection().connectionStream(), connectionWindowBytes - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    scheduleFlush();
+    added.read();
+  }
+
+  abstract Frames newListener();
+
+  ChannelHandlerContext context() {
+    return Objects.requireNonNull(context);
+  }
+
+  void attach(Http2Stream stream, Http2Flow flow) {
+    stream.setProperty(key, flow);
+  }
+
+  @Nullable Http2Flow flow(int streamId) {
+    Http2Stream stream = connection().stream(streamId);
+    return stream == null ? null : stream.getProperty(key);
+  }
+
+  /** Returns the empty buffer of the event loop for header lines. */
+  HeadBytes lines() {
+    return loop.buffers().head().clear();
+  }
+
+  void scheduleFlush() {
+    if (!isFlushScheduled) {
+      isFlushScheduled = true;
+      loop.eventLoop().execute(flushTask);
+    }
+  }
+
+  @Override
+  protected void onStreamError(ChannelHandlerContext ctx, boolean outbound, Throwable cause, Http2Exception.StreamException error) {
+    Http2Flow flow = flow(error.streamId());
+    if (flow != null) {
+      flow.onError(MessageChannel.describe(error));
+    }
+    super.onStreamError(ctx, outbound, cause, error);
+  }
+
+  /** Passes the frames of a stream to its flow. */
+  class Frames extends Http2FrameAdapter {
+    @Override
+    public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream) throws Http2Exception {
+      Http2Flow flow = flow(streamId);
+      return padding + (flow == null ? data.readableBytes() : flow.onData(data, endsStream));
+    }
+  }
+}

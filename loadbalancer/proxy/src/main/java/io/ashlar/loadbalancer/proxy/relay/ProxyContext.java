@@ -1,0 +1,116 @@
+package io.ashlar.loadbalancer.proxy.relay;
+
+import io.ashlar.loadbalancer.proxy.config.ListenerConfig;
+import io.ashlar.loadbalancer.proxy.config.Settings;
+import io.ashlar.loadbalancer.proxy.log.AccessLog;
+import io.ashlar.loadbalancer.proxy.log.Cause;
+import io.ashlar.loadbalancer.proxy.log.Recorder;
+import io.ashlar.loadbalancer.proxy.log.ReloadStats;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The state that all event loops share. Thread-safe. */
+public final class ProxyContext {
+  private final String name;
+  private final LongSupplier ticker;
+  private final Recorder recorder;
+  private final ReloadStats reloads = new ReloadStats();
+
+  /** Client connections and their additional streams. */
+  private final AtomicInteger slots = new AtomicInteger();
+
+  private final Map<String, Integer> slotsByClient = new ConcurrentHashMap<>();
+  private final List<InetSocketAddress> addresses = new CopyOnWriteArrayList<>();
+  private volatile Router router;
+  private volatile boolean isDraining;
+
+  ProxyContext(String name, LongSupplier ticker, AccessLog accessLog, Router router) {
+    this.name = name;
+    this.ticker = ticker;
+    this.recorder = new Recorder(accessLog, ticker);
+    this.router = router;
+  }
+
+  /** Returns the name by which the proxy recognizes its own requests. */
+  public String name() {
+    return name;
+  }
+
+  public long nanoTime() {
+    return ticker.getAsLong();
+  }
+
+  public Recorder recorder() {
+    return recorder;
+  }
+
+  public ReloadStats reloads() {
+    return reloads;
+  }
+
+  /** Returns the bound addresses, in the order of the listeners. */
+  public List<InetSocketAddress> addresses() {
+    return addresses;
+  }
+
+  /** Returns the port of the first listener with TLS. */
+  int tlsPort() {
+    List<ListenerConfig> listeners = settings().listeners();
+    for (int index = 0; index < addresses.size(); index++) {
+      if (listeners.get(index).usesTls()) {
+        return addresses.get(index).getPort();
+      }
+    }
+    return 443;
+  }
+
+  public Settings settings() {
+    return router.settings();
+  }
+
+  public Router router() {
+    return router;
+  }
+
+  /** Sets the routes and settings for new requests. */
+  void switchTo(Router next) {
+    router = next;
+  }
+
+  /**
+   * Counts a connection or a stream. It must be released, even if it is rejected.
+   *
+   * @param client null if the client has no limit of its own
+   * @return the reason for a rejection, or {@link Cause#NONE}
+   */
+  Cause acquireSlot(@Nullable String client) {
+    Settings.ClientLimits limits = settings().limits();
+    boolean isFull = slots.incrementAndGet() > limits.maxClients();
+    if (client != null && slotsByClient.merge(client, 1, Integer::sum) > limits.maxConnectionsPerClient()) {
+      return Cause.CLIENT_CONNECTION_LIMIT;
+    }
+    return isFull ? Cause.TOO_MANY_CLIENTS : Cause.NONE;
+  }
+
+  void releaseSlot(@Nullable String client) {
+    slots.decrementAndGet();
+    if (client != null) {
+      slotsByClient.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  public boolean isDraining() {
+    return isDraining;
+  }
+
+  /** Ends each connection after its current requests. */
+  public void drain() {
+    isDraining = true;
+  }
+}

@@ -1,0 +1,96 @@
+package io.ashlar.loadbalancer.proxy.relay;
+
+import io.ashlar.loadbalancer.proxy.cluster.Cluster;
+import io.ashlar.loadbalancer.proxy.config.Settings;
+import io.ashlar.loadbalancer.proxy.message.RequestHead;
+import io.ashlar.loadbalancer.proxy.message.Sender;
+import io.ashlar.loadbalancer.proxy.route.Action;
+import io.ashlar.loadbalancer.proxy.route.Route;
+import io.ashlar.loadbalancer.proxy.route.RouteMatch;
+import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.Limit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of one configuration, with their clusters and rate limiters. Immutable. */
+public final class Router {
+  private final Settings settings;
+  private final Map<String, Cluster> clusters;
+  private final @Nullable KeyedLimiter globalLimiter;
+  private final Map<RouteMatch, KeyedLimiter> limiters = new HashMap<>();
+
+  /**
+   * Creates a router.
+   *
+   * @param previous its rate limiters are taken over, so that a reload refills no bucket
+   */
+  Router(Settings settings, Map<String, Cluster> clusters, @Nullable Router previous) {
+    this.settings = settings;
+    this.clusters = clusters;
+    Limit global = settings.limits().rate();
+    globalLimiter = global == null ? null : limiter(global, previous == null ? null : previous.globalLimiter);
+    for (Route route : settings.routes()) {
+      Limit limit = route.rateLimit();
+      if (limit != null) {
+        limiters.put(route.match(), limiter(limit, previous == null ? null : previous.limiters.get(route.match())));
+      }
+    }
+  }
+
+  private static KeyedLimiter limiter(Limit limit, @Nullable KeyedLimiter previous) {
+    if (previous == null) {
+      return KeyedLimiter.builder(limit).name("clients").build();
+    }
+    previous.setLimit(limit);
+    return previous;
+  }
+
+  public Settings settings() {
+    return settings;
+  }
+
+  public Map<String, Cluster> clusters() {
+    return clusters;
+  }
+
+  /** Returns the first route that matches, or null. */
+  public @Nullable Route route(RequestHead request) {
+    String path = request.path();
+    List<Route> routes = settings.routes();
+    for (int index = 0; index < routes.size(); index++) {
+      if (routes.get(index).match().matches(request, path)) {
+        return routes.get(index);
+      }
+    }
+    return null;
+  }
+
+  /** Takes a permit from each rate limit. Returns 0, or the nanoseconds until the client may retry. */
+  long acquire(@Nullable Route route, Sender sender) {
+    long wait = acquire(globalLimiter, sender);
+    return wait != 0 || route == null || route.rateLimit() == null ? wait : acquire(limiters.get(route.match()), sender);
+  }
+
+  private static long acquire(@Nullable KeyedLimiter limiter, Sender sender) {
+    return limiter == null ? 0 : limiter.request(sender.limitKey(), 1, limiter.now());
+  }
+
+  /** Selects a cluster by weight. A session stays in its cluster until that has the weight 0. */
+  public Cluster cluster(Action.Forward action, RequestHead request) {
+    for (int index = 0; action.clusters().size() > 1 && index < action.clusters().size(); index++) {
+      Cluster cluster = named(action.clusters().get(index));
+      if (action.weights().get(index) > 0 && cluster.stickyServer(request) != null) {
+        return cluster;
+      }
+    }
+    return named(action.sample(ThreadLocalRandom.current()));
+  }
+
+  private Cluster named(String name) {
+    return Objects.requireNonNull(clusters.get(name));
+  }
+}

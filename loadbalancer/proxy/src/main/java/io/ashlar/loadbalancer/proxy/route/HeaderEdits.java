@@ -1,0 +1,42 @@
+package io.ashlar.loadbalancer.proxy.route;
+
+import io.ashlar.loadbalancer.proxy.message.HeadBytes;
+import io.ashlar.loadbalancer.proxy.message.Headers;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The header fields that a route sets or removes in one direction.
+ *
+ * @param set the new values by name
+ * @param dropped the names of all fields that are removed or replaced
+ */
+public record HeaderEdits(Map<String, Template> set, List<String> dropped) {
+  public static final HeaderEdits NONE = new HeaderEdits(Map.of(), List.of());
+
+  /** Returns whether a field of a message is removed or replaced. */
+  public boolean drops(Headers headers, int index) {
+    return !dropped.isEmpty() && drops(headers.name(index));
+  }
+
+  /** Returns whether a name is removed or replaced. Many servers treat underscores as hyphens. */
+  public boolean drops(String name) {
+    if (dropped.isEmpty()) {
+      return false;
+    }
+    String plain = name.replace('_', '-');
+    for (String other : dropped) {
+      if (other.equalsIgnoreCase(name) || other.equalsIgnoreCase(plain)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Writes the fields that are set. */
+  public void write(HeadBytes out, Template.Values values) {
+    if (!set.isEmpty()) {
+      set.forEach((name, value) -> out.field(name, value.expand(values)));
+    }
+  }
+}

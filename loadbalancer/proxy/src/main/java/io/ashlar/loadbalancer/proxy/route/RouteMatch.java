@@ -1,0 +1,73 @@
+package io.ashlar.loadbalancer.proxy.route;
+
+import io.ashlar.loadbalancer.proxy.message.Headers;
+import io.ashlar.loadbalancer.proxy.message.RequestHead;
+import io.ashlar.loadbalancer.proxy.message.RequestTarget;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The conditions of a route. A request must meet all of them.
+ *
+ * @param hosts names in lower case, or wildcards such as {@code *.example}; empty for all hosts
+ * @param path in {@linkplain RequestTarget#normalPath normal form}
+ * @param isExact false if the paths below it match, too
+ * @param headers the required values by lower-case name; {@value #ANY} for any value
+ */
+public record RouteMatch(List<String> hosts, String path, boolean isExact, Map<String, String> headers) {
+  static final String ANY = "*";
+
+  public boolean matches(RequestHead request, String normalPath) {
+    return matchesPath(normalPath) && (hosts.isEmpty() || matchesHost(request.host())) && (headers.isEmpty() || matchesHeaders(request.headers()));
+  }
+
+  /** The path {@code /shop} contains {@code /shop/cart}, but not {@code /shopping}. */
+  private boolean matchesPath(String other) {
+    return other.startsWith(path) && (other.length() == path.length() || (!isExact && (path.endsWith("/") || other.charAt(path.length()) == '/')));
+  }
+
+  private boolean matchesHost(String host) {
+    for (String own : hosts) {
+      int suffix = own.length() - 1;
+      if (own.startsWith("*") ? host.length() > suffix && host.regionMatches(host.length() - suffix, own, 1, suffix) : own.equals(host)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean matchesHeaders(Headers fields) {
+    for (Map.Entry<String, String> required : headers.entrySet()) {
+      boolean isFound = false;
+      for (int index = 0; index < fields.size() && !isFound; index++) {
+        isFound = fields.hasName(index, required.getKey()) && accepts(required.getValue(), fields.value(index));
+      }
+      if (!isFound) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean accepts(String required, @Nullable String value) {
+    return value != null && (required.equals(ANY) || required.equals(value));
+  }
+
+  /** Returns whether each request that matches the other conditions also matches these. */
+  public boolean covers(RouteMatch other) {
+    return (hosts.isEmpty() || (!other.hosts.isEmpty() && other.hosts.stream().allMatch(this::matchesHost)))
+        && matchesPath(other.path)
+        && (!isExact || other.isExact)
+        && headers.entrySet().stream().allMatch(own -> accepts(own.getValue(), other.headers.get(own.getKey())));
+  }
+
+  @Override
+  public String toString() {
+    String shown = new String(path.getBytes(ISO_8859_1), UTF_8) + (isExact ? "" : path.endsWith("/") ? "**" : "/**");
+    // Values are left out, because they may be secrets.
+    return (hosts.isEmpty() ? "" : String.join(", ", hosts) + " ") + shown + (headers.isEmpty() ? "" : " with " + String.join(", ", headers.keySet()));
+  }
+}

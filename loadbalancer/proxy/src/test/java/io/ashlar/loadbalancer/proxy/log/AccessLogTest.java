@@ -1,0 +1,75 @@
+package io.ashlar.loadbalancer.proxy.log;
+
+import io.ashlar.loadbalancer.proxy.message.RequestHead;
+
+import io.ashlar.loadbalancer.proxy.log.AccessEntry;
+import io.ashlar.loadbalancer.proxy.log.AccessLog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class AccessLogTest {
+  /** A file that takes the first bytes of a line and fails, as long as the disk is full. */
+  private static final class FullDisk extends OutputStream {
+    final ByteArrayOutputStream file = new ByteArrayOutputStream();
+    volatile boolean isFull = true;
+
+    @Override
+    public void write(int single) {
+      file.write(single);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      if (isFull) {
+        file.write(bytes, offset, 5);
+        throw new IOException("No space left on device");
+      }
+      file.write(bytes, offset, length);
+    }
+  }
+
+  private static AccessEntry entry(String target) {
+    return new AccessEntry("127.0.0.1", "HTTP/1.1", RequestHead.unparsed(("GET " + target).getBytes(UTF_8)), "id", "shop", "a", 200, 2, 1_000, 1, Cause.NONE, "");
+  }
+
+  /** Red if the first error ends the log. */
+  @Test
+  void continuesWhenTheDiskHasSpaceAgain() {
+    ListAppender<ILoggingEvent> reports = new ListAppender<>();
+    reports.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(AccessLog.class);
+    logger.addAppender(reports);
+    FullDisk disk = new FullDisk();
+    AccessLog log = new AccessLog(disk, InstantSource.system());
+    try {
+      log.add(entry("/lost"));
+      Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> log.dropped() == 1);
+      disk.isFull = false;
+      log.add(entry("/kept"));
+    } finally {
+      log.close();
+      logger.detachAppender(reports);
+    }
+
+    assertThat(disk.file.toString(UTF_8).lines().toList())
+        .hasSize(2)
+        .last()
+        .asString()
+        .startsWith("{\"time\"")
+        .contains("/kept");
+    assertThat(reports.list.get(0).getFormattedMessage()).contains("cannot be written");
+  }
+}
