@@ -449,6 +449,8 @@
             <exclude>io/ashlar/benchmarks/suites/messaging/*.class</exclude>
             <exclude>io/ashlar/benchmarks/harness/servers/*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/sharding/*.class</exclude>
+            <!-- Needs nginx, wrk and h2load. -->
+            <exclude>io/ashlar/benchmarks/suites/site/*.class</exclude>
           </excludes>
         </configuration>
       </plugin>

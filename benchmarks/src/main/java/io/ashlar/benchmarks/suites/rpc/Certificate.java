@@ -20,7 +20,7 @@ public record Certificate(Path folder) {
   private static final String PASSWORD = "benchmark";
 
   /** Creates the files with the JDK's keytool, because the peers share no library that can. */
-  static Certificate create(Path folder) throws IOException, InterruptedException {
+  public static Certificate create(Path folder) throws IOException, InterruptedException {
     Path store = folder.resolve("store.p12");
     List<String> command =
         new ArrayList<>(
@@ -62,11 +62,11 @@ public record Certificate(Path folder) {
             + "-----\n");
   }
 
-  Path chain() {
+  public Path chain() {
     return folder.resolve("localhost.crt");
   }
 
-  Path key() {
+  public Path key() {
     return folder.resolve("localhost.key");
   }
 }

@@ -77,6 +77,8 @@ public final class ProxyApp implements Callable<Integer> {
     properties.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
     properties.putIfAbsent("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
     properties.putIfAbsent("org.slf4j.simpleLogger.showShortLogName", "true");
+    // Netty logs each frame of a stream that was reset.
+    properties.putIfAbsent("org.slf4j.simpleLogger.log.io.netty", "warn");
     // The admin server would otherwise wait indefinitely for the rest of a request.
     properties.putIfAbsent("sun.net.httpserver.maxReqTime", "10");
     // The JVM's defaults of 30 and 10 seconds would override a shorter resolveInterval.

@@ -70,7 +70,7 @@ public final class ReverseProxy implements AutoCloseable {
   }
 
   /**
-   * Starts a proxy whose clusters may get their servers from a registry. A cluster names one of the sources with its option {@code source}. Endpoints with a priority above 0 are backups.
+   * Starts a proxy whose clusters may get their servers from a registry. A cluster names one of the sources in its configuration. Endpoints with a priority above 0 are backups.
    *
    * @param config the configuration
    * @param sources by name; the proxy subscribes now, and unsubscribes when it is closed

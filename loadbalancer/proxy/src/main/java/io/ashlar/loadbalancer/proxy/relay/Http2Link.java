@@ -60,24 +60,57 @@ abstract class Http2Link extends Http2ConnectionHandler {
       connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, new UniformStreamByteDistributor(connection)));
       Http2ConnectionEncoder encoder = new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter(Http2HeadersEncoder.NEVER_SENSITIVE, true));
       // The reader limits the number of small CONTINUATION frames, and the total size of a block.
-      Http2FrameReader reader = new DefaultHttp2FrameReader(isServer ? new RequestDecoder() : new DefaultHttp2HeadersDecoder(true, false, HeadScanner.MAX_BYTES));
+      Http2FrameReader reader = new DefaultHttp2FrameReader(isServer ? new RequestDecoder(connection) : new DefaultHttp2HeadersDecoder(true, false, HeadScanner.MAX_BYTES));
       return new Codec(new DefaultHttp2ConnectionDecoder(connection, encoder, reader, Http2PromisedRequestVerifier.ALWAYS_VERIFY, true, true, true, true), encoder);
     }
   }
 
-  /** Rejects the lengths that Netty would normalize, such as {@code 5, 5}, as HTTP/1.1 does. */
+  /**
+   * Rejects two things that Netty tolerates: lengths such as {@code 5, 5}, which HTTP/1.1 rejects too, and the reuse of a stream id (RFC 9113, section 5.1).
+   */
   private static final class RequestDecoder extends DefaultHttp2HeadersDecoder {
-    RequestDecoder() {
+    private final Http2Connection connection;
+
+    /** Trailers may still be on their way for streams that the proxy has reset. */
+    private int maxResetId;
+
+    RequestDecoder(Http2Connection connection) {
       super(true, false, HeadScanner.MAX_BYTES);
+      this.connection = connection;
+      connection.addListener(new Http2ConnectionAdapter() {
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+          if (stream.isResetSent()) {
+            noteReset(stream.id());
+          }
+        }
+      });
+    }
+
+    private void noteReset(int streamId) {
+      maxResetId = Math.max(maxResetId, streamId);
     }
 
     @Override
     public Http2Headers decodeHeaders(int streamId, ByteBuf block) throws Http2Exception {
-      Http2Headers headers = super.decodeHeaders(streamId, block);
-      if (headers.contains(HttpHeaderNames.CONTENT_LENGTH) && !HeadParser.isDigits(String.join(",", headers.getAll(HttpHeaderNames.CONTENT_LENGTH)))) {
-        throw Http2Exception.streamError(streamId, Http2Error.PROTOCOL_ERROR, "invalid Content-Length");
+      if (streamId > maxResetId && connection.stream(streamId) == null) {
+        if (connection.streamMayHaveExisted(streamId)) {
+          throw Http2Exception.connectionError(streamId == connection.remote().lastStreamCreated() ? Http2Error.STREAM_CLOSED : Http2Error.PROTOCOL_ERROR, "stream %d is closed", streamId);
+        }
+        if (!connection.remote().canOpenStream()) {
+          noteReset(streamId);
+        }
       }
-      return headers;
+      try {
+        Http2Headers headers = super.decodeHeaders(streamId, block);
+        if (headers.contains(HttpHeaderNames.CONTENT_LENGTH) && !HeadParser.isDigits(String.join(",", headers.getAll(HttpHeaderNames.CONTENT_LENGTH)))) {
+          throw Http2Exception.streamError(streamId, Http2Error.PROTOCOL_ERROR, "invalid Content-Length");
+        }
+        return headers;
+      } catch (Http2Exception.StreamException e) {
+        noteReset(streamId);
+        throw e;
+      }
     }
   }
 
