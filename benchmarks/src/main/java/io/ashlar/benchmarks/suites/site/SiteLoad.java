@@ -61,11 +61,13 @@ public final class SiteLoad implements Counting {
       SiteProxy.Ports ports = freePorts();
       processes.add(start(SiteProxy.origin(folder, ports.origin()), ports.origin()));
       processes.add(start(proxy.command(folder, ports, Certificate.create(folder)), ports.tls()));
-      Map<String, List<String>> loads = loads(ports);
+      Map<String, List<String>> loads = loads(ports, 64);
       if (proxy == SiteProxy.ASHLAR) {
-        // All loads first, so that the JVM compiles each path with its final profile.
-        for (String load : List.of(BROWSER, HTTP2, TLS, HTTP2, TLS)) {
-          run(Objects.requireNonNull(loads.get(load)), 2);
+        // The JIT compiler needs about 30 s of CPU time. One request at a time leaves it a core.
+        for (int concurrency : new int[] {64, 1, 1, 64, 1, 64}) {
+          for (List<String> load : loads(ports, concurrency).values()) {
+            run(load, 2);
+          }
         }
       }
       Map<String, Double> results = new LinkedHashMap<>();
@@ -107,17 +109,19 @@ public final class SiteLoad implements Counting {
   }
 
   /** Returns the command lines, each of which ends with the option for its duration. */
-  private static Map<String, List<String>> loads(SiteProxy.Ports ports) {
+  private static Map<String, List<String>> loads(SiteProxy.Ports ports, int concurrency) {
+String connections = "-c" + concurrency;
+int streams = (int) Math.sqrt(concurrency);
     String plain = "http://127.0.0.1:" + ports.plain();
     String secure = "https://127.0.0.1:" + ports.tls();
-    List<String> browser = new ArrayList<>(List.of("wrk", "-t1", "-c64", plain + "/page"));
+    List<String> browser = new ArrayList<>(List.of("wrk", "-t1", connections, plain + "/page"));
     BROWSER_HEADERS.forEach(header -> browser.addAll(List.of("-H", header)));
     browser.add("-d");
     Map<String, List<String>> loads = new LinkedHashMap<>();
-    loads.put(HTTP2, List.of("h2load", "-t1", "-c8", "-m8", secure + "/", "-D"));
-    loads.put(TLS, List.of("wrk", "-t1", "-c64", secure + "/", "-d"));
+    loads.put(HTTP2, List.of("h2load", "-t1", "-c" + streams, "-m" + streams, secure + "/", "-D"));
+    loads.put(TLS, List.of("wrk", "-t1", connections, secure + "/", "-d"));
     loads.put(BROWSER, browser);
-    loads.put(SMALL, List.of("wrk", "-t1", "-c64", plain + "/", "-d"));
+    loads.put(SMALL, List.of("wrk", "-t1", connections, plain + "/", "-d"));
     return loads;
   }
 
