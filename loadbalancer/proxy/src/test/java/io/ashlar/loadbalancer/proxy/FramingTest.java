@@ -1,5 +1,10 @@
 package io.ashlar.loadbalancer.proxy;
 
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+
 import io.ashlar.loadbalancer.proxy.message.StatusText;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,14 +26,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FramingTest {
   private static Origin origin;
   private static ReverseProxy proxy;
+private static Certificates ca;
+@TempDir static Path folder;
 
   /** A line of the table. */
   record Case(String name, String request, String answer) {}
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start() throws Exception {
     origin = Origin.of("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
-    proxy = Proxies.of(origin);
+    ca = new Certificates(folder);
+proxy = Proxies.start("listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certificates: %s}]\nclusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]", ca.issue("a", "a", "a"), origin);
   }
 
   @AfterAll
@@ -58,10 +66,40 @@ class FramingTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void answersExactly(Case tested) throws IOException {
-    int before = origin.requests.size();
+  void respondsExactly(Case tested) throws IOException {
+    check(tested, new Client(proxy.address()));
+  }
 
-    try (Client client = new Client(proxy.address())) {
+  @ParameterizedTest
+  @MethodSource("cases")
+  void respondsTheSameThroughTls(Case tested) throws Exception {
+    check(tested, new Client(ca.connect(proxy.addresses().get(1), "a", "http/1.1")));
+  }
+
+  /** All rejected cases except those about the version, which HTTP/2 cannot express. */
+  static Stream<Case> http2Cases() throws IOException {
+    return cases().stream().filter(tested -> !tested.answer().equals("200") && !tested.name().contains("version"));
+  }
+
+  /** The lines of the head become fields, with their flaws. The body has the declared 5 bytes. */
+  @ParameterizedTest
+  @MethodSource("http2Cases")
+  void rejectsTheSameThroughHttp2(Case tested) throws Exception {
+    int before = origin.requests.size();
+    String[] lines = tested.request().split("\r\n\r\n", -1)[0].split("\r\n", -1);
+    String[] start = lines[0].replaceFirst(" HTTP/1\\.\\d$", "").split(" ", 2);
+    String[] fields = Stream.of(lines).skip(1).flatMap(line -> line.contains(":") ? Stream.of(line.substring(0, line.indexOf(':')).toLowerCase(Locale.ROOT), line.substring(line.indexOf(':') + 1).replaceFirst("^ ", "")) : Stream.of(line, "")).toArray(String[]::new);
+    try (Http2Client client = new Http2Client(ca.connect(proxy.addresses().get(1), "a", "h2"))) {
+      client.request(start[0], start.length > 1 ? start[1] : "/", start[0].equals("POST") ? "hello" : null, fields);
+
+      assertThat(client.response()).matches("(?s)RST 1|:status: (400|501).*");
+      assertThat(origin.requests).hasSize(before);
+    }
+  }
+
+  private static void check(Case tested, Client client) throws IOException {
+    int before = origin.requests.size();
+    try (client) {
       client.send(tested.request());
 
       if (tested.answer().equals("200")) {

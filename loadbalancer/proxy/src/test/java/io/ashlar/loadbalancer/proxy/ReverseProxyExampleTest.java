@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy;
 
+import java.util.Map;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
@@ -38,11 +40,12 @@ class ReverseProxyExampleTest {
   }
 
   @Test
-  void acceptsTheConfigurationOfTheReadme() throws IOException {
+  void acceptsTheConfigurationOfTheReadme(@TempDir Path folder) throws Exception {
+new Certificates(folder).issue("shop", "shop", "shop.example");
     String readme = Files.readString(MarkdownSnippets.moduleDirectory().resolve("README.md"));
     String yaml = readme.substring(readme.indexOf("```yaml\n") + 8);
 
-    ProxyConfig config = ProxyConfig.parse("README", yaml.substring(0, yaml.indexOf("```")));
+    ProxyConfig config = ProxyConfig.parse("README", yaml.substring(0, yaml.indexOf("```")), Map.of("CERTIFICATES", folder.toString()));
 
     assertThat(config.settings.clusters()).containsOnlyKeys("shop", "carts");
   }

@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  */
 @SuppressWarnings("deprecation") // Netty's interface has no successor yet.
 final class LoopBuffers implements RecvByteBufAllocator {
-  private static final int INPUT_BYTES = 16 * 1024;
+  private static final int INPUT_BYTES = 64 * 1024;
   private static final int OUTPUT_BYTES = 4 * 1024;
 
   /** The minimum size of a buffer for a message that waits for its receiver. */

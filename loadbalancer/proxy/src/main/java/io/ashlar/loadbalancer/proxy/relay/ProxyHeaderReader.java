@@ -12,6 +12,7 @@ import java.io.IOException;
 /** Reads the header of the PROXY protocol, with which a layer-4 balancer names its client. */
 final class ProxyHeaderReader extends SimpleChannelInboundHandler<HAProxyMessage> {
   private final ClientSession session;
+private boolean hasFailed;
 
   private ProxyHeaderReader(ClientSession session) {
     this.session = session;
@@ -35,11 +36,11 @@ final class ProxyHeaderReader extends SimpleChannelInboundHandler<HAProxyMessage
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-    if (failure instanceof IOException) {
-      session.close();
-    } else {
+    if (!hasFailed && !(failure instanceof IOException)) {
+hasFailed = true;
       // The exception may quote a request with its credentials.
-      session.fail(Cause.PROXY_PROTOCOL, "the connection does not begin with a PROXY header");
-    }
+      session.record(Cause.PROXY_PROTOCOL, "the connection does not begin with a PROXY header");
+}
+session.close();
   }
 }

@@ -1,0 +1,54 @@
+package io.ashlar.loadbalancer.proxy;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+
+/** An authority that issues certificates as PEM files. */
+final class Certificates {
+  private final Path folder;
+  private final X509Bundle authority;
+
+  Certificates(Path folder) throws Exception {
+    this.folder = folder;
+    authority = new CertificateBuilder().ecp256().subject("CN=authority").setIsCertificateAuthority(true).buildSelfSigned();
+    Files.writeString(folder.resolve("ca.crt"), authority.getRootCertificatePEM());
+  }
+
+  /** Writes {@code NAME.crt} and {@code NAME.key}, and returns them as an item of a configuration. */
+  String issue(String name, String subject, String... hosts) throws Exception {
+    CertificateBuilder builder = new CertificateBuilder().ecp256().subject("CN=" + subject);
+    Stream.of(hosts).forEach(builder::addSanDnsName);
+    X509Bundle bundle = builder.buildIssuedBy(authority);
+    return "{certificate: '%s', key: '%s'}".formatted(Files.writeString(folder.resolve(name + ".crt"), bundle.getCertificatePathPEM()), Files.writeString(folder.resolve(name + ".key"), bundle.getPrivateKeyPEM()));
+  }
+
+  /** Connects without checking the name, so that tests can see the default certificate. */
+  SSLSocket connect(InetSocketAddress address, String host, String protocol) throws Exception {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, new TrustManager[] {authority.toTrustManager()}, null);
+    SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(address.getAddress(), address.getPort());
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setServerNames(List.of(new SNIHostName(host)));
+    parameters.setApplicationProtocols(new String[] {protocol});
+    socket.setSSLParameters(parameters);
+    socket.setSoTimeout(30_000);
+    socket.startHandshake();
+    return socket;
+  }
+
+  String subject(InetSocketAddress address, String host) throws Exception {
+    try (SSLSocket socket = connect(address, host, "http/1.1")) {
+      return socket.getSession().getPeerPrincipal().getName();
+    }
+  }
+}
