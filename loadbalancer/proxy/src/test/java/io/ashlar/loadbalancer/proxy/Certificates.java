@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy;
 
+import java.util.stream.Collectors;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.net.InetSocketAddress;
@@ -27,7 +30,9 @@ final class Certificates {
   /** Writes {@code NAME.crt} and {@code NAME.key}, and returns them as an item of a configuration. */
   String issue(String name, String subject, String... hosts) throws Exception {
     CertificateBuilder builder = new CertificateBuilder().ecp256().subject("CN=" + subject);
-    Stream.of(hosts).forEach(builder::addSanDnsName);
+    // Encoded by hand, because the builder cannot express a wildcard.
+    String names = Stream.of(hosts).map(host -> "\u0082" + (char) host.length() + host).collect(Collectors.joining());
+    builder.addExtensionOctetString("2.5.29.17", false, ("0" + (char) names.length() + names).getBytes(ISO_8859_1));
     X509Bundle bundle = builder.buildIssuedBy(authority);
     return "{certificate: '%s', key: '%s'}".formatted(Files.writeString(folder.resolve(name + ".crt"), bundle.getCertificatePathPEM()), Files.writeString(folder.resolve(name + ".key"), bundle.getPrivateKeyPEM()));
   }

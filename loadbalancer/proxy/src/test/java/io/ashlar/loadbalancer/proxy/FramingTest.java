@@ -30,7 +30,7 @@ private static Certificates ca;
 @TempDir static Path folder;
 
   /** A line of the table. */
-  record Case(String name, String request, String answer) {}
+  record Case(String name, String request, String response) {}
 
   @BeforeAll
   static void start() throws Exception {
@@ -78,7 +78,7 @@ proxy = Proxies.start("listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certific
 
   /** All rejected cases except those about the version, which HTTP/2 cannot express. */
   static Stream<Case> http2Cases() throws IOException {
-    return cases().stream().filter(tested -> !tested.answer().equals("200") && !tested.name().contains("version"));
+    return cases().stream().filter(tested -> !tested.response().equals("200") && !tested.name().contains("version"));
   }
 
   /** The lines of the head become fields, with their flaws. The body has the declared 5 bytes. */
@@ -102,12 +102,12 @@ proxy = Proxies.start("listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certific
     try (client) {
       client.send(tested.request());
 
-      if (tested.answer().equals("200")) {
+      if (tested.response().equals("200")) {
         assertThat(client.response()).isEqualTo("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
         assertThat(origin.requests).hasSize(before + 1);
       } else {
-        int status = Integer.parseInt(tested.answer().substring(0, 3));
-        String text = tested.answer() + "\n";
+        int status = Integer.parseInt(tested.response().substring(0, 3));
+        String text = tested.response() + "\n";
         assertThat(client.rest())
             .isEqualTo(
                 "HTTP/1.1 %d %s\r\nContent-Type: text/plain\r\nContent-Length: %d\r\n"
@@ -136,14 +136,14 @@ proxy = Proxies.start("listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certific
   @Test
   void limitsTheSizeOfAHead() throws IOException {
     String start = "GET / HTTP/1.1\r\nHost: a\r\n";
-    assertThat(answer("GET /" + "a".repeat(9_000) + " HTTP/1.1\r\nHost: a\r\n\r\n"))
+    assertThat(response("GET /" + "a".repeat(9_000) + " HTTP/1.1\r\nHost: a\r\n\r\n"))
         .startsWith("HTTP/1.1 414 URI Too Long");
-    assertThat(answer(start + "X: y\r\n".repeat(101) + "\r\n"))
+    assertThat(response(start + "X: y\r\n".repeat(101) + "\r\n"))
         .startsWith("HTTP/1.1 431 Request Header Fields Too Large");
-    assertThat(answer(start + "X: " + "y".repeat(40_000))).startsWith("HTTP/1.1 431 ");
+    assertThat(response(start + "X: " + "y".repeat(40_000))).startsWith("HTTP/1.1 431 ");
   }
 
-  private static String answer(String request) throws IOException {
+  private static String response(String request) throws IOException {
     try (Client client = new Client(proxy.address())) {
       return client.send(request).rest();
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/** A client that sends HTTP/2 frames without validating them. It uses one stream at a time. */
+/** A client that sends HTTP/2 frames without validating them. It sends them in one piece, when a response is awaited. */
 final class Http2Client implements AutoCloseable {
   static final int DATA = 0;
   static final int HEADERS = 1;
@@ -24,7 +24,8 @@ final class Http2Client implements AutoCloseable {
 
   private final Socket socket;
   private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
-  private int stream = -1;
+  private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+private int stream = -1;
 
   Http2Client(InetSocketAddress address) throws IOException {
     this(new Socket(address.getAddress(), address.getPort()));
@@ -34,12 +35,12 @@ final class Http2Client implements AutoCloseable {
     this.socket = socket;
     socket.setSoTimeout(30_000);
     socket.setTcpNoDelay(true);
-    socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
+    pending.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
     frame(SETTINGS, 0, 0, new byte[0]);
   }
 
   void frame(int type, int flags, int streamId, byte[] payload) throws IOException {
-    socket.getOutputStream().write(ByteBuffer.allocate(9 + payload.length).putInt(payload.length << 8 | type).put((byte) flags).putInt(streamId).put(payload).array());
+    pending.write(ByteBuffer.allocate(9 + payload.length).putInt(payload.length << 8 | type).put((byte) flags).putInt(streamId).put(payload).array());
   }
 
   Http2Client get(String path, String... fields) throws IOException {
@@ -71,7 +72,9 @@ final class Http2Client implements AutoCloseable {
 
   /** Returns the latest stream's fields and body, or {@code RST code}, or {@code GOAWAY code}. */
   String response() throws Exception {
-    DataInputStream in = new DataInputStream(socket.getInputStream());
+    pending.writeTo(socket.getOutputStream());
+pending.reset();
+DataInputStream in = new DataInputStream(socket.getInputStream());
     StringBuilder text = new StringBuilder();
     while (true) {
       int lengthAndType = in.readInt();

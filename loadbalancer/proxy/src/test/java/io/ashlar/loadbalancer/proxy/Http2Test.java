@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 @ExtendWith(NettyLeaks.class)
 class Http2Test {
+  private static final String TO_HTTP2 = "clusters: {a: {endpoints: '127.0.0.1:%d', protocol: http2}}\nroutes: [{cluster: a}]";
   private static final String ONE = "clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]\n";
 
   @Test
@@ -59,8 +60,8 @@ class Http2Test {
           default -> client.frame(Http2Client.CONTINUATION, 0, 1, new byte[0]);
         }
       }
-      Proxies.awaitCause(proxy, "http2-flood", 1);
       assertThat(client.response()).isEqualTo("GOAWAY 11");
+Proxies.awaitCause(proxy, "http2-flood", 1);
     }
   }
 
@@ -91,11 +92,39 @@ class Http2Test {
   void clientsShareOneConnectionToAServer() throws Exception {
     String body = "0123456789abcdef".repeat(1 << 17);
     try (Origin origin = Origin.responding(request -> Origin.response(200, request.substring(request.indexOf("\r\n\r\n") + 4))); ReverseProxy back = Proxies.start(ONE, origin);
-        ReverseProxy front = Proxies.start("clusters: {a: {endpoints: '127.0.0.1:%d', protocol: http2}}\nroutes: [{cluster: a}]", back.address().getPort()); Client one = new Client(front.address()); Client two = new Client(front.address())) {
+        ReverseProxy front = Proxies.start(TO_HTTP2, back.address().getPort()); Client one = new Client(front.address()); Client two = new Client(front.address())) {
       one.request("POST /", "Content-Length: " + body.length()).send(body);
       assertThat(two.get("/").response()).startsWith("HTTP/1.1 200");
       assertThat(one.response().endsWith("\r\n\r\n" + body)).isTrue();
       assertThat(Proxies.admin(back, "/metrics")).contains("client_connections 1\n");
+    }
+  }
+
+  @Test
+  void opensAnotherConnectionAtTheStreamLimitOfAServer() throws Exception {
+    try (Origin origin = Origin.responding(request -> request.contains("/slow") ? "" : Origin.response(200, "fast")); ReverseProxy back = Proxies.start("maxStreams: 1\n" + ONE, origin);
+        ReverseProxy front = Proxies.start(TO_HTTP2, back.address().getPort()); Http2Client client = new Http2Client(front.address())) {
+      assertThat(client.get("/slow").get("/fast").response()).endsWith("fast");
+      assertThat(Proxies.admin(back, "/metrics")).contains("client_connections 2\n");
+    }
+  }
+
+  @Test
+  void truncatedResponseResetsTheStreamOnEveryHop() throws Exception {
+    try (Origin origin = new Origin((request, out) -> {
+          out.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n".getBytes(UTF_8));
+          return false;
+        }); ReverseProxy back = Proxies.start(ONE, origin); ReverseProxy front = Proxies.start(TO_HTTP2, back.address().getPort()); Http2Client client = new Http2Client(front.address())) {
+      assertThat(client.get("/").response()).isEqualTo("RST 2");
+      Proxies.awaitCause(front, "truncated-response", 1);
+    }
+  }
+
+  @Test
+  void serverWithoutHttp2IsReportedWithItsCause() throws Exception {
+    try (Origin origin = Origin.named("a"); ReverseProxy proxy = Proxies.start(TO_HTTP2, origin.port())) {
+      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 502");
+      assertThat(Proxies.admin(proxy, "/status")).contains("no HTTP/2 settings from the server");
     }
   }
 

@@ -214,7 +214,7 @@ class LimitsTest {
       }
 
       assertThat(metrics(proxy)).doesNotContainPattern(UNHEALTHY);
-      assertThat(answers).allMatch(answer -> answer.endsWith("408 the request takes too long\n"));
+      assertThat(answers).allMatch(response -> response.endsWith("408 the request takes too long\n"));
     } finally {
       for (Client client : slow) {
         client.close();

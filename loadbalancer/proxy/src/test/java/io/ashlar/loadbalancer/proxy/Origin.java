@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A server that reads whole requests and answers with prepared bytes. */
 final class Origin implements AutoCloseable {
-  /** Answers a request. */
+  /** Responds to a request. */
   @FunctionalInterface
   interface Handler {
     /** Returns whether the connection stays open. */
-    boolean answer(String request, OutputStream out) throws IOException;
+    boolean response(String request, OutputStream out) throws IOException;
   }
 
   private final ServerSocket listener;
@@ -117,7 +117,7 @@ this.listener = listener;
           return;
         }
         requests.add(request);
-        open = handler.answer(request, socket.getOutputStream());
+        open = handler.response(request, socket.getOutputStream());
       }
     } catch (IOException e) {
       // The proxy has closed the connection.

@@ -52,6 +52,15 @@ class ProxyConfigTest {
     assertThat(((Action.Respond) settings.routes().get(0).action()).body()).isEqualTo("'}, {$1 ${PORT}");
   }
 
+  /** Red if YAML's types change a value: 1.10 became 1.1. */
+  @ParameterizedTest
+  @CsvSource({"1.10, 1.10", "12e45678, 12e45678", "null, null", "'', ''", "${A}, b"})
+  void keepsUnquotedValuesAsWritten(String written, String expected) {
+    Settings settings = ProxyConfig.parse("lb", "routes:\n- respond:\n    body: " + written, Map.of("A", "b")).settings;
+
+    assertThat(((Action.Respond) settings.routes().get(0).action()).body()).isEqualTo(expected);
+  }
+
   @ParameterizedTest
   @CsvSource({"1, 1", "2k, 2048", "1m, 1048576", "10MiB, 10485760", "1GB, 1000000000"})
   void readsSizes(String size, long bytes) {

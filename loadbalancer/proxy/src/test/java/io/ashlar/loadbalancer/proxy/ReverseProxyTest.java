@@ -188,12 +188,12 @@ class ReverseProxyTest {
     try (Origin origin =
             new Origin((request, out) -> {
               boolean starts = request.contains("Upgrade: websocket\r\n");
-              String answer =
+              String response =
                   starts
                       ? "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n"
                           + "Connection: Upgrade\r\n\r\n"
                       : "echo " + request;
-              out.write(answer.getBytes());
+              out.write(response.getBytes());
               return starts;
             });
         ReverseProxy proxy = Proxies.of(origin);
@@ -292,7 +292,7 @@ class ReverseProxyTest {
   void passesOnAResponseToARequestThatWasNotRead(String transport, boolean hasLength)
       throws IOException {
     String options = "transport: " + transport + "\n";
-    String answer =
+    String response =
         "HTTP/1.1 413 Too Large\r\n" + (hasLength ? "Content-Length: 2\r\n" : "") + "\r\nno";
     try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Thread refusing =
@@ -300,7 +300,7 @@ class ReverseProxyTest {
             while (!server.isClosed()) {
               try (Socket socket = server.accept()) {
                 Messages.read(socket.getInputStream(), true);
-                socket.getOutputStream().write(answer.getBytes());
+                socket.getOutputStream().write(response.getBytes());
               } catch (IOException e) {
                 // The proxy was faster, or the test has ended.
               }

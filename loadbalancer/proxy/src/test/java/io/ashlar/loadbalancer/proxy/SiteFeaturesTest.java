@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointFeed;
@@ -41,6 +43,14 @@ class SiteFeaturesTest {
         Proxies.awaitCause(proxy, "client-tls", 1);
       }
     }
+  }
+
+  @Test
+  void rejectsACertificateThatCannotBeSelected() throws Exception {
+    Certificates ca = new Certificates(folder);
+    String certificates = ca.issue("a", "a", "a.test") + ", " + ca.issue("b", "b", "a.test");
+
+    assertThatThrownBy(() -> Proxies.yaml("listen: {address: '127.0.0.1:0', certificates: [%s]}", certificates)).hasMessageContaining("certificates[1]: would never be used");
   }
 
   @ParameterizedTest
@@ -103,7 +113,7 @@ class SiteFeaturesTest {
     try (Origin a = Origin.named("a"); Origin b = Origin.named("b"); ReverseProxy proxy = Proxies.start("adminToken: 0123456789abcdef\n" + CLUSTER, "['%s', '%s']".formatted(a, b), "affinity: {cookie: s, maxAge: 1h}")) {
       String first = Proxies.get(proxy, "/", "Cookie: s=forged");
       String name = first.substring(first.length() - 1);
-      String cookie = "Cookie: x=y; " + first.replaceAll("(?s).*Set-Cookie: ([^;]*).*", "$1");
+      String cookie = "Cookie: x=y; s=stale; " + first.replaceAll("(?s).*Set-Cookie: ([^;]*).*", "$1");
       assertThat(first).contains("HttpOnly", "Max-Age=3600").doesNotContain("127.0");
       for (int i = 0; i < 5; i++) {
         assertThat(Proxies.get(proxy, "/", cookie)).endsWith(name).doesNotContain("Set-Cookie");
@@ -156,6 +166,19 @@ class SiteFeaturesTest {
     try (Origin a = Origin.of(""); Origin b = Origin.of(""); ReverseProxy proxy = Proxies.start("clusters: {a: {endpoints: ['%s', '%s'], responseTimeout: none}}\nroutes: [{cluster: a, responseTimeout: 50ms, retries: none}]", a, b)) {
       assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 504");
       assertThat(Proxies.admin(proxy, "/metrics")).contains("retries_total{cluster=\"a\"} 0");
+    }
+  }
+
+  @Test
+  void reloadAddsAndRemovesClustersAndKeepsRateLimitsAndSecrets() throws IOException {
+    String yaml = "rateLimit: 2/h\nadminToken: %1$s-0123456789abcdef\nclusters: {%1$s: {endpoints: 'localhost:%2$d'}}\nroutes: [{cluster: %1$s}]";
+    try (Origin origin = Origin.named("ok"); ReverseProxy proxy = Proxies.start(yaml, "a", origin.port())) {
+      assertThat(Proxies.get(proxy, "/")).endsWith("ok");
+
+      assertThat(proxy.reload(Proxies.yaml(yaml, "b", origin.port()))).containsExactlyInAnyOrder("clusters.b is new", "clusters.a is removed", "routes have changed", "adminToken has changed");
+
+      assertThat(Proxies.get(proxy, "/")).endsWith("ok");
+      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 429");
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy.cluster;
 
+import java.util.Objects;
+
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
 import io.ashlar.loadbalancer.proxy.message.HeadBytes;
@@ -54,8 +56,7 @@ public final class Affinity {
 
   /** Returns the id of the server in a request's cookie, or null if it has no valid one. */
   @Nullable String serverOf(RequestHead request) {
-    String token = request.headers().cookie(cookie.name());
-    return token == null ? null : idsByToken.get(token);
+    return request.headers().cookies(cookie.name()).stream().map(idsByToken::get).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
   /** Writes {@code Set-Cookie}, unless the request has this server's cookie already. */
@@ -63,6 +64,7 @@ public final class Affinity {
     String token = tokensById.get(server);
     if (token != null && !server.equals(serverOf(request))) {
       Duration maxAge = cookie.maxAge();
+out.field("Cache-Control", "private"); // A shared cache would give all users this cookie.
       out.field("Set-Cookie", cookie.name() + "=" + token + "; Path=/; HttpOnly; SameSite=Lax" + (isSecure ? "; Secure" : "") + (maxAge == null ? "" : "; Max-Age=" + maxAge.toSeconds()));
     }
   }

@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy.cluster;
 
+import java.util.Objects;
+
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
@@ -42,7 +44,7 @@ public final class Clusters {
   /** Subscribes to a source that clusters may name. */
   public void addSource(String name, EndpointSource source) {
     EndpointFeed feed = new EndpointFeed(List.of());
-    subscriptions.add(source.subscribe(feed::publish));
+    subscriptions.add(Objects.requireNonNull(source.subscribe(feed::publish), () -> "the source " + name + " returned no subscription"));
     feeds.put(name, feed);
   }
 

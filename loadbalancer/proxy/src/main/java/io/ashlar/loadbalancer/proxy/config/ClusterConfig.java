@@ -44,6 +44,9 @@ public record ClusterConfig(List<Endpoint> endpoints, @Nullable String source, D
       }
     }
     ServerProtocol protocol = ServerProtocol.parse(section);
+    if (protocol.tls() != null && protocol.serverName() == null && endpoints.stream().anyMatch(endpoint -> endpoint.id().contains("_"))) {
+      throw section.error("endpoints", "a name with an underscore cannot be verified; set tls.serverName");
+    }
     PolicyFactory policy = section.parsed("policy", ClusterConfig::policy);
     RequestKey key = section.parsed("key", RequestKey::parse);
     boolean hasKey = key.source() != RequestKey.Source.NONE;

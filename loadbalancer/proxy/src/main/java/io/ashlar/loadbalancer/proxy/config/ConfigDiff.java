@@ -30,12 +30,15 @@ public final class ConfigDiff {
       if (NEEDS_RESTART.matcher(option).matches()) {
         throw new IllegalArgumentException(option + " needs a restart to change from " + shown(before) + " to " + shown(after));
       }
-      Optional<String> added = clusterOnlyIn(next, current, option);
+      if (option.startsWith("routes")) {
+changes.add("routes have changed");
+continue;
+}
+Optional<String> added = clusterOnlyIn(next, current, option);
       Optional<String> removed = clusterOnlyIn(current, next, option);
       if (added.isPresent() || removed.isPresent()) {
         changes.add(added.map(name -> name + " is new").orElseGet(() -> removed.orElseThrow() + " is removed"));
-      } else if (option.startsWith("routes")) {
-        changes.add("routes have changed");
+      
       } else if (option.endsWith(".secret") || option.equals("adminToken")) {
         changes.add(option + " has changed");
       } else {

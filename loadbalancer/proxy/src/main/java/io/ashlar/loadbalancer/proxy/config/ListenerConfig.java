@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy.config;
 
+import java.util.HashSet;
+import java.util.Set;
+
 import io.ashlar.network.Tls;
 import io.ashlar.network.TlsContext;
 import java.net.InetSocketAddress;
@@ -29,6 +32,12 @@ public record ListenerConfig(InetSocketAddress address, List<TlsContext> certifi
         section.parsed("proxyProtocol", Values::flag));
     if (listener.usesTls() && listener.httpsPort != 0) {
       throw section.error("redirectToHttps", "the listener uses TLS already");
+    }
+    Set<String> names = new HashSet<>();
+    for (int index = 0; index < listener.certificates.size(); index++) {
+      if (!names.addAll(listener.certificates.get(index).hostNames()) && index > 0) {
+        throw section.error("certificates[" + index + "]", "would never be used, because it has no DNS name that the earlier ones lack; keep one certificate for each name");
+      }
     }
     return listener;
   }

@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy.config;
 
+import java.util.HashMap;
+
 import io.ashlar.loadbalancer.proxy.message.HeaderName;
 import io.ashlar.loadbalancer.proxy.message.MalformedMessageException;
 import io.ashlar.loadbalancer.proxy.message.RequestTarget;
@@ -32,12 +34,22 @@ final class RouteParser {
 
   static List<Route> parse(ConfigSection file, Set<String> clusters, long timeoutNanos, long maxBodyBytes) {
     List<Route> routes = new ArrayList<>();
+// Only routes with the same host, a wildcard or no host ("") can hide another one.
+Map<String, List<Integer>> byHost = new HashMap<>();
     for (ConfigSection section : file.sections("routes", null)) {
       Route route = route(section, clusters, timeoutNanos, maxBodyBytes);
-      for (int index = 0; index < routes.size(); index++) {
+      List<String> hosts = route.match().hosts();
+      List<Integer> candidates = new ArrayList<>(byHost.getOrDefault("", List.of()));
+      if (!hosts.isEmpty()) {
+        candidates.addAll(byHost.getOrDefault(hosts.get(0), List.of()));
+      }
+      for (int index : candidates) {
         if (routes.get(index).match().covers(route.match())) {
           throw new IllegalArgumentException(section.name() + " can never match, because routes[" + index + "] matches all its requests; put the more specific route first");
         }
+      }
+      for (String host : hosts.isEmpty() ? List.of("") : hosts) {
+        byHost.computeIfAbsent(host.startsWith("*") ? "" : host, any -> new ArrayList<>()).add(routes.size());
       }
       routes.add(route);
     }

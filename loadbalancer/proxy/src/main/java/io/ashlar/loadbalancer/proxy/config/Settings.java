@@ -5,6 +5,8 @@ import io.ashlar.loadbalancer.proxy.route.AddressRange;
 import io.ashlar.loadbalancer.proxy.route.Route;
 import io.ashlar.loadbalancer.proxy.route.TrustedProxies;
 import io.ashlar.resilience.limiter.Limit;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +43,9 @@ public record Settings(List<ListenerConfig> listeners, @Nullable InetSocketAddre
    * @throws IllegalArgumentException if it has an error
    */
   public static Settings parse(String name, String yaml, Map<String, String> environment) {
-    LoadSettings options = LoadSettings.builder().setLabel(name).setCodePointLimit(MAX_CHARACTERS).setMaxAliasesForCollections(0).build();
+    requireNetty();
+// Scalars stay strings, because 1.10 in a header is not the number 1.1.
+LoadSettings options = LoadSettings.builder().setSchema(new FailsafeSchema()).setTagConstructors(Map.of(Tag.NULL, node -> "")).setLabel(name).setCodePointLimit(MAX_CHARACTERS).setMaxAliasesForCollections(0).build();
     try {
       Object file = new Load(options).loadFromString(yaml);
       return parse(ConfigSection.ofFile(file == null ? "" : file, environment));
@@ -49,6 +53,14 @@ public record Settings(List<ListenerConfig> listeners, @Nullable InetSocketAddre
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException("the file is nested too deeply", e);
+    }
+  }
+
+  private static void requireNetty() {
+    try {
+      Class.forName("io.netty.channel.IoHandlerFactory", false, Settings.class.getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException("the proxy needs Netty 4.2; set netty.version in your build, or run the application jar", e);
     }
   }
 

@@ -53,7 +53,7 @@ final class Values {
   }
 
   static double share(String text) {
-    if (!text.matches("[01]|\\d\\.\\d+(E-\\d+)?") || Double.parseDouble(text) > 1) {
+    if (!text.matches("[01]|\\d?\\.\\d+") || Double.parseDouble(text) > 1) {
       throw new IllegalArgumentException(text + " is not a share from 0 to 1");
     }
     return Double.parseDouble(text);

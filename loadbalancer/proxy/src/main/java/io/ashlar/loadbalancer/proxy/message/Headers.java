@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy.message;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
@@ -114,19 +117,20 @@ public final class Headers {
     return offsets[at + 1] - offsets[at] == name.length() && name(index).equalsIgnoreCase(name);
   }
 
-  /** Returns the value of the first cookie with a name, or null if there is none. */
-  public @Nullable String cookie(String name) {
+  /** Returns the values of all cookies with a name. Browsers send several if their paths differ. */
+  public List<String> cookies(String name) {
+    List<String> values = new ArrayList<>(1);
     for (int index = 0; index < size; index++) {
       if (kinds[index] == HeaderName.COOKIE) {
         for (String pair : value(index).split(";", -1)) {
           String cookie = pair.strip();
           if (cookie.startsWith(name) && cookie.startsWith("=", name.length())) {
-            return cookie.substring(name.length() + 1);
+            values.add(cookie.substring(name.length() + 1));
           }
         }
       }
     }
-    return null;
+    return values;
   }
 
   private String join(@Nullable String before, int index) {

@@ -140,8 +140,11 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       return;
     }
     Cause reason = error.error() == Http2Error.ENHANCE_YOUR_CALM ? Cause.HTTP2_FLOOD : Cause.HTTP2_ERROR;
-    session.record(reason, MessageChannel.describe(error));
-    cancel(reason);
+    String detail = MessageChannel.describe(error);
+    if (streams.stream().allMatch(stream -> stream.exchange == null)) {
+      session.record(reason, detail);
+    }
+    List.copyOf(streams).forEach(stream -> stream.cancel(reason, detail));
     ChannelFuture unused = frameWriter().writeGoAway(ctx, connection().remote().lastStreamCreated(), error.error().code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
     session.linger();
   }

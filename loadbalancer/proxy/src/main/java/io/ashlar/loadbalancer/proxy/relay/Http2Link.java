@@ -47,10 +47,7 @@ abstract class Http2Link extends Http2ConnectionHandler {
   private @Nullable ChannelHandlerContext context;
   private boolean isFlushScheduled;
 
-  private final Runnable flushTask = () -> {
-    isFlushScheduled = false;
-    flush(context());
-  };
+  private final Runnable flushTask = this::flushNow;
 
   /** The decoder and the encoder of one connection. */
   record Codec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
@@ -93,7 +90,11 @@ abstract class Http2Link extends Http2ConnectionHandler {
 
     @Override
     public Http2Headers decodeHeaders(int streamId, ByteBuf block) throws Http2Exception {
-      if (streamId > maxResetId && connection.stream(streamId) == null) {
+      Http2Stream known = connection.stream(streamId);
+      if (known != null && !known.isResetSent() && !known.state().remoteSideOpen()) {
+        throw Http2Exception.connectionError(Http2Error.STREAM_CLOSED, "stream %d is half-closed", streamId);
+      }
+      if (known == null && streamId > maxResetId) {
         if (connection.streamMayHaveExisted(streamId)) {
           throw Http2Exception.connectionError(streamId == connection.remote().lastStreamCreated() ? Http2Error.STREAM_CLOSED : Http2Error.PROTOCOL_ERROR, "stream %d is closed", streamId);
         }
@@ -159,6 +160,11 @@ abstract class Http2Link extends Http2ConnectionHandler {
   HeadBytes lines() {
     return loop.buffers().head().clear();
   }
+
+  private void flushNow() {
+isFlushScheduled = false;
+flush(context());
+}
 
   void scheduleFlush() {
     if (!isFlushScheduled) {

@@ -71,7 +71,12 @@ final class ProxyLoop {
   private void check() {
     coarseNanos = context.nanoTime();
     for (ClientSession client : List.copyOf(clients)) {
-      client.check(coarseNanos);
+      try {
+        client.check(coarseNanos);
+      } catch (RuntimeException e) { // It would end the schedule, and with it all time-outs.
+        MessageChannel.warnIfUnexpected(e);
+        client.close();
+      }
     }
     pools.values().removeIf(pool -> !pool.check(coarseNanos));
   }

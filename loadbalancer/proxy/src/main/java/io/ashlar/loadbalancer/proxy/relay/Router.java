@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The routes of one configuration, with their clusters and rate limiters. Immutable. */
 public final class Router {
   private final Settings settings;
+private final boolean hasHosts;
   private final Map<String, Cluster> clusters;
   private final @Nullable KeyedLimiter globalLimiter;
   private final Map<RouteMatch, KeyedLimiter> limiters = new HashMap<>();
@@ -31,6 +32,7 @@ public final class Router {
   Router(Settings settings, Map<String, Cluster> clusters, @Nullable Router previous) {
     this.settings = settings;
     this.clusters = clusters;
+this.hasHosts = settings.routes().stream().anyMatch(route -> !route.match().hosts().isEmpty());
     Limit global = settings.limits().rate();
     globalLimiter = global == null ? null : limiter(global, previous == null ? null : previous.globalLimiter);
     for (Route route : settings.routes()) {
@@ -60,9 +62,10 @@ public final class Router {
   /** Returns the first route that matches, or null. */
   public @Nullable Route route(RequestHead request) {
     String path = request.path();
+String host = hasHosts ? request.host() : "";
     List<Route> routes = settings.routes();
     for (int index = 0; index < routes.size(); index++) {
-      if (routes.get(index).match().matches(request, path)) {
+      if (routes.get(index).match().matches(request, host, path)) {
         return routes.get(index);
       }
     }

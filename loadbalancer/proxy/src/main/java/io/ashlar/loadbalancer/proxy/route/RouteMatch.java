@@ -20,8 +20,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record RouteMatch(List<String> hosts, String path, boolean isExact, Map<String, String> headers) {
   static final String ANY = "*";
 
-  public boolean matches(RequestHead request, String normalPath) {
-    return matchesPath(normalPath) && (hosts.isEmpty() || matchesHost(request.host())) && (headers.isEmpty() || matchesHeaders(request.headers()));
+  public boolean matches(RequestHead request, String host, String normalPath) {
+    return matchesPath(normalPath) && (hosts.isEmpty() || matchesHost(host)) && (headers.isEmpty() || matchesHeaders(request.headers()));
   }
 
   /** The path {@code /shop} contains {@code /shop/cart}, but not {@code /shopping}. */
@@ -58,8 +58,7 @@ public record RouteMatch(List<String> hosts, String path, boolean isExact, Map<S
 
   /** Returns whether each request that matches the other conditions also matches these. */
   public boolean covers(RouteMatch other) {
-    return (hosts.isEmpty() || (!other.hosts.isEmpty() && other.hosts.stream().allMatch(this::matchesHost)))
-        && matchesPath(other.path)
+    return matchesPath(other.path) && (hosts.isEmpty() || (!other.hosts.isEmpty() && other.hosts.stream().allMatch(this::matchesHost)))
         && (!isExact || other.isExact)
         && headers.entrySet().stream().allMatch(own -> accepts(own.getValue(), other.headers.get(own.getKey())));
   }
