@@ -119,7 +119,7 @@ class FaultsTest {
     Random random = new Random(33);
     Origin.Handler closing =
         (request, out) -> {
-          OK.response(request, out);
+          OK.respond(request, out);
           return random.nextInt(5) > 0;
         };
     try (Origin first = new Origin(closing);

@@ -21,7 +21,7 @@ final class Origin implements AutoCloseable {
   @FunctionalInterface
   interface Handler {
     /** Returns whether the connection stays open. */
-    boolean response(String request, OutputStream out) throws IOException;
+    boolean respond(String request, OutputStream out) throws IOException;
   }
 
   private final ServerSocket listener;
@@ -117,7 +117,7 @@ this.listener = listener;
           return;
         }
         requests.add(request);
-        open = handler.response(request, socket.getOutputStream());
+        open = handler.respond(request, socket.getOutputStream());
       }
     } catch (IOException e) {
       // The proxy has closed the connection.

@@ -72,7 +72,7 @@ String host = hasHosts ? request.host() : "";
     return null;
   }
 
-  /** Takes a permit from each rate limit. Returns 0, or the nanoseconds until the client may retry. */
+  /** Acquires a permit from each rate limit. Returns 0, or the nanoseconds until the client may retry. */
   long acquire(@Nullable Route route, Sender sender) {
     long wait = acquire(globalLimiter, sender);
     return wait != 0 || route == null || route.rateLimit() == null ? wait : acquire(limiters.get(route.match()), sender);
