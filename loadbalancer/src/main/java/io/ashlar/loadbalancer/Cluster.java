@@ -2,14 +2,12 @@ package io.ashlar.loadbalancer;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.OutlierRules;
-import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
-import java.util.function.UnaryOperator;
-
 import io.ashlar.loadbalancer.policy.BalancingPolicy;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyContext;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +79,7 @@ final class Cluster implements Caretaker {
     this.judge = new OutlierJudge(options.outliers, log, fleet.ticker.getAsLong());
     this.handicap = new Handicap(options.slowStartNanos);
     this.breakerOptions = options.breaker;
-this.prober = options.checks == null ? null : newProber(options.checks);
+    this.prober = options.checks == null ? null : newProber(options.checks);
     this.policyName = options.policy.name();
     this.policy = Policies.byPriority(options.policy).create(context);
     ClusterSnapshot empty = snapshot(fleet.ticker.getAsLong());
@@ -88,7 +87,8 @@ this.prober = options.checks == null ? null : newProber(options.checks);
   }
 
   private ActiveProber newProber(ActiveChecks checks) {
-    ScheduledExecutorService scheduler = options.scheduler == null ? ownScheduler : options.scheduler;
+    ScheduledExecutorService scheduler =
+        options.scheduler == null ? ownScheduler : options.scheduler;
     if (scheduler == null) {
       scheduler = ProbeThread.start(options.name);
       ownScheduler = scheduler;
@@ -97,11 +97,14 @@ this.prober = options.checks == null ? null : newProber(options.checks);
   }
 
   private Member newMember(Endpoint endpoint) {
-    return new Member(endpoint, fleet, breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
+    return new Member(
+        endpoint, fleet, breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
   }
 
   private CircuitBreaker newBreaker(UnaryOperator<CircuitBreakerBuilder> breaker, String id) {
-    return breaker.apply(CircuitBreaker.builder().name(options.name + "/" + id).ticker(options.ticker)).build();
+    return breaker
+        .apply(CircuitBreaker.builder().name(options.name + "/" + id).ticker(options.ticker))
+        .build();
   }
 
   View view() {
@@ -162,7 +165,9 @@ this.prober = options.checks == null ? null : newProber(options.checks);
       if (prober != null) {
         prober.follow(Set.copyOf(membership.members()));
       } else {
-        membership.members().forEach(member -> log.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
+        membership
+            .members()
+            .forEach(member -> log.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
       }
     });
   }

@@ -85,7 +85,7 @@ final class Fleet {
   /** Returns whether a member with as many consecutive failures is judged now. */
   boolean isAlarm(int consecutiveFailures) {
     int limit = alarm;
-return limit > 0 && consecutiveFailures > 0 && consecutiveFailures % limit == 0;
+    return limit > 0 && consecutiveFailures > 0 && consecutiveFailures % limit == 0;
   }
 
   void judge(Member member, long now) {

@@ -1,20 +1,18 @@
 package io.ashlar.loadbalancer;
 
+import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.OutlierRules;
-import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
-import java.time.Duration;
-import java.util.function.UnaryOperator;
-
-import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.policy.Picker;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.Leftover;
 import io.ashlar.resilience.call.Tried;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.Set;
@@ -23,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -341,7 +340,8 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Changes the {@linkplain LoadBalancerBuilder#slowStart slow start}. Endpoints that have their full share keep it.
+   * Changes the {@linkplain LoadBalancerBuilder#slowStart slow start}. Endpoints that have their
+   * full share keep it.
    *
    * @param duration time until the full share, not negative; zero for none
    * @throws IllegalStateException if the balancer is closed
@@ -361,7 +361,8 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Changes the active health checks. An endpoint that has failed the previous checks stays unhealthy until it passes a new probe.
+   * Changes the active health checks. An endpoint that has failed the previous checks stays
+   * unhealthy until it passes a new probe.
    *
    * @param checks the probe and its schedule; null removes the checks and their results
    * @throws IllegalStateException if the balancer is closed
@@ -371,7 +372,8 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Replaces the {@linkplain LoadBalancerBuilder#breaker circuit breakers} with new, closed ones. Drains and failed probes stay in effect. Counts and ejections are reset.
+   * Replaces the {@linkplain LoadBalancerBuilder#breaker circuit breakers} with new, closed ones.
+   * Drains and failed probes stay in effect. Counts and ejections are reset.
    *
    * @param options sets the options of each breaker; null for no breakers
    * @throws IllegalStateException if the balancer is closed

@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.resilience.Outcome;
@@ -9,12 +12,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Options change while the balancer keeps the health of its endpoints. */
 class ReconfigurationTest {
-  private final LoadBalancer balancer = LoadBalancer.builder().ticker(() -> 0).source(EndpointSource.fixed(Endpoint.of("a", "a", 1), Endpoint.of("b", "b", 1))).build();
+  private final LoadBalancer balancer =
+      LoadBalancer.builder()
+          .ticker(() -> 0)
+          .source(EndpointSource.fixed(Endpoint.of("a", "a", 1), Endpoint.of("b", "b", 1)))
+          .build();
 
   @AfterEach
   void close() {
@@ -26,18 +31,25 @@ class ReconfigurationTest {
   }
 
   @Test
-  void failedProbesSurviveOtherChecksAndBreakersUntilChecksAreRemoved() throws InterruptedException {
-    CountDownLatch judged = new CountDownLatch(2); // A second probe follows the verdict of the first.
+  void failedProbesSurviveOtherChecksAndBreakersUntilChecksAreRemoved()
+      throws InterruptedException {
+    CountDownLatch judged =
+        new CountDownLatch(2); // A second probe follows the verdict of the first.
     Duration brief = Duration.ofMillis(1);
-    balancer.setChecks(ActiveChecks.by((endpoint, timeout) -> {
-      if (endpoint.id().equals("a")) {
-        judged.countDown();
-      }
-      return CompletableFuture.completedFuture(false);
-    }).every(brief, brief));
+    balancer.setChecks(
+        ActiveChecks.by(
+                (endpoint, timeout) -> {
+                  if (endpoint.id().equals("a")) {
+                    judged.countDown();
+                  }
+                  return CompletableFuture.completedFuture(false);
+                })
+            .every(brief, brief));
     assertThat(judged.await(1, TimeUnit.MINUTES)).isTrue();
 
-    balancer.setChecks(ActiveChecks.by((endpoint, timeout) -> new CompletableFuture<>()).within(Duration.ofHours(1)));
+    balancer.setChecks(
+        ActiveChecks.by((endpoint, timeout) -> new CompletableFuture<>())
+            .within(Duration.ofHours(1)));
     balancer.setBreaker(breaker -> breaker.countWindow(10));
     assertThat(first().has(HealthReason.PROBE_FAILED)).isTrue();
 

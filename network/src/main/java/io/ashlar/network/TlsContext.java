@@ -62,7 +62,8 @@ public final class TlsContext {
   /**
    * Creates the engine of a client, which verifies the server's certificate and host name.
    *
-   * @param host the name or IP address for which the certificate must be issued; a name is sent by SNI
+   * @param host the name or IP address for which the certificate must be issued; a name is sent by
+   *     SNI
    * @param port the server's port, for the resumption of sessions
    * @return a new engine
    */

@@ -1,29 +1,16 @@
 package io.ashlar.network;
 
 import io.netty.handler.ssl.SslHandler;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates the TLS handlers of new connections, from certificates that may be replaced. */
 final class TlsHandlers {
-  
+
   private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LOGGED = 32;
-  
 
   private final Tls options;
 
@@ -63,6 +50,4 @@ final class TlsHandlers {
     }
     return logged.size() < MAX_LOGGED && logged.add(failure);
   }
-
-  
 }

@@ -1,14 +1,16 @@
 package io.ashlar.network;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class TlsContextTest {
   @Test
   void namesTheHostsOfItsCertificate(@TempDir Path folder) throws Exception {
-    assertThat(TlsContext.of(new Certificates(folder).tls("a")).hostNames()).containsExactly("localhost");
+    assertThat(TlsContext.of(new Certificates(folder).tls("a")).hostNames())
+        .containsExactly("localhost");
     assertThat(TlsContext.of(Tls.ofDefaults()).hostNames()).isEmpty();
   }
 }

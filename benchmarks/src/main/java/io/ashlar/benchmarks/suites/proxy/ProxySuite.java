@@ -1,8 +1,5 @@
 package io.ashlar.benchmarks.suites.proxy;
 
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Subject;
@@ -16,7 +13,9 @@ import io.ashlar.benchmarks.suites.site.SiteConformance;
 import io.ashlar.benchmarks.suites.site.SiteLoad;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The cases of the HTTP proxy, beside nginx, HAProxy and Caddy. */
 public final class ProxySuite {
@@ -65,18 +64,42 @@ public final class ProxySuite {
                 RequestAllocation.class,
                 List.of(Metric.lowerIsBetter(RequestAllocation.ALLOCATION, "B/request").asExact()),
                 List.of(ours)),
-site(all.subList(0, 3)));
+            site(all.subList(0, 3)));
     return new Suite(
         NAME, "the HTTP proxy beside others, one server behind each", cases, "steady", Set.of());
   }
 
   /** This case also needs nginx as the server, and two load generators. */
   private static Case site(List<Contender> contenders) {
-    Optional<String> missingTool = Stream.of("nginx nginx", "wrk wrk", "h2load nghttp2-client").map(tool -> tool.split(" ", -1)).flatMap(tool -> new ExternalServer(tool[0], tool[1], (folder, port) -> List.of()).missing().stream()).findFirst();
-    return new CountCase(NAME, "site", "wrk and h2load with 64 concurrent requests: 13 bytes, a browser's headers with 16 KiB, TLS 1.3, HTTP/2; then the resident memory",
-        SiteLoad.class.getName(), SiteConformance.class.getName(), "fork", List.of(),
-        List.of(Metric.higherIsBetter(SiteLoad.SMALL, "requests/s"), Metric.higherIsBetter(SiteLoad.BROWSER, "requests/s"), Metric.higherIsBetter(SiteLoad.TLS, "requests/s"), Metric.higherIsBetter(SiteLoad.HTTP2, "requests/s"), Metric.lowerIsBetter(SiteLoad.MEMORY, "MiB")),
-        contenders.stream().map(contender -> new Contender(contender.subject(), contender.adapter(), contender.library(), missingTool.isPresent() ? missingTool : contender.missing())).toList());
+    Optional<String> missingTool =
+        Stream.of("nginx nginx", "wrk wrk", "h2load nghttp2-client")
+            .map(tool -> tool.split(" ", -1))
+            .flatMap(tool ->
+                new ExternalServer(tool[0], tool[1], (folder, port) -> List.of())
+                    .missing().stream())
+            .findFirst();
+    return new CountCase(
+        NAME,
+        "site",
+        "wrk and h2load with 64 concurrent requests: 13 bytes, a browser's headers with 16 KiB, TLS 1.3, HTTP/2; then the resident memory",
+        SiteLoad.class.getName(),
+        SiteConformance.class.getName(),
+        "fork",
+        List.of(),
+        List.of(
+            Metric.higherIsBetter(SiteLoad.SMALL, "requests/s"),
+            Metric.higherIsBetter(SiteLoad.BROWSER, "requests/s"),
+            Metric.higherIsBetter(SiteLoad.TLS, "requests/s"),
+            Metric.higherIsBetter(SiteLoad.HTTP2, "requests/s"),
+            Metric.lowerIsBetter(SiteLoad.MEMORY, "MiB")),
+        contenders.stream()
+            .map(contender ->
+                new Contender(
+                    contender.subject(),
+                    contender.adapter(),
+                    contender.library(),
+                    missingTool.isPresent() ? missingTool : contender.missing()))
+            .toList());
   }
 
   private static Contender peer(ProxyProgram program, String title) {

@@ -1,10 +1,12 @@
 package io.ashlar.benchmarks.suites.site;
 
+import io.ashlar.benchmarks.harness.fork.Conformance;
 import java.util.Objects;
 
-import io.ashlar.benchmarks.harness.fork.Conformance;
-
-/** Accepts the known proxies. {@link SiteLoad} checks the status of every response and the negotiated protocol. */
+/**
+ * Accepts the known proxies. {@link SiteLoad} checks the status of every response and the
+ * negotiated protocol.
+ */
 public final class SiteConformance implements Conformance {
   /** Called by name. */
   public SiteConformance() {}

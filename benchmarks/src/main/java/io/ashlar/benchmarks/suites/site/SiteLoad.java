@@ -1,5 +1,9 @@
 package io.ashlar.benchmarks.suites.site;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.benchmarks.harness.fork.Counting;
+import io.ashlar.benchmarks.suites.rpc.Certificate;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -12,18 +16,14 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.ashlar.benchmarks.harness.fork.Counting;
-import io.ashlar.benchmarks.suites.rpc.Certificate;
 
 /**
- * Four closed-loop loads through one proxy process, each with 64 concurrent requests, and the resident memory afterwards. A failed request fails the measurement.
+ * Four closed-loop loads through one proxy process, each with 64 concurrent requests, and the
+ * resident memory afterwards. A failed request fails the measurement.
  */
 public final class SiteLoad implements Counting {
   /** HTTP/1.1 with 13 bytes. */
@@ -41,13 +41,21 @@ public final class SiteLoad implements Counting {
   /** The resident memory of all processes of the proxy. */
   public static final String MEMORY = "memory";
 
-  private static final Pattern RATE = Pattern.compile("Requests/sec:\\s+([\\d.]+)|, ([\\d.]+) req/s");
-  private static final Pattern ERRORS = Pattern.compile("Non-2xx|Socket errors| [1-9]\\d* (failed|errored)");
-  private static final List<String> BROWSER_HEADERS = List.of(
-      "User-Agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 Chrome/140.0 Safari/537.36",
-      "Accept: text/html,application/xhtml+xml,application/xml;q=0.9,image/webp,*/*;q=0.8",
-      "Accept-Language: en-US,en;q=0.9", "Accept-Encoding: gzip, deflate, br, zstd", "Referer: https://shop.example/products",
-      "Sec-Fetch-Site: same-origin", "Sec-Fetch-Mode: navigate", "Sec-Fetch-Dest: document", "Cookie: session=" + "0123456789abcdef".repeat(16));
+  private static final Pattern RATE =
+      Pattern.compile("Requests/sec:\\s+([\\d.]+)|, ([\\d.]+) req/s");
+  private static final Pattern ERRORS =
+      Pattern.compile("Non-2xx|Socket errors| [1-9]\\d* (failed|errored)");
+  private static final List<String> BROWSER_HEADERS =
+      List.of(
+          "User-Agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 Chrome/140.0 Safari/537.36",
+          "Accept: text/html,application/xhtml+xml,application/xml;q=0.9,image/webp,*/*;q=0.8",
+          "Accept-Language: en-US,en;q=0.9",
+          "Accept-Encoding: gzip, deflate, br, zstd",
+          "Referer: https://shop.example/products",
+          "Sec-Fetch-Site: same-origin",
+          "Sec-Fetch-Mode: navigate",
+          "Sec-Fetch-Dest: document",
+          "Cookie: session=" + "0123456789abcdef".repeat(16));
 
   /** Called by name. */
   public SiteLoad() {}
@@ -89,13 +97,20 @@ public final class SiteLoad implements Counting {
   }
 
   private static SiteProxy.Ports freePorts() throws IOException {
-    try (ServerSocket plain = new ServerSocket(0); ServerSocket tls = new ServerSocket(0); ServerSocket origin = new ServerSocket(0)) {
+    try (ServerSocket plain = new ServerSocket(0);
+        ServerSocket tls = new ServerSocket(0);
+        ServerSocket origin = new ServerSocket(0)) {
       return new SiteProxy.Ports(plain.getLocalPort(), tls.getLocalPort(), origin.getLocalPort());
     }
   }
 
-  private static Process start(List<String> command, int port) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+  private static Process start(List<String> command, int port)
+      throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
     for (int attempt = 0; attempt < 600 && !process.waitFor(50, TimeUnit.MILLISECONDS); attempt++) {
       try {
         new Socket(InetAddress.getLoopbackAddress(), port).close();
@@ -110,8 +125,8 @@ public final class SiteLoad implements Counting {
 
   /** Returns the command lines, each of which ends with the option for its duration. */
   private static Map<String, List<String>> loads(SiteProxy.Ports ports, int concurrency) {
-String connections = "-c" + concurrency;
-int streams = (int) Math.sqrt(concurrency);
+    String connections = "-c" + concurrency;
+    int streams = (int) Math.sqrt(concurrency);
     String plain = "http://127.0.0.1:" + ports.plain();
     String secure = "https://127.0.0.1:" + ports.tls();
     List<String> browser = new ArrayList<>(List.of("wrk", "-t1", connections, plain + "/page"));
@@ -125,13 +140,17 @@ int streams = (int) Math.sqrt(concurrency);
     return loads;
   }
 
-  private static double run(List<String> load, int seconds) throws IOException, InterruptedException {
+  private static double run(List<String> load, int seconds)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(load);
     command.add(Integer.toString(seconds));
     Process generator = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(generator.getInputStream().readAllBytes(), UTF_8);
     Matcher rate = RATE.matcher(output);
-    if (generator.waitFor() != 0 || !rate.find() || ERRORS.matcher(output).find() || (command.get(0).equals("h2load") && !output.contains("protocol: h2"))) {
+    if (generator.waitFor() != 0
+        || !rate.find()
+        || ERRORS.matcher(output).find()
+        || (command.get(0).equals("h2load") && !output.contains("protocol: h2"))) {
       throw new IOException(command.get(0) + " has failed: " + output);
     }
     return Double.parseDouble(rate.group(1) == null ? rate.group(2) : rate.group(1));
@@ -139,8 +158,11 @@ int streams = (int) Math.sqrt(concurrency);
 
   private static double residentMebibytes(Process proxy) throws IOException {
     double kibibytes = 0;
-    for (ProcessHandle process : Stream.concat(Stream.of(proxy.toHandle()), proxy.descendants()).toList()) {
-      Matcher resident = Pattern.compile("VmRSS:\\s+(\\d+)").matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status")));
+    for (ProcessHandle process :
+        Stream.concat(Stream.of(proxy.toHandle()), proxy.descendants()).toList()) {
+      Matcher resident =
+          Pattern.compile("VmRSS:\\s+(\\d+)")
+              .matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status")));
       kibibytes += resident.find() ? Double.parseDouble(resident.group(1)) : 0;
     }
     return kibibytes / 1024;

@@ -12,9 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads the configuration of a proxy when its file has changed, and on SIGHUP. No error ends it. Thread-safe.
+ * Reloads the configuration of a proxy when its file has changed, and on SIGHUP. No error ends it.
+ * Thread-safe.
  *
- * <p>It compares the contents, so it also works where files are replaced through symbolic links, as for a ConfigMap of Kubernetes. A file with an error is parsed again and again, because the error may be a certificate that is still missing.
+ * <p>It compares the contents, so it also works where files are replaced through symbolic links, as
+ * for a ConfigMap of Kubernetes. A file with an error is parsed again and again, because the error
+ * may be a certificate that is still missing.
  */
 final class ConfigWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigWatch.class);
@@ -37,27 +40,43 @@ final class ConfigWatch {
 
   /** Starts a thread that checks the file every second. */
   void start() {
-    Thread thread = new Thread(() -> {
-      while (proxy.isOpen()) {
-        LockSupport.parkNanos(PAUSE_NANOS);
-        check(false);
-      }
-    }, "ashlar-proxy-config");
+    Thread thread =
+        new Thread(
+            () -> {
+              while (proxy.isOpen()) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+                check(false);
+              }
+            },
+            "ashlar-proxy-config");
     thread.setDaemon(true);
     thread.start();
   }
 
-  /** Handles SIGHUP, which would otherwise stop the JVM. The compiler warns about any direct use of this API. */
+  /**
+   * Handles SIGHUP, which would otherwise stop the JVM. The compiler warns about any direct use of
+   * this API.
+   */
   void reloadOnHangUp() {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      Runnable reload = () -> {
-        LOG.info("SIGHUP: reloading {}", file);
-        check(true);
-      };
-      MethodHandle run = MethodHandles.publicLookup().findVirtual(Runnable.class, "run", MethodType.methodType(void.class)).bindTo(reload);
-      signal.getMethod("handle", signal, handler).invoke(null, signal.getConstructor(String.class).newInstance("HUP"), MethodHandleProxies.asInterfaceInstance(handler, MethodHandles.dropArguments(run, 0, signal)));
+      Runnable reload =
+          () -> {
+            LOG.info("SIGHUP: reloading {}", file);
+            check(true);
+          };
+      MethodHandle run =
+          MethodHandles.publicLookup()
+              .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+              .bindTo(reload);
+      signal
+          .getMethod("handle", signal, handler)
+          .invoke(
+              null,
+              signal.getConstructor(String.class).newInstance("HUP"),
+              MethodHandleProxies.asInterfaceInstance(
+                  handler, MethodHandles.dropArguments(run, 0, signal)));
     } catch (ReflectiveOperationException e) {
       LOG.info("SIGHUP is not available here; changes of {} are still applied", file);
     }
@@ -79,7 +98,8 @@ final class ConfigWatch {
         reload(next);
       }
     } catch (RuntimeException | LinkageError e) {
-      String error = e instanceof ProxyConfigException ? String.valueOf(e.getMessage()) : e.toString();
+      String error =
+          e instanceof ProxyConfigException ? String.valueOf(e.getMessage()) : e.toString();
       if (proxy.isOpen() && (isForced || !error.equals(reportedError))) {
         proxy.reject(error);
       }

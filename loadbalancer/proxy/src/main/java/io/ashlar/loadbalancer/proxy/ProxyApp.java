@@ -3,15 +3,14 @@ package io.ashlar.loadbalancer.proxy;
 import io.ashlar.loadbalancer.proxy.config.ConfigOption;
 import io.ashlar.loadbalancer.proxy.config.ListenerConfig;
 import io.netty.util.NetUtil;
-import java.net.InetSocketAddress;
-import java.security.Security;
-import java.util.List;
-import java.util.Properties;
-
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.Security;
+import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
@@ -119,9 +118,9 @@ public final class ProxyApp implements Callable<Integer> {
       } else {
         ReverseProxy proxy = ReverseProxy.start(valid);
         ConfigWatch watch = new ConfigWatch(config.get(), proxy);
-watch.start();
-watch.reloadOnHangUp();
-run(proxy, valid.settings.listeners().stream().map(ListenerConfig::usesTls).toList(), out);
+        watch.start();
+        watch.reloadOnHangUp();
+        run(proxy, valid.settings.listeners().stream().map(ListenerConfig::usesTls).toList(), out);
       }
       return 0;
     } catch (ProxyConfigException | IOException e) {
@@ -153,7 +152,9 @@ run(proxy, valid.settings.listeners().stream().map(ListenerConfig::usesTls).toLi
       out.println("proxy       " + url(usesTls.get(index), proxy.addresses().get(index)));
     }
     proxy.adminAddress().ifPresent(admin -> out.println("admin page  " + url(false, admin)));
-    proxy.metricsAddress().ifPresent(metrics -> out.println("metrics     " + url(false, metrics) + "metrics"));
+    proxy
+        .metricsAddress()
+        .ifPresent(metrics -> out.println("metrics     " + url(false, metrics) + "metrics"));
     out.println("try         curl " + url(usesTls.get(0), proxy.address()));
     out.flush();
     untilStopped.run();
@@ -163,6 +164,8 @@ run(proxy, valid.settings.listeners().stream().map(ListenerConfig::usesTls).toLi
 
   private static String url(boolean usesTls, InetSocketAddress address) {
     String host = address.getAddress().isAnyLocalAddress() ? "127.0.0.1" : address.getHostString();
-    return (usesTls ? "https://" : "http://") + NetUtil.toSocketAddressString(host, address.getPort()) + "/";
+    return (usesTls ? "https://" : "http://")
+        + NetUtil.toSocketAddressString(host, address.getPort())
+        + "/";
   }
 }

@@ -20,7 +20,8 @@ import java.util.Map;
  *     cluster: shop
  * }</pre>
  *
- * <p>Unknown options, unusable certificates and routes that can never match are errors. The names of servers are resolved later, by the proxy. Values may contain variables from the environment.
+ * <p>Unknown options, unusable certificates and routes that can never match are errors. The names
+ * of servers are resolved later, by the proxy. Values may contain variables from the environment.
  */
 public final class ProxyConfig {
   final Settings settings;

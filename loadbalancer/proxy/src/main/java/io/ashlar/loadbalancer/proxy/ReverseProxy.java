@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A reverse proxy for HTTP/1.1 and HTTP/2, with or without TLS. It accepts requests as soon as it is started.
+ * A reverse proxy for HTTP/1.1 and HTTP/2, with or without TLS. It accepts requests as soon as it
+ * is started.
  *
  * <pre>{@code
  * try (ReverseProxy proxy = ReverseProxy.start(ProxyConfig.load(Path.of("lb.yaml")))) {
@@ -52,13 +53,19 @@ public final class ReverseProxy implements AutoCloseable {
 
   private ReverseProxy(Settings settings, LongSupplier ticker) throws IOException {
     AccessLog accessLog = AccessLog.open(settings.accessLog());
-    int threads = settings.threads() == 0 ? Runtime.getRuntime().availableProcessors() : settings.threads();
-    group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("ashlar-proxy", true), settings.transport().handlers());
+    int threads =
+        settings.threads() == 0 ? Runtime.getRuntime().availableProcessors() : settings.threads();
+    group =
+        new MultiThreadIoEventLoopGroup(
+            threads,
+            new DefaultThreadFactory("ashlar-proxy", true),
+            settings.transport().handlers());
     engine = new Engine(group, settings, accessLog, ticker);
   }
 
   /**
-   * Starts a proxy. It first sends requests to itself for the configured time, so that the requests of its first clients are fast.
+   * Starts a proxy. It first sends requests to itself for the configured time, so that the requests
+   * of its first clients are fast.
    *
    * @param config the configuration
    * @return an open proxy
@@ -70,7 +77,8 @@ public final class ReverseProxy implements AutoCloseable {
   }
 
   /**
-   * Starts a proxy whose clusters may get their servers from a registry. A cluster names one of the sources in its configuration. Endpoints with a priority above 0 are backups.
+   * Starts a proxy whose clusters may get their servers from a registry. A cluster names one of the
+   * sources in its configuration. Endpoints with a priority above 0 are backups.
    *
    * @param config the configuration
    * @param sources by name; the proxy subscribes now, and unsubscribes when it is closed
@@ -78,11 +86,14 @@ public final class ReverseProxy implements AutoCloseable {
    * @throws IOException if an address cannot be used, or the access log cannot be opened
    * @throws ProxyConfigException if a cluster names a source that is missing
    */
-  public static ReverseProxy start(ProxyConfig config, Map<String, ? extends EndpointSource> sources) throws IOException {
+  public static ReverseProxy start(
+      ProxyConfig config, Map<String, ? extends EndpointSource> sources) throws IOException {
     return start(config, sources, System::nanoTime);
   }
 
-  static ReverseProxy start(ProxyConfig config, Map<String, ? extends EndpointSource> sources, LongSupplier ticker) throws IOException {
+  static ReverseProxy start(
+      ProxyConfig config, Map<String, ? extends EndpointSource> sources, LongSupplier ticker)
+      throws IOException {
     Settings settings = config.settings;
     ReverseProxy proxy = new ReverseProxy(settings, ticker);
     boolean isStarted = false;
@@ -102,16 +113,21 @@ public final class ReverseProxy implements AutoCloseable {
     }
   }
 
-  private @Nullable AdminServer serve(@Nullable InetSocketAddress address, boolean isReadOnly) throws IOException {
+  private @Nullable AdminServer serve(@Nullable InetSocketAddress address, boolean isReadOnly)
+      throws IOException {
     return address == null ? null : new AdminServer(address, engine, isReadOnly);
   }
 
   /**
-   * Changes the configuration while requests continue. Servers that both configurations contain keep their health and statistics. In-flight requests to removed servers are completed. Blocks while new names are resolved.
+   * Changes the configuration while requests continue. Servers that both configurations contain
+   * keep their health and statistics. In-flight requests to removed servers are completed. Blocks
+   * while new names are resolved.
    *
    * @param next the new configuration
    * @return the changes, a line for each; empty if there are none
-   * @throws ProxyConfigException if the addresses of the listeners, {@code admin}, {@code metrics}, {@code threads}, {@code transport} or {@code accessLog} differ, which needs a restart; then nothing changes
+   * @throws ProxyConfigException if the addresses of the listeners, {@code admin}, {@code metrics},
+   *     {@code threads}, {@code transport} or {@code accessLog} differ, which needs a restart; then
+   *     nothing changes
    * @throws IllegalStateException if the proxy is closed
    */
   public List<String> reload(ProxyConfig next) {
@@ -152,7 +168,10 @@ public final class ReverseProxy implements AutoCloseable {
     return addresses().get(0);
   }
 
-  /** {@return the addresses of all listeners in the order of the configuration, with their actual ports} */
+  /**
+   * {@return the addresses of all listeners in the order of the configuration, with their actual
+   * ports}
+   */
   public List<InetSocketAddress> addresses() {
     return List.copyOf(engine.context().addresses());
   }
@@ -162,13 +181,17 @@ public final class ReverseProxy implements AutoCloseable {
     return Optional.ofNullable(admin).map(AdminServer::address);
   }
 
-  /** {@return the read-only address for metrics and probes with its actual port, or empty if there is none} */
+  /**
+   * {@return the read-only address for metrics and probes with its actual port, or empty if there
+   * is none}
+   */
   public Optional<InetSocketAddress> metricsAddress() {
     return Optional.ofNullable(metrics).map(AdminServer::address);
   }
 
   /**
-   * Stops accepting connections, waits up to {@code drainTimeout} for in-flight requests, and closes all connections. Does nothing the second time.
+   * Stops accepting connections, waits up to {@code drainTimeout} for in-flight requests, and
+   * closes all connections. Does nothing the second time.
    */
   @Override
   public void close() {

@@ -1,13 +1,11 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.ashlar.loadbalancer.proxy.config.Settings;
 import io.ashlar.loadbalancer.proxy.config.Transport;
 import io.ashlar.loadbalancer.proxy.log.AccessLog;
 import io.ashlar.loadbalancer.proxy.relay.Engine;
-
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -18,9 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -68,7 +64,7 @@ final class WarmUp {
 
   /** Returns after the duration. Without a free port, it returns immediately. */
   static void run(EventLoopGroup group, Settings settings) {
-if (settings.warmUp().isZero()) {
+    if (settings.warmUp().isZero()) {
       return;
     }
     try {
@@ -82,13 +78,15 @@ if (settings.warmUp().isZero()) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (ServerSocket server = new ServerSocket(0, CLIENTS, loopback)) {
       start("server", () -> accept(server));
-      String yaml = """
+      String yaml =
+          """
           listen: 127.0.0.1:0
           transport: %s
           drainTimeout: 0s
           clusters: {a: {endpoints: ['127.0.0.1:%d']}}
           routes: [{path: /a, cluster: a}, {cluster: a}]
-          """.formatted(transport.name(), server.getLocalPort());
+          """
+              .formatted(transport.name(), server.getLocalPort());
       Settings settings = Settings.parse("warm-up", yaml, Map.of());
       Engine engine = new Engine(group, settings, AccessLog.open(null), System::nanoTime);
       try {

@@ -1,18 +1,16 @@
 package io.ashlar.loadbalancer.proxy;
 
-import java.time.Duration;
-import static org.awaitility.Awaitility.await;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.conventions.NettyLeaks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -114,7 +112,10 @@ class AdminServerTest {
     Origin dead = Origin.of(OK);
     dead.close();
     try (ReverseProxy proxy = Proxies.with("", "    check: /\n", dead);
-         Client client = new Client(proxy.address())) { await().atMost(Duration.ofSeconds(30)).until(() -> get(proxy, "/ready").startsWith("HTTP/1.1 503"));
+        Client client = new Client(proxy.address())) {
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> get(proxy, "/ready").startsWith("HTTP/1.1 503"));
       assertThat(client.get("/").rest()).startsWith("HTTP/1.1 502");
     }
   }

@@ -1,6 +1,11 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -16,15 +21,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Chromium uses a site while it is being changed. Runs if {@code -Dashlar.chromium} names the program. */
+/**
+ * Chromium uses a site while it is being changed. Runs if {@code -Dashlar.chromium} names the
+ * program.
+ */
 @Tag("ci")
 class BrowserTest {
-  private static final String PAGE = """
+  private static final String PAGE =
+      """
       <script>
       const report = (event) => fetch('/report/' + event);
       for (const server of ['a', 'b']) {
@@ -51,11 +56,22 @@ class BrowserTest {
 
   private boolean serve(String request, OutputStream out) throws IOException {
     String path = request.split(" ", -1)[1];
-    String response = Origin.response(200, path.equals("/") ? PAGE : "item").replace("Status\r\n", "OK\r\nContent-Type: text/html\r\nAccess-Control-Allow-Origin: *\r\n");
+    String response =
+        Origin.response(200, path.equals("/") ? PAGE : "item")
+            .replace(
+                "Status\r\n",
+                "OK\r\nContent-Type: text/html\r\nAccess-Control-Allow-Origin: *\r\n");
     if (path.endsWith("/socket")) {
-      String key = request.replaceAll("(?s).*Sec-WebSocket-Key: (\\S+).*", "$1") + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
-      byte[] hash = assertDoesNotThrow(() -> MessageDigest.getInstance("SHA-1")).digest(key.getBytes(ISO_8859_1));
-      response = "HTTP/1.1 101 Go\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: " + Base64.getEncoder().encodeToString(hash) + "\r\n\r\n\u0081\u0004open";
+      String key =
+          request.replaceAll("(?s).*Sec-WebSocket-Key: (\\S+).*", "$1")
+              + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+      byte[] hash =
+          assertDoesNotThrow(() -> MessageDigest.getInstance("SHA-1"))
+              .digest(key.getBytes(ISO_8859_1));
+      response =
+          "HTTP/1.1 101 Go\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: "
+              + Base64.getEncoder().encodeToString(hash)
+              + "\r\n\r\n\u0081\u0004open";
     } else if (path.endsWith("/events")) {
       response = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: open\n\n";
     } else if (path.startsWith("/report/")) {
@@ -70,30 +86,55 @@ class BrowserTest {
 
   private void awaitProgress(String... expected) {
     int before = items.size();
-    await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-      assertThat(reports).containsAll(List.of(expected));
-      assertThat(items.size()).isGreaterThan(before + 20);
-    });
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> {
+          assertThat(reports).containsAll(List.of(expected));
+          assertThat(items.size()).isGreaterThan(before + 20);
+        });
   }
 
   @Test
   void onlyTheStreamsOfAKilledServerEnd(@TempDir Path folder) throws Exception {
     String chromium = System.getProperty("ashlar.chromium", "");
-    assumeTrue(!chromium.isEmpty(), "-Dashlar.chromium does not name the program (Debian package chromium)");
+    assumeTrue(
+        !chromium.isEmpty(),
+        "-Dashlar.chromium does not name the program (Debian package chromium)");
     Certificates ca = new Certificates(folder);
-    String certificates = ca.issue("shop", "shop", "shop.example") + ", " + ca.issue("img", "img", "img.example");
-    String yaml = """
+    String certificates =
+        ca.issue("shop", "shop", "shop.example") + ", " + ca.issue("img", "img", "img.example");
+    String yaml =
+        """
         listen: {address: '127.0.0.1:0', certificates: [%s]}
         timeout: %s
         clusters: {a: {endpoints: '%3$s'}, b: {endpoints: '%4$s'}, all: {endpoints: ['%3$s', '%4$s']}}
         routes: [{path: /a, cluster: a}, {path: /b, cluster: b}, {host: [shop.example, img.example], cluster: all}]
         """;
-    try (Origin a = new Origin(this::serve); Origin b = new Origin(this::serve); ReverseProxy proxy = Proxies.start(yaml, certificates, "5m", a, b)) {
-      Process browser = new ProcessBuilder(chromium, "--headless", "--no-sandbox", "--disable-gpu", "--no-proxy-server", "--disable-background-networking", "--ignore-certificate-errors", "--remote-debugging-port=0", "--host-resolver-rules=MAP *.example 127.0.0.1, MAP * ~NOTFOUND", "--user-data-dir=" + folder.resolve("profile"), "https://shop.example:" + proxy.address().getPort() + "/").redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    try (Origin a = new Origin(this::serve);
+        Origin b = new Origin(this::serve);
+        ReverseProxy proxy = Proxies.start(yaml, certificates, "5m", a, b)) {
+      Process browser =
+          new ProcessBuilder(
+                  chromium,
+                  "--headless",
+                  "--no-sandbox",
+                  "--disable-gpu",
+                  "--no-proxy-server",
+                  "--disable-background-networking",
+                  "--ignore-certificate-errors",
+                  "--remote-debugging-port=0",
+                  "--host-resolver-rules=MAP *.example 127.0.0.1, MAP * ~NOTFOUND",
+                  "--user-data-dir=" + folder.resolve("profile"),
+                  "https://shop.example:" + proxy.address().getPort() + "/")
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
       try {
         awaitProgress("socket-a-open", "socket-b-open", "events-a-open", "events-b-open");
         ca.issue("shop", "renewed", "shop.example");
-        await().atMost(Duration.ofSeconds(30)).until(() -> ca.subject(proxy.address(), "shop.example").equals("CN=renewed"));
+        await()
+            .atMost(Duration.ofSeconds(30))
+            .until(() -> ca.subject(proxy.address(), "shop.example").equals("CN=renewed"));
         assertThat(proxy.reload(Proxies.yaml(yaml, certificates, "6m", a, b))).isNotEmpty();
         awaitProgress();
         assertThat(reports).hasSize(4);
@@ -104,9 +145,12 @@ class BrowserTest {
         awaitProgress("socket-b-ended", "events-b-ended", "socket-a-alive", "events-a-alive");
 
         assertThat(reports).doesNotContain("failed", "socket-a-ended", "events-a-ended");
-        assertThat(items).allMatch(request -> request.contains("Via: 2 ")).anyMatch(request -> request.contains("Host: img.example"));
+        assertThat(items)
+            .allMatch(request -> request.contains("Via: 2 "))
+            .anyMatch(request -> request.contains("Host: img.example"));
       } finally {
-        List<ProcessHandle> all = Stream.concat(Stream.of(browser.toHandle()), browser.descendants()).toList();
+        List<ProcessHandle> all =
+            Stream.concat(Stream.of(browser.toHandle()), browser.descendants()).toList();
         all.forEach(ProcessHandle::destroyForcibly);
         browser.waitFor();
       }

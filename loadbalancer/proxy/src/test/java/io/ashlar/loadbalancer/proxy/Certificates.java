@@ -1,6 +1,5 @@
 package io.ashlar.loadbalancer.proxy;
 
-import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.pkitesting.CertificateBuilder;
@@ -9,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -23,25 +23,41 @@ final class Certificates {
 
   Certificates(Path folder) throws Exception {
     this.folder = folder;
-    authority = new CertificateBuilder().ecp256().subject("CN=authority").setIsCertificateAuthority(true).buildSelfSigned();
+    authority =
+        new CertificateBuilder()
+            .ecp256()
+            .subject("CN=authority")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
     Files.writeString(folder.resolve("ca.crt"), authority.getRootCertificatePEM());
   }
 
-  /** Writes {@code NAME.crt} and {@code NAME.key}, and returns them as an item of a configuration. */
+  /**
+   * Writes {@code NAME.crt} and {@code NAME.key}, and returns them as an item of a configuration.
+   */
   String issue(String name, String subject, String... hosts) throws Exception {
     CertificateBuilder builder = new CertificateBuilder().ecp256().subject("CN=" + subject);
     // Encoded by hand, because the builder cannot express a wildcard.
-    String names = Stream.of(hosts).map(host -> "\u0082" + (char) host.length() + host).collect(Collectors.joining());
-    builder.addExtensionOctetString("2.5.29.17", false, ("0" + (char) names.length() + names).getBytes(ISO_8859_1));
+    String names =
+        Stream.of(hosts)
+            .map(host -> "\u0082" + (char) host.length() + host)
+            .collect(Collectors.joining());
+    builder.addExtensionOctetString(
+        "2.5.29.17", false, ("0" + (char) names.length() + names).getBytes(ISO_8859_1));
     X509Bundle bundle = builder.buildIssuedBy(authority);
-    return "{certificate: '%s', key: '%s'}".formatted(Files.writeString(folder.resolve(name + ".crt"), bundle.getCertificatePathPEM()), Files.writeString(folder.resolve(name + ".key"), bundle.getPrivateKeyPEM()));
+    return "{certificate: '%s', key: '%s'}"
+        .formatted(
+            Files.writeString(folder.resolve(name + ".crt"), bundle.getCertificatePathPEM()),
+            Files.writeString(folder.resolve(name + ".key"), bundle.getPrivateKeyPEM()));
   }
 
   /** Connects without checking the name, so that tests can see the default certificate. */
   SSLSocket connect(InetSocketAddress address, String host, String protocol) throws Exception {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {authority.toTrustManager()}, null);
-    SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(address.getAddress(), address.getPort());
+    SSLSocket socket =
+        (SSLSocket)
+            context.getSocketFactory().createSocket(address.getAddress(), address.getPort());
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setServerNames(List.of(new SNIHostName(host)));
     parameters.setApplicationProtocols(new String[] {protocol});

@@ -1,13 +1,12 @@
 package io.ashlar.loadbalancer.proxy;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A client that sends and receives raw bytes. */
 final class Client implements AutoCloseable {
@@ -17,10 +16,10 @@ final class Client implements AutoCloseable {
 
   Client(InetSocketAddress address) throws IOException {
     this(new Socket(address.getAddress(), address.getPort()));
-}
+  }
 
-Client(Socket socket) throws IOException {
-this.socket = socket;
+  Client(Socket socket) throws IOException {
+    this.socket = socket;
     socket.setSoTimeout(PATIENCE_MILLIS);
   }
 
@@ -37,7 +36,12 @@ this.socket = socket;
   /** Sends a request without a body. The host is {@code shop.example} unless a field names it. */
   Client request(String methodAndTarget, String... fields) throws IOException {
     String lines = Stream.of(fields).map(field -> field + "\r\n").collect(Collectors.joining());
-    return send(methodAndTarget + " HTTP/1.1\r\n" + (lines.startsWith("Host:") ? "" : "Host: shop.example\r\n") + lines + "\r\n");
+    return send(
+        methodAndTarget
+            + " HTTP/1.1\r\n"
+            + (lines.startsWith("Host:") ? "" : "Host: shop.example\r\n")
+            + lines
+            + "\r\n");
   }
 
   String response() throws IOException {

@@ -1,5 +1,10 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import io.ashlar.conventions.NettyLeaks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,22 +19,24 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-/** Situations that users of other proxies have reported. Those that need a process are in {@link ProcessTest}. */
+/**
+ * Situations that users of other proxies have reported. Those that need a process are in {@link
+ * ProcessTest}.
+ */
 @ExtendWith(NettyLeaks.class)
 class EverydayTroubleTest {
   private static final String ONE = "clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]\n";
-  private static final String TWO = "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]\n";
+  private static final String TWO =
+      "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]\n";
   private static final String UNHEALTHY = "endpoint_healthy\\{.*} 0";
 
   @TempDir Path folder;
 
   private static void awaitText(Path file, String text) {
-    await().atMost(Duration.ofSeconds(30)).until(() -> Files.exists(file) && Files.readString(file).contains(text));
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> Files.exists(file) && Files.readString(file).contains(text));
   }
 
   @Test
@@ -47,12 +54,17 @@ class EverydayTroubleTest {
   @ParameterizedTest
   @ValueSource(strings = {"NTLM", "Negotiate"})
   void authenticatedConnectionStaysWithItsClient(String scheme) throws IOException {
-    ThreadLocal<Boolean> authenticated = ThreadLocal.withInitial(() -> false); // one thread for each connection
-    UnaryOperator<String> server = request -> {
-      authenticated.set(authenticated.get() || request.contains("Authorization"));
-      return Origin.response(authenticated.get() ? 200 : 401, "");
-    };
-    try (Origin first = Origin.responding(server); Origin second = Origin.responding(server); ReverseProxy proxy = Proxies.start(TWO, first, second, ""); Client user = new Client(proxy.address())) {
+    ThreadLocal<Boolean> authenticated =
+        ThreadLocal.withInitial(() -> false); // one thread for each connection
+    UnaryOperator<String> server =
+        request -> {
+          authenticated.set(authenticated.get() || request.contains("Authorization"));
+          return Origin.response(authenticated.get() ? 200 : 401, "");
+        };
+    try (Origin first = Origin.responding(server);
+        Origin second = Origin.responding(server);
+        ReverseProxy proxy = Proxies.start(TWO, first, second, "");
+        Client user = new Client(proxy.address())) {
       user.request("GET /", "Authorization: " + scheme + " abc").response();
 
       for (int i = 0; i < 3; i++) {
@@ -65,11 +77,20 @@ class EverydayTroubleTest {
   @Test
   void everyErrorIsLoggedAndCountedWithItsCause() throws IOException {
     Path log = folder.resolve("access.log");
-    try (Origin origin = new Origin((request, out) -> {
-          out.write((request.contains("/cut") ? "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx" : "HTTP/1.1 200 OK\r\nBad Name: 1\r\n\r\n").getBytes(ISO_8859_1));
-          return false;
-        });
-        ReverseProxy proxy = Proxies.start("accessLog: %s\n" + ONE.replace("cluster: a", "host: shop.example, cluster: a"), log, origin)) {
+    try (Origin origin =
+            new Origin((request, out) -> {
+              out.write(
+                  (request.contains("/cut")
+                          ? "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"
+                          : "HTTP/1.1 200 OK\r\nBad Name: 1\r\n\r\n")
+                      .getBytes(ISO_8859_1));
+              return false;
+            });
+        ReverseProxy proxy =
+            Proxies.start(
+                "accessLog: %s\n" + ONE.replace("cluster: a", "host: shop.example, cluster: a"),
+                log,
+                origin)) {
       Proxies.get(proxy, "/", "User-Agent: curl", "X-Request-Id: r-1");
       Proxies.get(proxy, "/", "Host: unknown");
       Proxies.get(proxy, "/length", "Content-Length: +5");
@@ -81,18 +102,45 @@ class EverydayTroubleTest {
       Proxies.awaitAdmin(proxy, "/metrics", "requests_total{cluster=\"\",status=\"4xx\"} 3");
       Proxies.awaitAdmin(proxy, "/metrics", "requests_total{cluster=\"a\",status=\"5xx\"} 2");
     }
-    assertThat(Files.readAllLines(log)).satisfiesExactly(
-        line -> assertThat(line).contains("502", "invalid-response", "invalid header name", "curl", "r-1", "\"endpoint\":\"127"),
-        line -> assertThat(line).contains("404", "no-route", "\"host\":\"unknown\""),
-        line -> assertThat(line).contains("400", "/length", "invalid Content-Length"),
-        line -> assertThat(line).contains("431", "/large"),
-        line -> assertThat(line).contains("\"status\":502", "truncated-response", "after status 200"));
+    assertThat(Files.readAllLines(log))
+        .satisfiesExactly(
+            line ->
+                assertThat(line)
+                    .contains(
+                        "502",
+                        "invalid-response",
+                        "invalid header name",
+                        "curl",
+                        "r-1",
+                        "\"endpoint\":\"127"),
+            line -> assertThat(line).contains("404", "no-route", "\"host\":\"unknown\""),
+            line -> assertThat(line).contains("400", "/length", "invalid Content-Length"),
+            line -> assertThat(line).contains("431", "/large"),
+            line ->
+                assertThat(line)
+                    .contains("\"status\":502", "truncated-response", "after status 200"));
   }
 
   @Test
   void clientCannotForgeItsOrigin() throws IOException {
-    try (Origin origin = Origin.named("a"); ReverseProxy proxy = Proxies.start(ONE, origin)) {
-      Proxies.get(proxy, "/", Stream.of("Forwarded", "X-Forwarded-For", "X-Forwarded-Port", "X_Forwarded_Ssl", "X-Forwarded-Prefix", "X-Real-IP", "X_Real_IP", "Client-IP", "X-Original-URL", "Proxy").map(name -> name + ": evil").toArray(String[]::new));
+    try (Origin origin = Origin.named("a");
+        ReverseProxy proxy = Proxies.start(ONE, origin)) {
+      Proxies.get(
+          proxy,
+          "/",
+          Stream.of(
+                  "Forwarded",
+                  "X-Forwarded-For",
+                  "X-Forwarded-Port",
+                  "X_Forwarded_Ssl",
+                  "X-Forwarded-Prefix",
+                  "X-Real-IP",
+                  "X_Real_IP",
+                  "Client-IP",
+                  "X-Original-URL",
+                  "Proxy")
+              .map(name -> name + ": evil")
+              .toArray(String[]::new));
 
       assertThat(origin.lastRequest()).doesNotContain("evil");
     }
@@ -100,9 +148,14 @@ class EverydayTroubleTest {
 
   @Test
   void failedReloadChangesNothingAndLaterReloadsWork() throws IOException {
-    String yaml = "listen: 127.0.0.1:0\nadmin: none\nwarmUp: 0s\nclusters: {a: {endpoints: '%s'}, b: {%s}}\nroutes: [{cluster: a}]";
+    String yaml =
+        "listen: 127.0.0.1:0\nadmin: none\nwarmUp: 0s\nclusters: {a: {endpoints: '%s'}, b: {%s}}\nroutes: [{cluster: a}]";
     Path file = folder.resolve("lb.yaml");
-    try (Origin old = Origin.named("old"); Origin next = Origin.named("new"); ReverseProxy proxy = ReverseProxy.start(ProxyConfig.parse("lb", yaml.formatted(old, "endpoints: '127.0.0.1:1'")))) {
+    try (Origin old = Origin.named("old");
+        Origin next = Origin.named("new");
+        ReverseProxy proxy =
+            ReverseProxy.start(
+                ProxyConfig.parse("lb", yaml.formatted(old, "endpoints: '127.0.0.1:1'")))) {
       ConfigWatch watch = new ConfigWatch(file, proxy);
       for (String mistake : List.of("endpoints: '127.0.0.1:1', check: health", "source: missing")) {
         Files.writeString(file, yaml.formatted(next, mistake));
@@ -116,30 +169,44 @@ class EverydayTroubleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"HTTP/1.1 500 Bug\r\nContent-Length: 0\r\n\r\n", "HTTP/1.1 503 Bug\r\nContent-Length: 0\r\n\r\n", "Hello\r\n\r\n"})
+  @ValueSource(
+      strings = {
+        "HTTP/1.1 500 Bug\r\nContent-Length: 0\r\n\r\n",
+        "HTTP/1.1 503 Bug\r\nContent-Length: 0\r\n\r\n",
+        "Hello\r\n\r\n"
+      })
   void oneBrokenPageDoesNotEjectAServer(String broken) throws IOException {
-    try (Origin first = Origin.of(broken); Origin second = Origin.of(broken); ReverseProxy proxy = Proxies.start(TWO, first, second, "")) {
+    try (Origin first = Origin.of(broken);
+        Origin second = Origin.of(broken);
+        ReverseProxy proxy = Proxies.start(TWO, first, second, "")) {
       for (int i = 0; i < 24; i++) {
         Proxies.get(proxy, "/bug");
       }
-      assertThat(Proxies.admin(proxy, "/metrics")).doesNotContainPattern(UNHEALTHY).doesNotContainPattern("failures_total\\{.*} [1-9]");
+      assertThat(Proxies.admin(proxy, "/metrics"))
+          .doesNotContainPattern(UNHEALTHY)
+          .doesNotContainPattern("failures_total\\{.*} [1-9]");
     }
   }
 
   @Test
   void serverThatFailsWhereOthersSucceedIsEjected() throws IOException {
-    try (Origin sick = Origin.of(Origin.response(500, "")); Origin well = Origin.named("ok"); ReverseProxy proxy = Proxies.start(TWO, sick, well, "policy: round-robin")) {
+    try (Origin sick = Origin.of(Origin.response(500, ""));
+        Origin well = Origin.named("ok");
+        ReverseProxy proxy = Proxies.start(TWO, sick, well, "policy: round-robin")) {
       for (int i = 0; i < 20; i++) {
         Proxies.get(proxy, "/");
       }
-      assertThat(Proxies.admin(proxy, "/status")).contains("\"reasons\":\"ejected\",\"lastFailure\":\"status 500\"");
+      assertThat(Proxies.admin(proxy, "/status"))
+          .contains("\"reasons\":\"ejected\",\"lastFailure\":\"status 500\"");
     }
   }
 
   @Test
   void quietEventStreamsDoNotEjectAServer() throws IOException {
     String events = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: welcome\n\n";
-    try (Origin first = Origin.of(events); Origin second = Origin.of(events); ReverseProxy proxy = Proxies.start("timeout: 100ms\n" + TWO, first, second, "")) {
+    try (Origin first = Origin.of(events);
+        Origin second = Origin.of(events);
+        ReverseProxy proxy = Proxies.start("timeout: 100ms\n" + TWO, first, second, "")) {
       List<Client> tabs = new ArrayList<>();
       for (int i = 0; i < 12; i++) {
         tabs.add(new Client(proxy.address()).get("/events"));
@@ -154,12 +221,15 @@ class EverydayTroubleTest {
 
   @Test
   void requestsWithOneMeaningArePassedOn() throws IOException {
-    try (Origin origin = Origin.named("a"); ReverseProxy proxy = Proxies.start(ONE, origin); Client client = new Client(proxy.address())) {
+    try (Origin origin = Origin.named("a");
+        ReverseProxy proxy = Proxies.start(ONE, origin);
+        Client client = new Client(proxy.address())) {
       client.get("/search?q=caf\u00c3\u00a9").response();
       assertThat(origin.lastRequest()).startsWith("GET /search?q=caf%C3%A9 ");
       assertThat(client.get("https://a/b").response()).endsWith("a");
       assertThat(client.request("OPTIONS *").response()).endsWith("a");
-      assertThat(client.send("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").response()).contains("Connection: keep-alive");
+      assertThat(client.send("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").response())
+          .contains("Connection: keep-alive");
       client.request("POST /exec", "Connection: Upgrade", "Upgrade: SPDY/3.1").response();
       assertThat(origin.lastRequest()).contains("Upgrade: SPDY/3.1");
       client.request("GET /", "Connection: Upgrade", "Upgrade: websocket, h2c").response();
@@ -168,19 +238,37 @@ class EverydayTroubleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"HTTP/1.1 200 OK\nContent-Length: 2\n\nok", "\r\nHTTP/1.1  200 OK\r\nX: a\r\n b\r\nContent-Length : 2\r\n\r\nok", "HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2 ;a=\"b\"\nok\n0\nX: y\n\n", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n"})
+  @ValueSource(
+      strings = {
+        "HTTP/1.1 200 OK\nContent-Length: 2\n\nok",
+        "\r\nHTTP/1.1  200 OK\r\nX: a\r\n b\r\nContent-Length : 2\r\n\r\nok",
+        "HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2 ;a=\"b\"\nok\n0\nX: y\n\n",
+        "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n"
+      })
   void responsesWithOneMeaningAreNormalized(String response) throws IOException {
-    try (Origin origin = Origin.of(response); ReverseProxy proxy = Proxies.start(ONE, origin)) {
-      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 200 OK\r\n").contains("\r\nok").doesNotContainPattern("[^\r]\n|\n |: 9");
+    try (Origin origin = Origin.of(response);
+        ReverseProxy proxy = Proxies.start(ONE, origin)) {
+      assertThat(Proxies.get(proxy, "/"))
+          .startsWith("HTTP/1.1 200 OK\r\n")
+          .contains("\r\nok")
+          .doesNotContainPattern("[^\r]\n|\n |: 9");
     }
   }
 
   @Test
   void reloadKeepsTheHealthOfServers() throws IOException {
-    try (Origin sick = Origin.of(Origin.response(503, "")); Origin well = Origin.named("ok"); ReverseProxy proxy = Proxies.start(TWO, sick, well, "check: {path: /, interval: 20ms, timeout: 1m}")) {
+    try (Origin sick = Origin.of(Origin.response(503, ""));
+        Origin well = Origin.named("ok");
+        ReverseProxy proxy =
+            Proxies.start(TWO, sick, well, "check: {path: /, interval: 20ms, timeout: 1m}")) {
       Proxies.awaitAdmin(proxy, "/status", "probe failed");
 
-      proxy.reload(Proxies.yaml(TWO, sick, well, "check: {path: /other, timeout: 1m}, slowStart: 1s, breaker: true, ejection: false, maxRequests: 5"));
+      proxy.reload(
+          Proxies.yaml(
+              TWO,
+              sick,
+              well,
+              "check: {path: /other, timeout: 1m}, slowStart: 1s, breaker: true, ejection: false, maxRequests: 5"));
 
       for (int i = 0; i < 10; i++) {
         assertThat(Proxies.get(proxy, "/")).endsWith("ok");
@@ -190,9 +278,22 @@ class EverydayTroubleTest {
 
   @Test
   void spellingOfAPathOrHostDoesNotChangeItsRoute() throws IOException {
-    try (ReverseProxy proxy = Proxies.start("routes: [{host: '*.example', path: /admin, respond: 403}, {respond: 200}]")) {
-      for (String path : List.of("/admin", "/%61dmin/a", "//admin", "/admin;x=1/a", "/;/admin", "/admin%2Fa", "/admin\\a", "/admin?a")) {
-        assertThat(Proxies.get(proxy, path, "Host: A.example.:80")).as(path).startsWith("HTTP/1.1 403");
+    try (ReverseProxy proxy =
+        Proxies.start(
+            "routes: [{host: '*.example', path: /admin, respond: 403}, {respond: 200}]")) {
+      for (String path :
+          List.of(
+              "/admin",
+              "/%61dmin/a",
+              "//admin",
+              "/admin;x=1/a",
+              "/;/admin",
+              "/admin%2Fa",
+              "/admin\\a",
+              "/admin?a")) {
+        assertThat(Proxies.get(proxy, path, "Host: A.example.:80"))
+            .as(path)
+            .startsWith("HTTP/1.1 403");
       }
       assertThat(Proxies.get(proxy, "/admins")).startsWith("HTTP/1.1 200");
       assertThat(Proxies.get(proxy, "/admin", "Host: a.example:1:2")).startsWith("HTTP/1.1 400");
@@ -201,7 +302,9 @@ class EverydayTroubleTest {
 
   @Test
   void equalServersShareSequentialRequests() throws IOException {
-    try (Origin first = Origin.named("a"); Origin second = Origin.named("b"); ReverseProxy proxy = Proxies.start(TWO, first, second, "")) {
+    try (Origin first = Origin.named("a");
+        Origin second = Origin.named("b");
+        ReverseProxy proxy = Proxies.start(TWO, first, second, "")) {
       for (int i = 0; i < 20; i++) {
         Proxies.get(proxy, "/");
       }

@@ -1,23 +1,21 @@
 package io.ashlar.loadbalancer.proxy;
 
-import java.nio.file.Path;
-import java.util.Locale;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-
-import io.ashlar.loadbalancer.proxy.message.StatusText;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.loadbalancer.proxy.message.StatusText;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,8 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FramingTest {
   private static Origin origin;
   private static ReverseProxy proxy;
-private static Certificates ca;
-@TempDir static Path folder;
+  private static Certificates ca;
+  @TempDir static Path folder;
 
   /** A line of the table. */
   record Case(String name, String request, String response) {}
@@ -36,7 +34,10 @@ private static Certificates ca;
   static void start() throws Exception {
     origin = Origin.of("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
     ca = new Certificates(folder);
-proxy = Proxies.start("listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certificates: %s}]\nclusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]", ca.issue("a", "a", "a"), origin);
+    proxy =
+        Proxies.start(
+            "listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certificates: %s}]\nclusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]",
+            ca.issue("a", "a", "a"), origin);
   }
 
   @AfterAll
@@ -78,7 +79,8 @@ proxy = Proxies.start("listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certific
 
   /** All rejected cases except those about the version, which HTTP/2 cannot express. */
   static Stream<Case> http2Cases() throws IOException {
-    return cases().stream().filter(tested -> !tested.response().equals("200") && !tested.name().contains("version"));
+    return cases().stream()
+        .filter(tested -> !tested.response().equals("200") && !tested.name().contains("version"));
   }
 
   /** The lines of the head become fields, with their flaws. The body has the declared 5 bytes. */
@@ -88,9 +90,22 @@ proxy = Proxies.start("listen: ['127.0.0.1:0', {address: '127.0.0.1:0', certific
     int before = origin.requests.size();
     String[] lines = tested.request().split("\r\n\r\n", -1)[0].split("\r\n", -1);
     String[] start = lines[0].replaceFirst(" HTTP/1\\.\\d$", "").split(" ", 2);
-    String[] fields = Stream.of(lines).skip(1).flatMap(line -> line.contains(":") ? Stream.of(line.substring(0, line.indexOf(':')).toLowerCase(Locale.ROOT), line.substring(line.indexOf(':') + 1).replaceFirst("^ ", "")) : Stream.of(line, "")).toArray(String[]::new);
+    String[] fields =
+        Stream.of(lines)
+            .skip(1)
+            .flatMap(line ->
+                line.contains(":")
+                    ? Stream.of(
+                        line.substring(0, line.indexOf(':')).toLowerCase(Locale.ROOT),
+                        line.substring(line.indexOf(':') + 1).replaceFirst("^ ", ""))
+                    : Stream.of(line, ""))
+            .toArray(String[]::new);
     try (Http2Client client = new Http2Client(ca.connect(proxy.addresses().get(1), "a", "h2"))) {
-      client.request(start[0], start.length > 1 ? start[1] : "/", start[0].equals("POST") ? "hello" : null, fields);
+      client.request(
+          start[0],
+          start.length > 1 ? start[1] : "/",
+          start[0].equals("POST") ? "hello" : null,
+          fields);
 
       assertThat(client.response()).matches("(?s)RST 1|:status: (400|501).*");
       assertThat(origin.requests).hasSize(before);

@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import java.io.ByteArrayOutputStream;
@@ -10,9 +12,11 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/** A client that sends HTTP/2 frames without validating them. It sends them in one piece, when a response is awaited. */
+/**
+ * A client that sends HTTP/2 frames without validating them. It sends them in one piece, when a
+ * response is awaited.
+ */
 final class Http2Client implements AutoCloseable {
   static final int DATA = 0;
   static final int HEADERS = 1;
@@ -25,7 +29,7 @@ final class Http2Client implements AutoCloseable {
   private final Socket socket;
   private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
   private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
-private int stream = -1;
+  private int stream = -1;
 
   Http2Client(InetSocketAddress address) throws IOException {
     this(new Socket(address.getAddress(), address.getPort()));
@@ -40,17 +44,32 @@ private int stream = -1;
   }
 
   void frame(int type, int flags, int streamId, byte[] payload) throws IOException {
-    pending.write(ByteBuffer.allocate(9 + payload.length).putInt(payload.length << 8 | type).put((byte) flags).putInt(streamId).put(payload).array());
+    pending.write(
+        ByteBuffer.allocate(9 + payload.length)
+            .putInt(payload.length << 8 | type)
+            .put((byte) flags)
+            .putInt(streamId)
+            .put(payload)
+            .array());
   }
 
   Http2Client get(String path, String... fields) throws IOException {
-    return request("GET", path, null, Stream.concat(Stream.of(":authority", "shop.example"), Stream.of(fields)).toArray(String[]::new));
+    return request(
+        "GET",
+        path,
+        null,
+        Stream.concat(Stream.of(":authority", "shop.example"), Stream.of(fields))
+            .toArray(String[]::new));
   }
 
   /** Opens a stream. The fields are names and values of at most 126 bytes, in turn. */
-  Http2Client request(String method, String path, String body, String... fields) throws IOException {
+  Http2Client request(String method, String path, String body, String... fields)
+      throws IOException {
     ByteArrayOutputStream block = new ByteArrayOutputStream();
-    List<String> all = Stream.concat(Stream.of(":method", method, ":scheme", "http", ":path", path), Stream.of(fields)).toList();
+    List<String> all =
+        Stream.concat(
+                Stream.of(":method", method, ":scheme", "http", ":path", path), Stream.of(fields))
+            .toList();
     for (int index = 0; index < all.size(); index++) {
       if (index % 2 == 0) {
         block.write(0); // a literal field without indexing
@@ -73,8 +92,8 @@ private int stream = -1;
   /** Returns the latest stream's fields and body, or {@code RST code}, or {@code GOAWAY code}. */
   String response() throws Exception {
     pending.writeTo(socket.getOutputStream());
-pending.reset();
-DataInputStream in = new DataInputStream(socket.getInputStream());
+    pending.reset();
+    DataInputStream in = new DataInputStream(socket.getInputStream());
     StringBuilder text = new StringBuilder();
     while (true) {
       int lengthAndType = in.readInt();
@@ -85,7 +104,10 @@ DataInputStream in = new DataInputStream(socket.getInputStream());
       if (type == GOAWAY || (type == RST_STREAM && isOurs)) {
         return type == GOAWAY ? "GOAWAY " + payload[7] : "RST " + payload[3];
       } else if (type == HEADERS) {
-        decoder.decodeHeaders(1, Unpooled.wrappedBuffer(payload)).forEach(field -> text.append(isOurs ? field.getKey() + ": " + field.getValue() + "\n" : ""));
+        decoder
+            .decodeHeaders(1, Unpooled.wrappedBuffer(payload))
+            .forEach(field ->
+                text.append(isOurs ? field.getKey() + ": " + field.getValue() + "\n" : ""));
       } else if (type == DATA && isOurs) {
         text.append(new String(payload, ISO_8859_1));
       }

@@ -214,7 +214,8 @@ class LimitsTest {
       }
 
       assertThat(metrics(proxy)).doesNotContainPattern(UNHEALTHY);
-      assertThat(answers).allMatch(response -> response.endsWith("408 the request takes too long\n"));
+      assertThat(answers)
+          .allMatch(response -> response.endsWith("408 the request takes too long\n"));
     } finally {
       for (Client client : slow) {
         client.close();

@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.ashlar.conventions.NettyLeaks;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,8 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The end of a client's connection. The time is virtual. */
 @ExtendWith(NettyLeaks.class)
@@ -28,11 +29,16 @@ class LingeringCloseTest {
 
   @BeforeEach
   void connect() throws IOException {
-    String yaml = "{listen: '127.0.0.1:0', admin: '127.0.0.1:0', threads: 1, warmUp: 0s, drainTimeout: 2m, routes: [{respond: {body: '${BODY}'}}]}";
-    proxy = ReverseProxy.start(ProxyConfig.parse("test", yaml, Map.of("BODY", LARGE)), Map.of(), () -> {
-      readings.incrementAndGet();
-      return nanos.get();
-    });
+    String yaml =
+        "{listen: '127.0.0.1:0', admin: '127.0.0.1:0', threads: 1, warmUp: 0s, drainTimeout: 2m, routes: [{respond: {body: '${BODY}'}}]}";
+    proxy =
+        ReverseProxy.start(
+            ProxyConfig.parse("test", yaml, Map.of("BODY", LARGE)),
+            Map.of(),
+            () -> {
+              readings.incrementAndGet();
+              return nanos.get();
+            });
     client = new Client(proxy.address());
   }
 

@@ -1,7 +1,5 @@
 package io.ashlar.loadbalancer.proxy;
 
-import java.util.function.UnaryOperator;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -14,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** A server that reads whole requests and answers with prepared bytes. */
 final class Origin implements AutoCloseable {
@@ -39,10 +38,10 @@ final class Origin implements AutoCloseable {
 
   Origin(int port, Handler handler) throws IOException {
     this(new ServerSocket(port, 200, InetAddress.getLoopbackAddress()), handler);
-}
+  }
 
-Origin(ServerSocket listener, Handler handler) {
-this.listener = listener;
+  Origin(ServerSocket listener, Handler handler) {
+    this.listener = listener;
     this.handler = handler;
     start(this::accept);
   }

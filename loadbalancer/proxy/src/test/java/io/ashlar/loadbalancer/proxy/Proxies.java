@@ -1,11 +1,11 @@
 package io.ashlar.loadbalancer.proxy;
 
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -43,7 +43,11 @@ final class Proxies {
 
   /** Parses a configuration with free ports, unless it names its listeners. */
   static ProxyConfig yaml(String yaml, Object... values) {
-    return ProxyConfig.parse("test", (yaml.contains("listen:") ? "" : "listen: 127.0.0.1:0\n") + "admin: 127.0.0.1:0\nthreads: 1\nwarmUp: 0s\ndrainTimeout: 0s\nheadTimeout: 1m\n" + yaml.formatted(values));
+    return ProxyConfig.parse(
+        "test",
+        (yaml.contains("listen:") ? "" : "listen: 127.0.0.1:0\n")
+            + "admin: 127.0.0.1:0\nthreads: 1\nwarmUp: 0s\ndrainTimeout: 0s\nheadTimeout: 1m\n"
+            + yaml.formatted(values));
   }
 
   static ReverseProxy start(String yaml, Object... values) throws IOException {
@@ -59,7 +63,8 @@ final class Proxies {
     return request(proxy.adminAddress().orElseThrow(), "GET " + target);
   }
 
-  static String request(InetSocketAddress address, String start, String... fields) throws IOException {
+  static String request(InetSocketAddress address, String start, String... fields)
+      throws IOException {
     try (Client client = new Client(address)) {
       return client.request(start, fields).response();
     }
@@ -67,7 +72,10 @@ final class Proxies {
 
   /** Waits until a page of the admin server contains a string. */
   static void awaitAdmin(ReverseProxy proxy, String target, String expected) {
-    await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> assertThat(admin(proxy, target)).contains(expected));
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollInterval(Duration.ofMillis(20))
+        .untilAsserted(() -> assertThat(admin(proxy, target)).contains(expected));
   }
 
   /** Waits until a cause has been counted as often as expected. */

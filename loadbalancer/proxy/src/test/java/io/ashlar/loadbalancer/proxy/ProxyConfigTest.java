@@ -1,20 +1,18 @@
 package io.ashlar.loadbalancer.proxy;
 
-import io.ashlar.loadbalancer.proxy.config.Settings;
-import io.ashlar.loadbalancer.proxy.route.Action;
-import java.util.Map;
-import java.util.Objects;
-
-import io.ashlar.loadbalancer.proxy.config.ConfigOption;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.loadbalancer.proxy.config.ConfigOption;
+import io.ashlar.loadbalancer.proxy.config.Settings;
+import io.ashlar.loadbalancer.proxy.route.Action;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,24 +37,32 @@ class ProxyConfigTest {
     assertThat(settings.admin().getPort()).isEqualTo(9900);
     assertThat(settings.clusters().get("shop").policy().name()).isEqualTo("least-connections");
     assertThat(settings.clusters().get("shop").endpoints().get(1).weight()).isEqualTo(3);
-    assertThat(settings.routes()).singleElement().extracting(route -> route.match() + " " + route.action()).isEqualTo("/** shop");
+    assertThat(settings.routes())
+        .singleElement()
+        .extracting(route -> route.match() + " " + route.action())
+        .isEqualTo("/** shop");
   }
 
   @Test
   void replacesVariablesWithoutChangingTheStructure() {
-    String yaml = "{listen: '${HOST:-127.0.0.1}:${PORT}', routes: [{respond: {body: '${BODY} $${PORT}'}}]}";
+    String yaml =
+        "{listen: '${HOST:-127.0.0.1}:${PORT}', routes: [{respond: {body: '${BODY} $${PORT}'}}]}";
 
-    Settings settings = ProxyConfig.parse("lb", yaml, Map.of("PORT", "81", "BODY", "'}, {$1")).settings;
+    Settings settings =
+        ProxyConfig.parse("lb", yaml, Map.of("PORT", "81", "BODY", "'}, {$1")).settings;
 
     assertThat(settings.listeners().get(0).address().getPort()).isEqualTo(81);
-    assertThat(((Action.Respond) settings.routes().get(0).action()).body()).isEqualTo("'}, {$1 ${PORT}");
+    assertThat(((Action.Respond) settings.routes().get(0).action()).body())
+        .isEqualTo("'}, {$1 ${PORT}");
   }
 
   /** Red if YAML's types change a value: 1.10 became 1.1. */
   @ParameterizedTest
   @CsvSource({"1.10, 1.10", "12e45678, 12e45678", "null, null", "'', ''", "${A}, b"})
   void keepsUnquotedValuesAsWritten(String written, String expected) {
-    Settings settings = ProxyConfig.parse("lb", "routes:\n- respond:\n    body: " + written, Map.of("A", "b")).settings;
+    Settings settings =
+        ProxyConfig.parse("lb", "routes:\n- respond:\n    body: " + written, Map.of("A", "b"))
+            .settings;
 
     assertThat(((Action.Respond) settings.routes().get(0).action()).body()).isEqualTo(expected);
   }
@@ -64,61 +70,78 @@ class ProxyConfigTest {
   @ParameterizedTest
   @CsvSource({"1, 1", "2k, 2048", "1m, 1048576", "10MiB, 10485760", "1GB, 1000000000"})
   void readsSizes(String size, long bytes) {
-    assertThat(ProxyConfig.parse("lb", VALID + "maxBodySize: " + size).settings.routes().get(0).maxBodyBytes()).isEqualTo(bytes);
+    assertThat(
+            ProxyConfig.parse("lb", VALID + "maxBodySize: " + size)
+                .settings
+                .routes()
+                .get(0)
+                .maxBodyBytes())
+        .isEqualTo(bytes);
   }
 
   /** Red if an option is accepted although it cannot work as it reads. */
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-      timeout: 0s | | | write none for no time limit
-      timeout: 999999999m | | | exceeds the maximum
-      maxClients: 0 | | | not a number from 1
-      maxBodySize: 0 | | | positive size
-      rateLimit: 10 | | | not a rate
-      adminToken: short | | | at least 16 characters
-      traceSampling: 2 | | | not a share
-      allow: none | | | ambiguous
-      accessLog: '${NO_SUCH_VARIABLE}' | | | NO_SUCH_VARIABLE is not set
-      accessLog: '${oops' | | | a variable is written as
-      listen: [{address: '127.0.0.1:0', redirectToHttps: true}] | | | needs a listener with certificates
-      listen: [{address: '127.0.0.1:0', proxyProtocol: true}] | | | needs trustedProxies
-      listen: ['127.0.0.1:81', '127.0.0.1:81'] | | | listed twice
-      listen: {address: '127.0.0.1:0', certificates: {certificate: no.pem, key: no.key}} | | | no.pem
-      | check: health | | begins with a slash
-      | check: /is alive | | has no spaces
-      | check: {path: tcp, host: a} | | no host and no status
-      | check: {path: /, interval: 0s} | | not above 0
-      | check: {path: /, status: ok} | | not a status
-      | policy: ring | | needs a key
-      | key: client | | ignores keys
-      | protocol: https | | not http1 or http2
-      | tls: on | | not true, false or a map
-      | tls: {ca: no.pem} | | no.pem
-      | breaker: {failureRate: 0} | | clusters.a.breaker
-      | ejection: {failureRate: 0} | | clusters.a.ejection
-      | source: registry | | either endpoints or a source
-      | | {host: 'shop.example:8080', cluster: a} | without scheme and port
-      | | {host: 'shop.*', cluster: a} | routes[0].host
-      | | {path: '/api/*', cluster: a} | already matches all paths below it
-      | | {path: /a/../b, cluster: a} | can never match
-      | | {path: /a, exactPath: /b, cluster: a} | cannot be combined
-      | | {cluster: a}, {path: /a, cluster: a} | routes[1] can never match
-      | | {host: '*.example', cluster: a}, {host: a.example, respond: 404} | routes[1] can never match
-      | | {clusters: {a: 0}} | above 0
-      | | {cluster: a, respond: 200} | exactly one of
-      | | {cluster: a, stripPrefix: true} | needs a path
-      | | {respond: 200, retries: 1} | no effect
-      | | {respond: {status: 204, body: a}} | has no body
-      | | {redirect: {to: /a, status: 304}} | is not 301
-      | | {redirect: 'https://$host/'} | $host is not a placeholder
-      | | {redirect: 'https://a{uri}'} | {uri} is not a placeholder
-      | | {cluster: a, requestHeaders: {set: {Host: a}}} | use rewriteHost
-      | | {cluster: a, responseHeaders: {remove: Content-Length}} | managed by the proxy
-      """)
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          timeout: 0s | | | write none for no time limit
+          timeout: 999999999m | | | exceeds the maximum
+          maxClients: 0 | | | not a number from 1
+          maxBodySize: 0 | | | positive size
+          rateLimit: 10 | | | not a rate
+          adminToken: short | | | at least 16 characters
+          traceSampling: 2 | | | not a share
+          allow: none | | | ambiguous
+          accessLog: '${NO_SUCH_VARIABLE}' | | | NO_SUCH_VARIABLE is not set
+          accessLog: '${oops' | | | a variable is written as
+          listen: [{address: '127.0.0.1:0', redirectToHttps: true}] | | | needs a listener with certificates
+          listen: [{address: '127.0.0.1:0', proxyProtocol: true}] | | | needs trustedProxies
+          listen: ['127.0.0.1:81', '127.0.0.1:81'] | | | listed twice
+          listen: {address: '127.0.0.1:0', certificates: {certificate: no.pem, key: no.key}} | | | no.pem
+          | check: health | | begins with a slash
+          | check: /is alive | | has no spaces
+          | check: {path: tcp, host: a} | | no host and no status
+          | check: {path: /, interval: 0s} | | not above 0
+          | check: {path: /, status: ok} | | not a status
+          | policy: ring | | needs a key
+          | key: client | | ignores keys
+          | protocol: https | | not http1 or http2
+          | tls: on | | not true, false or a map
+          | tls: {ca: no.pem} | | no.pem
+          | breaker: {failureRate: 0} | | clusters.a.breaker
+          | ejection: {failureRate: 0} | | clusters.a.ejection
+          | source: registry | | either endpoints or a source
+          | | {host: 'shop.example:8080', cluster: a} | without scheme and port
+          | | {host: 'shop.*', cluster: a} | routes[0].host
+          | | {path: '/api/*', cluster: a} | already matches all paths below it
+          | | {path: /a/../b, cluster: a} | can never match
+          | | {path: /a, exactPath: /b, cluster: a} | cannot be combined
+          | | {cluster: a}, {path: /a, cluster: a} | routes[1] can never match
+          | | {host: '*.example', cluster: a}, {host: a.example, respond: 404} | routes[1] can never match
+          | | {clusters: {a: 0}} | above 0
+          | | {cluster: a, respond: 200} | exactly one of
+          | | {cluster: a, stripPrefix: true} | needs a path
+          | | {respond: 200, retries: 1} | no effect
+          | | {respond: {status: 204, body: a}} | has no body
+          | | {redirect: {to: /a, status: 304}} | is not 301
+          | | {redirect: 'https://$host/'} | $host is not a placeholder
+          | | {redirect: 'https://a{uri}'} | {uri} is not a placeholder
+          | | {cluster: a, requestHeaders: {set: {Host: a}}} | use rewriteHost
+          | | {cluster: a, responseHeaders: {remove: Content-Length}} | managed by the proxy
+          """)
   void rejectsOptionsThatCannotWork(String general, String cluster, String routes, String message) {
-    String yaml = "%s%nclusters: {a: {endpoints: '127.0.0.1:1', %s}}%nroutes: [%s]".formatted(Objects.toString(general, ""), Objects.toString(cluster, ""), Objects.toString(routes, "{cluster: a}"));
+    String yaml =
+        "%s%nclusters: {a: {endpoints: '127.0.0.1:1', %s}}%nroutes: [%s]"
+            .formatted(
+                Objects.toString(general, ""),
+                Objects.toString(cluster, ""),
+                Objects.toString(routes, "{cluster: a}"));
 
-    assertThatExceptionOfType(ProxyConfigException.class).isThrownBy(() -> ProxyConfig.parse("lb", yaml)).withMessageContaining(message);
+    assertThatExceptionOfType(ProxyConfigException.class)
+        .isThrownBy(() -> ProxyConfig.parse("lb", yaml))
+        .withMessageContaining(message);
   }
 
   /** Each error names the option. The first text is replaced by the second. */

@@ -33,7 +33,8 @@ class ReloadTest {
 
       assertThat(proxy.reload(Proxies.config("", "    policy: round-robin\n", stays, joins)))
           .containsExactly(
-              "clusters.shop.endpoints: 127.0.0.1:%1$d, 127.0.0.1:%2$d instead of 127.0.0.1:%1$d".formatted(stays.port(), joins.port()));
+              "clusters.shop.endpoints: 127.0.0.1:%1$d, 127.0.0.1:%2$d instead of 127.0.0.1:%1$d"
+                  .formatted(stays.port(), joins.port()));
 
       client.get("/").response();
       client.get("/").response();
@@ -75,7 +76,12 @@ class ReloadTest {
       String general = "timeout: 20s\ntrustedProxies: [10.0.0.0/8]\n";
 
       assertThat(proxy.reload(Proxies.config(general, options, origin)))
-          .contains("timeout: 20s instead of 30s", "trustedProxies: 10.0.0.0/8 instead of none", "clusters.shop.policy: ring instead of least-connections", "clusters.shop.key: path instead of none", "clusters.shop.check.path: / instead of none");
+          .contains(
+              "timeout: 20s instead of 30s",
+              "trustedProxies: 10.0.0.0/8 instead of none",
+              "clusters.shop.policy: ring instead of least-connections",
+              "clusters.shop.key: path instead of none",
+              "clusters.shop.check.path: / instead of none");
 
       assertThat(client.get("/").response()).isEqualTo(BackEnd.RESPONSE);
       assertThat(proxy.reload(Proxies.config(general, options, origin))).isEmpty();

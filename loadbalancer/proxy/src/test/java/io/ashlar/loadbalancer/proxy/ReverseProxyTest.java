@@ -33,7 +33,12 @@ class ReverseProxyTest {
 
       assertThat(client.response())
           .isEqualTo("HTTP/1.1 201 Made\r\nX-Id: 7\r\nContent-Length: 2\r\n\r\nok");
-      assertThat(origin.requests.get(0).replaceFirst("ashlar-\\w+", "ID").replaceFirst("[0-9a-f]{32}", "RANDOM"))
+      assertThat(
+              origin
+                  .requests
+                  .get(0)
+                  .replaceFirst("ashlar-\\w+", "ID")
+                  .replaceFirst("[0-9a-f]{32}", "RANDOM"))
           .isEqualTo(
               "POST /a?b=c HTTP/1.1\r\nHost: shop.example\r\nAccept: x\r\n"
                   + "X-Forwarded-For: 127.0.0.1\r\nX-Forwarded-Host: shop.example\r\n"

@@ -1,21 +1,10 @@
 package io.ashlar.loadbalancer.proxy.admin;
 
-import io.ashlar.loadbalancer.proxy.cluster.Cluster;
-import io.ashlar.loadbalancer.proxy.relay.Engine;
-import io.ashlar.loadbalancer.proxy.relay.ProxyContext;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.security.MessageDigest;
-import java.util.Set;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.NoEndpointException;
@@ -23,20 +12,33 @@ import io.ashlar.loadbalancer.hash.HashRing;
 import io.ashlar.loadbalancer.hash.KeyOwner;
 import io.ashlar.loadbalancer.hash.RingSvg;
 import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.loadbalancer.proxy.cluster.Cluster;
+import io.ashlar.loadbalancer.proxy.relay.Engine;
+import io.ashlar.loadbalancer.proxy.relay.ProxyContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
+import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Serves the admin page, {@code /metrics}, {@code /health} and {@code /ready} in threads of its own, so that it does not disturb requests. A read-only server has only the last three.
+ * Serves the admin page, {@code /metrics}, {@code /health} and {@code /ready} in threads of its
+ * own, so that it does not disturb requests. A read-only server has only the last three.
  *
- * <p>A change needs the bearer token, or a client on the loopback interface. Pages of other sites must not cause one in the browser of an administrator. So without the token, the request needs a header that browsers send only to the page's own site, and an address or {@code localhost} as its host. It must not have passed a proxy, because that would connect from the loopback interface for any client.
+ * <p>A change needs the bearer token, or a client on the loopback interface. Pages of other sites
+ * must not cause one in the browser of an administrator. So without the token, the request needs a
+ * header that browsers send only to the page's own site, and an address or {@code localhost} as its
+ * host. It must not have passed a proxy, because that would connect from the loopback interface for
+ * any client.
  */
 public final class AdminServer implements AutoCloseable {
   private static final String TEXT = "text/plain; charset=utf-8";
@@ -44,29 +46,43 @@ public final class AdminServer implements AutoCloseable {
   private static final Pattern OWN_HOST =
       Pattern.compile("(localhost|[0-9.]+|\\[[0-9A-Fa-f:.]+])(:[0-9]+)?");
 
-private static final Set<String> PROBES = Set.of("/metrics", "/health", "/ready");
-private static final Set<String> CHANGES = Set.of("/policy", "/drain", "/undrain");
-private static final int MAX_THREADS = 256;
+  private static final Set<String> PROBES = Set.of("/metrics", "/health", "/ready");
+  private static final Set<String> CHANGES = Set.of("/policy", "/drain", "/undrain");
+  private static final int MAX_THREADS = 256;
 
   private final ProxyContext context;
   private final Engine engine;
-private final boolean isReadOnly;
+  private final boolean isReadOnly;
   private final HttpServer server;
 
   /** A client that does not complete its request occupies a thread, and must not block others. */
   private final ExecutorService threads =
-      new ThreadPoolExecutor(0, MAX_THREADS, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), new DefaultThreadFactory("ashlar-proxy-admin", true));
+      new ThreadPoolExecutor(
+          0,
+          MAX_THREADS,
+          1,
+          TimeUnit.MINUTES,
+          new SynchronousQueue<>(),
+          new DefaultThreadFactory("ashlar-proxy-admin", true));
 
   private record Response(int status, String type, String text) {}
 
-  public AdminServer(InetSocketAddress address, Engine engine, boolean isReadOnly) throws IOException {
+  public AdminServer(InetSocketAddress address, Engine engine, boolean isReadOnly)
+      throws IOException {
     this.context = engine.context();
     this.engine = engine;
     this.isReadOnly = isReadOnly;
     try {
       this.server = HttpServer.create(address, 0);
     } catch (IOException e) {
-      throw new IOException("cannot listen on " + address + " (option " + (isReadOnly ? "metrics" : "admin") + "): " + e, e);
+      throw new IOException(
+          "cannot listen on "
+              + address
+              + " (option "
+              + (isReadOnly ? "metrics" : "admin")
+              + "): "
+              + e,
+          e);
     }
     server.setExecutor(threads);
     server.createContext("/", this::handle);
@@ -99,7 +115,14 @@ private final boolean isReadOnly;
       return new Response(404, TEXT, "not found\n");
     }
     if (exchange.getRequestMethod().equals("POST") && CHANGES.contains(path)) {
-      return mayChange(exchange) ? change(path, exchange) : new Response(403, TEXT, "changes need the adminToken, or the loopback interface and the header " + PAGE_HEADER + "\n");
+      return mayChange(exchange)
+          ? change(path, exchange)
+          : new Response(
+              403,
+              TEXT,
+              "changes need the adminToken, or the loopback interface and the header "
+                  + PAGE_HEADER
+                  + "\n");
     }
     if (!exchange.getRequestMethod().equals("GET") && !exchange.getRequestMethod().equals("HEAD")) {
       return new Response(405, TEXT, "only GET\n");
@@ -110,7 +133,10 @@ private final boolean isReadOnly;
       case "/metrics" ->
           new Response(200, "text/plain; version=0.0.4", new MetricsText(engine).render());
       case "/health" -> new Response(200, TEXT, "ok\n");
-      case "/ready" -> isReady(parameter(exchange, "cluster")) ? new Response(200, TEXT, "ready\n") : new Response(503, TEXT, "no\n");
+      case "/ready" ->
+          isReady(parameter(exchange, "cluster"))
+              ? new Response(200, TEXT, "ready\n")
+              : new Response(503, TEXT, "no\n");
       case "/explain" -> explain(parameter(exchange, "cluster"), parameter(exchange, "key"));
       case "/ring" -> ring(parameter(exchange, "cluster"));
       default -> new Response(404, TEXT, "not found\n");
@@ -126,20 +152,33 @@ private final boolean isReadOnly;
     }
   }
 
-  /** One cluster with a healthy server suffices. Otherwise one broken site would take all others offline. */
+  /**
+   * One cluster with a healthy server suffices. Otherwise one broken site would take all others
+   * offline.
+   */
   private boolean isReady(String only) {
     Collection<Cluster> clusters = context.router().clusters().values();
-    return !context.isDraining() && ((clusters.isEmpty() && only.isEmpty()) || clusters.stream().anyMatch(cluster -> (only.isEmpty() || cluster.name().equals(only)) && cluster.hasHealthyServer()));
+    return !context.isDraining()
+        && ((clusters.isEmpty() && only.isEmpty())
+            || clusters.stream()
+                .anyMatch(cluster ->
+                    (only.isEmpty() || cluster.name().equals(only)) && cluster.hasHealthyServer()));
   }
 
   private boolean mayChange(HttpExchange exchange) {
     Headers headers = exchange.getRequestHeaders();
     String token = context.settings().adminToken();
     String authorization = String.valueOf(headers.getFirst("Authorization"));
-    if (token != null && MessageDigest.isEqual(authorization.getBytes(UTF_8), ("Bearer " + token).getBytes(UTF_8))) {
+    if (token != null
+        && MessageDigest.isEqual(
+            authorization.getBytes(UTF_8), ("Bearer " + token).getBytes(UTF_8))) {
       return true;
     }
-    return exchange.getRemoteAddress().getAddress().isLoopbackAddress() && !headers.containsKey("Via") && !headers.containsKey("X-Forwarded-For") && headers.containsKey(PAGE_HEADER) && OWN_HOST.matcher(String.valueOf(headers.getFirst("Host"))).matches();
+    return exchange.getRemoteAddress().getAddress().isLoopbackAddress()
+        && !headers.containsKey("Via")
+        && !headers.containsKey("X-Forwarded-For")
+        && headers.containsKey(PAGE_HEADER)
+        && OWN_HOST.matcher(String.valueOf(headers.getFirst("Host"))).matches();
   }
 
   /** A change lasts until the proxy ends, or until the configuration changes the same thing. */
@@ -156,9 +195,15 @@ private final boolean isReadOnly;
       }
       // A name stands for all its addresses.
       String named = parameter(exchange, "server");
-      List<String> ids = balancer.snapshot().members().stream().map(member -> member.endpoint().id()).filter(id -> id.equals(named) || id.startsWith(named + "/")).toList();
+      List<String> ids =
+          balancer.snapshot().members().stream()
+              .map(member -> member.endpoint().id())
+              .filter(id -> id.equals(named) || id.startsWith(named + "/"))
+              .toList();
       ids.forEach(path.equals("/drain") ? balancer::drain : balancer::undrain);
-      return ids.isEmpty() ? new Response(404, TEXT, "no such server\n") : new Response(200, TEXT, String.join("\n", ids) + "\n");
+      return ids.isEmpty()
+          ? new Response(404, TEXT, "no such server\n")
+          : new Response(200, TEXT, String.join("\n", ids) + "\n");
     } catch (IllegalArgumentException | IllegalStateException e) {
       return new Response(400, TEXT, e.getMessage() + "\n");
     }

@@ -1,14 +1,13 @@
 package io.ashlar.loadbalancer.proxy.admin;
 
+import io.ashlar.loadbalancer.HealthState;
+import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.proxy.cluster.Cluster;
 import io.ashlar.loadbalancer.proxy.log.Cause;
 import io.ashlar.loadbalancer.proxy.log.Json;
 import io.ashlar.loadbalancer.proxy.log.RequestStats;
 import io.ashlar.loadbalancer.proxy.relay.Engine;
 import io.ashlar.loadbalancer.proxy.relay.ProxyContext;
-
-import io.ashlar.loadbalancer.HealthState;
-import io.ashlar.loadbalancer.Member;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
@@ -21,7 +20,7 @@ final class MetricsText {
   private final StringBuilder out = new StringBuilder();
 
   MetricsText(Engine engine) {
-this.context = engine.context();
+    this.context = engine.context();
     this.clusters = context.router().clusters().values();
     this.engine = engine;
   }
@@ -33,7 +32,10 @@ this.context = engine.context();
     head("ashlar_proxy_errors_total", "counter", "Failed requests and connections by cause");
     for (Cause cause : Cause.values()) {
       if (cause != Cause.NONE) {
-        sample("ashlar_proxy_errors_total", Map.of("cause", cause.label()), (double) context.recorder().count(cause));
+        sample(
+            "ashlar_proxy_errors_total",
+            Map.of("cause", cause.label()),
+            (double) context.recorder().count(cause));
       }
     }
     head("ashlar_proxy_request_duration_seconds", "histogram", "Duration of requests");
@@ -85,7 +87,10 @@ this.context = engine.context();
 
   private void requests(String cluster, RequestStats stats) {
     for (int digit = 1; digit <= 5; digit++) {
-      sample("ashlar_proxy_requests_total", Map.of("cluster", cluster, "status", digit + "xx"), (double) stats.requests(digit));
+      sample(
+          "ashlar_proxy_requests_total",
+          Map.of("cluster", cluster, "status", digit + "xx"),
+          (double) stats.requests(digit));
     }
   }
 

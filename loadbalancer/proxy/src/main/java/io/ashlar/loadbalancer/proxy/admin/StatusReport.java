@@ -34,7 +34,9 @@ record StatusReport(ProxyContext context) {
   }
 
   private static Json route(Route route) {
-    return new Json().string("match", route.match().toString()).string("action", route.action() + (route.stripPrefix() ? ", without the prefix" : ""));
+    return new Json()
+        .string("match", route.match().toString())
+        .string("action", route.action() + (route.stripPrefix() ? ", without the prefix" : ""));
   }
 
   private static Json cluster(Cluster cluster) {
@@ -48,9 +50,22 @@ record StatusReport(ProxyContext context) {
         .value("errors", stats.requests(5))
         .value("waiting", cluster.limit().waiting())
         .value("retries", stats.retries())
-        .value("latencies", IntStream.range(0, RequestStats.buckets()).mapToObj(bucket -> "[" + 1_000 * RequestStats.boundSeconds(bucket) + "," + stats.count(bucket) + "]").toList())
-        .value("unresolved", cluster.unresolved().stream().map(endpoint -> Json.quoted(endpoint.id())).toList())
-        .value("endpoints", snapshot.members().stream().map(member -> endpoint(cluster, member)).toList());
+        .value(
+            "latencies",
+            IntStream.range(0, RequestStats.buckets())
+                .mapToObj(bucket ->
+                    "["
+                        + 1_000 * RequestStats.boundSeconds(bucket)
+                        + ","
+                        + stats.count(bucket)
+                        + "]")
+                .toList())
+        .value(
+            "unresolved",
+            cluster.unresolved().stream().map(endpoint -> Json.quoted(endpoint.id())).toList())
+        .value(
+            "endpoints",
+            snapshot.members().stream().map(member -> endpoint(cluster, member)).toList());
   }
 
   private static Json endpoint(Cluster cluster, Member member) {

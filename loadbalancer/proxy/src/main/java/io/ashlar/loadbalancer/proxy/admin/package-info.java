@@ -1,6 +1,4 @@
-/**
- * The admin page, metrics and probes.
- */
+/** The admin page, metrics and probes. */
 @NullMarked
 package io.ashlar.loadbalancer.proxy.admin;
 

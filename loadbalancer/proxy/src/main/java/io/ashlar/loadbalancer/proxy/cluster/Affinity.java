@@ -1,6 +1,6 @@
 package io.ashlar.loadbalancer.proxy.cluster;
 
-import java.util.Objects;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
@@ -14,15 +14,16 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The affinity cookies of a cluster's servers. Immutable.
  *
- * <p>A cookie is the HMAC of a server's id. It reveals no address, and a client cannot compute the cookie of another server. Proxies with the same secret accept each other's cookies.
+ * <p>A cookie is the HMAC of a server's id. It reveals no address, and a client cannot compute the
+ * cookie of another server. Proxies with the same secret accept each other's cookies.
  */
 public final class Affinity {
   private static final String ALGORITHM = "HmacSHA256";
@@ -42,7 +43,8 @@ public final class Affinity {
     String secret = cookie.secret();
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(secret == null ? PROCESS_SECRET : secret.getBytes(UTF_8), ALGORITHM));
+      mac.init(
+          new SecretKeySpec(secret == null ? PROCESS_SECRET : secret.getBytes(UTF_8), ALGORITHM));
       for (Endpoint endpoint : endpoints) {
         byte[] signature = mac.doFinal((cluster + "\n" + endpoint.id()).getBytes(UTF_8));
         String token = Base64.getUrlEncoder().encodeToString(Arrays.copyOf(signature, TOKEN_BYTES));
@@ -56,7 +58,11 @@ public final class Affinity {
 
   /** Returns the id of the server in a request's cookie, or null if it has no valid one. */
   @Nullable String serverOf(RequestHead request) {
-    return request.headers().cookies(cookie.name()).stream().map(idsByToken::get).filter(Objects::nonNull).findFirst().orElse(null);
+    return request.headers().cookies(cookie.name()).stream()
+        .map(idsByToken::get)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Writes {@code Set-Cookie}, unless the request has this server's cookie already. */
@@ -64,8 +70,15 @@ public final class Affinity {
     String token = tokensById.get(server);
     if (token != null && !server.equals(serverOf(request))) {
       Duration maxAge = cookie.maxAge();
-out.field("Cache-Control", "private"); // A shared cache would give all users this cookie.
-      out.field("Set-Cookie", cookie.name() + "=" + token + "; Path=/; HttpOnly; SameSite=Lax" + (isSecure ? "; Secure" : "") + (maxAge == null ? "" : "; Max-Age=" + maxAge.toSeconds()));
+      out.field("Cache-Control", "private"); // A shared cache would give all users this cookie.
+      out.field(
+          "Set-Cookie",
+          cookie.name()
+              + "="
+              + token
+              + "; Path=/; HttpOnly; SameSite=Lax"
+              + (isSecure ? "; Secure" : "")
+              + (maxAge == null ? "" : "; Max-Age=" + maxAge.toSeconds()));
     }
   }
 }

@@ -33,7 +33,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named group of servers for the same requests. A reload changes its options in place, so health, statistics and limits stay in effect. Thread-safe.
+ * A named group of servers for the same requests. A reload changes its options in place, so health,
+ * statistics and limits stay in effect. Thread-safe.
  */
 public final class Cluster {
   /** The key in the metadata of backup servers. */
@@ -86,7 +87,15 @@ public final class Cluster {
     this.prober = prober;
     this.scheduler = scheduler;
     // As in other proxies, health is ignored only if no server is healthy.
-    this.balancer = LoadBalancer.builder().name(name).source(feed).policy(config.policy()).slowStart(config.slowStart()).outliers(config.health().ejection()).panicThreshold(0).build();
+    this.balancer =
+        LoadBalancer.builder()
+            .name(name)
+            .source(feed)
+            .policy(config.policy())
+            .slowStart(config.slowStart())
+            .outliers(config.health().ejection())
+            .panicThreshold(0)
+            .build();
     this.discovery = new Discovery(scheduler, this::publish);
     balancer.setBreaker(config.health().breaker());
     balancer.setChecks(checks(config.health().check()));
@@ -151,7 +160,8 @@ public final class Cluster {
   private void publish(List<Endpoint> endpoints) {
     ClusterConfig.Cookie cookie = config.affinity();
     affinity = cookie == null ? null : new Affinity(name, cookie, endpoints);
-    listed = endpoints.stream().collect(Collectors.toUnmodifiableMap(Endpoint::id, Endpoint::address));
+    listed =
+        endpoints.stream().collect(Collectors.toUnmodifiableMap(Endpoint::id, Endpoint::address));
     hasBackups = endpoints.stream().anyMatch(Cluster::isBackup);
     failures.keySet().retainAll(listed.keySet());
     feed.publish(endpoints);
@@ -161,15 +171,25 @@ public final class Cluster {
     if (check == null) {
       return null;
     }
-    HealthProbe probe = (endpoint, timeout) ->
-        (check.path() == null ? new TcpProbe().probe(endpoint, timeout) : prober.probe(this, endpoint, check))
-            .whenComplete((healthy, failure) -> {
-              if (failure != null) {
-                noteFailure(endpoint, "health check: " + Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
-              }
-            });
-    Duration fast = check.interval().compareTo(FAST_INTERVAL) < 0 ? check.interval() : FAST_INTERVAL;
-    return ActiveChecks.by(probe).every(check.interval(), fast).within(check.timeout()).thresholds(check.rise(), check.fall());
+    HealthProbe probe =
+        (endpoint, timeout) ->
+            (check.path() == null
+                    ? new TcpProbe().probe(endpoint, timeout)
+                    : prober.probe(this, endpoint, check))
+                .whenComplete((healthy, failure) -> {
+                  if (failure != null) {
+                    noteFailure(
+                        endpoint,
+                        "health check: "
+                            + Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+                  }
+                });
+    Duration fast =
+        check.interval().compareTo(FAST_INTERVAL) < 0 ? check.interval() : FAST_INTERVAL;
+    return ActiveChecks.by(probe)
+        .every(check.interval(), fast)
+        .within(check.timeout())
+        .thresholds(check.rise(), check.fall());
   }
 
   public String name() {
@@ -236,8 +256,12 @@ public final class Cluster {
   /** Explains why no server can be selected. */
   public String describeServers() {
     StringJoiner text = new StringJoiner("; ").setEmptyValue("the cluster has no endpoints");
-    unresolved().stream().limit(5).forEach(endpoint -> text.add(endpoint.id() + ": the name cannot be resolved"));
-    balancer.snapshot().members().stream().limit(5).forEach(member -> text.add(member.endpoint().id() + ": " + reasons(member)));
+    unresolved().stream()
+        .limit(5)
+        .forEach(endpoint -> text.add(endpoint.id() + ": the name cannot be resolved"));
+    balancer.snapshot().members().stream()
+        .limit(5)
+        .forEach(member -> text.add(member.endpoint().id() + ": " + reasons(member)));
     return text.toString();
   }
 
@@ -249,7 +273,8 @@ public final class Cluster {
         text.add(reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
       }
     }
-    return (member.endpoint().weight() == 0 ? text.add("drained in the configuration") : text).toString();
+    return (member.endpoint().weight() == 0 ? text.add("drained in the configuration") : text)
+        .toString();
   }
 
   private static boolean isServing(Member member) {
@@ -268,7 +293,8 @@ public final class Cluster {
    * @param preferred the id of the server to use if it is available, or null
    * @return null if there is no server
    */
-  public @Nullable Lease lease(RequestHead request, String client, @Nullable String preferred, List<String> tried) {
+  public @Nullable Lease lease(
+      RequestHead request, String client, @Nullable String preferred, List<String> tried) {
     String key = config.key().of(request, client);
     if (preferred == null && tried.isEmpty() && !hasBackups) {
       try {
@@ -279,8 +305,17 @@ public final class Cluster {
     }
     Predicate<Endpoint> untried = endpoint -> !tried.contains(endpoint.id());
     Predicate<Endpoint> regular = untried.and(endpoint -> !isBackup(endpoint));
-    boolean prefersRegular = hasBackups && balancer.snapshot().members().stream().anyMatch(member -> isServing(member) && regular.test(member.endpoint()));
-    Lease lease = preferred == null ? null : lease(key, (prefersRegular ? regular : untried).and(endpoint -> endpoint.id().equals(preferred)));
+    boolean prefersRegular =
+        hasBackups
+            && balancer.snapshot().members().stream()
+                .anyMatch(member -> isServing(member) && regular.test(member.endpoint()));
+    Lease lease =
+        preferred == null
+            ? null
+            : lease(
+                key,
+                (prefersRegular ? regular : untried)
+                    .and(endpoint -> endpoint.id().equals(preferred)));
     if (lease == null && prefersRegular) {
       lease = lease(key, regular);
     }

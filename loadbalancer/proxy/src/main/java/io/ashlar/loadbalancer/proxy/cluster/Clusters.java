@@ -1,7 +1,5 @@
 package io.ashlar.loadbalancer.proxy.cluster;
 
-import java.util.Objects;
-
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
@@ -11,6 +9,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,14 +18,22 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Opens, updates and closes the clusters of a proxy. Not thread-safe: used under the reload lock. */
+/**
+ * Opens, updates and closes the clusters of a proxy. Not thread-safe: used under the reload lock.
+ */
 public final class Clusters {
   private static final int THREADS = 4;
 
   private final Cluster.Prober prober;
-  private final ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(THREADS, new DefaultThreadFactory("ashlar-proxy-discovery", true), new ThreadPoolExecutor.DiscardPolicy());
+  private final ScheduledThreadPoolExecutor scheduler =
+      new ScheduledThreadPoolExecutor(
+          THREADS,
+          new DefaultThreadFactory("ashlar-proxy-discovery", true),
+          new ThreadPoolExecutor.DiscardPolicy());
 
-  /** Copies of the user's sources. Clusters subscribe to these, which cannot fail during a reload. */
+  /**
+   * Copies of the user's sources. Clusters subscribe to these, which cannot fail during a reload.
+   */
   private final Map<String, EndpointFeed> feeds = new TreeMap<>();
 
   private final List<EndpointSource.Subscription> subscriptions = new ArrayList<>();
@@ -44,7 +51,10 @@ public final class Clusters {
   /** Subscribes to a source that clusters may name. */
   public void addSource(String name, EndpointSource source) {
     EndpointFeed feed = new EndpointFeed(List.of());
-    subscriptions.add(Objects.requireNonNull(source.subscribe(feed::publish), () -> "the source " + name + " returned no subscription"));
+    subscriptions.add(
+        Objects.requireNonNull(
+            source.subscribe(feed::publish),
+            () -> "the source " + name + " returned no subscription"));
     feeds.put(name, feed);
   }
 
@@ -56,7 +66,13 @@ public final class Clusters {
   public Map<String, Cluster> update(Map<String, ClusterConfig> configs) {
     configs.forEach((name, config) -> {
       if (config.source() != null && !feeds.containsKey(config.source())) {
-        throw new IllegalArgumentException("clusters." + name + ".source: " + config.source() + " was not passed to ReverseProxy.start, only " + feeds.keySet());
+        throw new IllegalArgumentException(
+            "clusters."
+                + name
+                + ".source: "
+                + config.source()
+                + " was not passed to ReverseProxy.start, only "
+                + feeds.keySet());
       }
     });
     Map<String, Cluster> next = new LinkedHashMap<>();
@@ -67,20 +83,26 @@ public final class Clusters {
       cluster.update(config, config.source() == null ? null : feeds.get(config.source()));
       next.put(name, cluster);
     });
-    current.values().stream().filter(cluster -> !next.containsKey(cluster.name())).forEach(this::closeWhenIdle);
+    current.values().stream()
+        .filter(cluster -> !next.containsKey(cluster.name()))
+        .forEach(this::closeWhenIdle);
     current = Collections.unmodifiableMap(next);
     return current;
   }
 
   /** The delay covers requests that have read the previous routes, but have no permit yet. */
   private void closeWhenIdle(Cluster cluster) {
-    Future<?> unused = scheduler.schedule(() -> {
-      if (!cluster.limit().isIdle()) {
-        closeWhenIdle(cluster);
-      } else if (open.remove(cluster)) {
-        cluster.close();
-      }
-    }, 5, TimeUnit.SECONDS);
+    Future<?> unused =
+        scheduler.schedule(
+            () -> {
+              if (!cluster.limit().isIdle()) {
+                closeWhenIdle(cluster);
+              } else if (open.remove(cluster)) {
+                cluster.close();
+              }
+            },
+            5,
+            TimeUnit.SECONDS);
   }
 
   public void close() {

@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the declared endpoints of a cluster into endpoints with IP addresses. A name stands for all its addresses and is resolved repeatedly. While it cannot be resolved, its last addresses stay in use. Thread-safe.
+ * Turns the declared endpoints of a cluster into endpoints with IP addresses. A name stands for all
+ * its addresses and is resolved repeatedly. While it cannot be resolved, its last addresses stay in
+ * use. Thread-safe.
  */
 final class Discovery {
   private final ScheduledExecutorService scheduler;
@@ -46,7 +48,9 @@ final class Discovery {
     declaring.lock();
     try {
       Set<String> names = new HashSet<>();
-      endpoints.stream().filter(endpoint -> literal(endpoint) == null).forEach(endpoint -> names.add(endpoint.address().getHostString()));
+      endpoints.stream()
+          .filter(endpoint -> literal(endpoint) == null)
+          .forEach(endpoint -> names.add(endpoint.address().getHostString()));
       for (String name : List.copyOf(lookups.keySet())) {
         if (!names.contains(name) || !interval.equals(newInterval)) {
           Objects.requireNonNull(lookups.remove(name)).close();
@@ -54,7 +58,11 @@ final class Discovery {
       }
       interval = newInterval;
       for (String name : names) {
-        lookups.computeIfAbsent(name, any -> EndpointSource.dns(name, 0, newInterval, scheduler).subscribe(found -> onResolved(name, found)));
+        lookups.computeIfAbsent(
+            name,
+            any ->
+                EndpointSource.dns(name, 0, newInterval, scheduler)
+                    .subscribe(found -> onResolved(name, found)));
       }
       synchronized (this) {
         declared = endpoints;
@@ -68,7 +76,9 @@ final class Discovery {
 
   private static @Nullable InetAddress literal(Endpoint endpoint) {
     InetSocketAddress address = endpoint.address();
-    return address.isUnresolved() ? AddressRange.address(address.getHostString()) : address.getAddress();
+    return address.isUnresolved()
+        ? AddressRange.address(address.getHostString())
+        : address.getAddress();
   }
 
   private synchronized void onResolved(String name, List<Endpoint> found) {
@@ -85,7 +95,8 @@ final class Discovery {
       if (literal != null) {
         endpoints.put(endpoint.id(), at(endpoint, endpoint.id(), literal));
       } else {
-        for (Endpoint found : resolved.getOrDefault(endpoint.address().getHostString(), List.of())) {
+        for (Endpoint found :
+            resolved.getOrDefault(endpoint.address().getHostString(), List.of())) {
           InetAddress address = found.address().getAddress();
           String id = endpoint.id() + "/" + address.getHostAddress();
           endpoints.put(id, at(endpoint, id, address));
@@ -95,13 +106,25 @@ final class Discovery {
     listener.accept(List.copyOf(endpoints.values()));
   }
 
-  /** Backups are marked in the metadata, because a priority would give them a share as soon as a few servers fail. */
+  /**
+   * Backups are marked in the metadata, because a priority would give them a share as soon as a few
+   * servers fail.
+   */
   private static Endpoint at(Endpoint declared, String id, InetAddress address) {
-    return new Endpoint(id, new InetSocketAddress(address, declared.address().getPort()), declared.weight(), declared.zone(), 0, declared.priority() > 0 ? Map.of(Cluster.BACKUP, "true") : Map.of());
+    return new Endpoint(
+        id,
+        new InetSocketAddress(address, declared.address().getPort()),
+        declared.weight(),
+        declared.zone(),
+        0,
+        declared.priority() > 0 ? Map.of(Cluster.BACKUP, "true") : Map.of());
   }
 
   /** Returns the declared endpoints whose names have never been resolved. */
   synchronized List<Endpoint> unresolved() {
-    return declared.stream().filter(endpoint -> literal(endpoint) == null && !resolved.containsKey(endpoint.address().getHostString())).toList();
+    return declared.stream()
+        .filter(endpoint ->
+            literal(endpoint) == null && !resolved.containsKey(endpoint.address().getHostString()))
+        .toList();
   }
 }

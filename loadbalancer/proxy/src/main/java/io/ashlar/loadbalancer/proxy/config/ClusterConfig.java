@@ -17,11 +17,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a cluster, named as in the file.
  *
- * @param endpoints with unresolved addresses; a priority above 0 marks a backup, and a weight of 0 a drained server
+ * @param endpoints with unresolved addresses; a priority above 0 marks a backup, and a weight of 0
+ *     a drained server
  */
-public record ClusterConfig(List<Endpoint> endpoints, @Nullable String source, Duration resolveInterval, ServerProtocol protocol, PolicyFactory policy, RequestKey key, @Nullable Cookie affinity, HealthConfig health, Duration slowStart, Duration connectTimeout, long responseTimeoutNanos, long poolTimeoutNanos, int poolSize, int maxRequests, int maxWaiting) {
+public record ClusterConfig(
+    List<Endpoint> endpoints,
+    @Nullable String source,
+    Duration resolveInterval,
+    ServerProtocol protocol,
+    PolicyFactory policy,
+    RequestKey key,
+    @Nullable Cookie affinity,
+    HealthConfig health,
+    Duration slowStart,
+    Duration connectTimeout,
+    long responseTimeoutNanos,
+    long poolTimeoutNanos,
+    int poolSize,
+    int maxRequests,
+    int maxWaiting) {
   private static final int MAX_COUNT = 1_000_000;
-  private static final Pattern HASHING = Pattern.compile("\\b(ring|ketama|maglev|rendezvous|jump|anchor)\\b");
+  private static final Pattern HASHING =
+      Pattern.compile("\\b(ring|ketama|maglev|rendezvous|jump|anchor)\\b");
 
   /** The cookie for session affinity. */
   public record Cookie(String name, @Nullable String secret, @Nullable Duration maxAge) {
@@ -44,30 +61,53 @@ public record ClusterConfig(List<Endpoint> endpoints, @Nullable String source, D
       }
     }
     ServerProtocol protocol = ServerProtocol.parse(section);
-    if (protocol.tls() != null && protocol.serverName() == null && endpoints.stream().anyMatch(endpoint -> endpoint.id().contains("_"))) {
-      throw section.error("endpoints", "a name with an underscore cannot be verified; set tls.serverName");
+    if (protocol.tls() != null
+        && protocol.serverName() == null
+        && endpoints.stream().anyMatch(endpoint -> endpoint.id().contains("_"))) {
+      throw section.error(
+          "endpoints", "a name with an underscore cannot be verified; set tls.serverName");
     }
     PolicyFactory policy = section.parsed("policy", ClusterConfig::policy);
     RequestKey key = section.parsed("key", RequestKey::parse);
     boolean hasKey = key.source() != RequestKey.Source.NONE;
     boolean hashes = HASHING.matcher(policy.name()).find();
     if (hashes && !hasKey) {
-      throw section.error("key", "the policy " + policy.name() + " needs a key: client, path or header NAME");
+      throw section.error(
+          "key", "the policy " + policy.name() + " needs a key: client, path or header NAME");
     }
     if (!hashes && hasKey && Policies.names().contains(policy.name())) {
-      throw section.error("key", "the policy " + policy.name() + " ignores keys; use a hashing policy such as ring");
+      throw section.error(
+          "key",
+          "the policy " + policy.name() + " ignores keys; use a hashing policy such as ring");
     }
     ConfigSection affinity = section.section("affinity", null);
-    return new ClusterConfig(endpoints, source, section.parsed("resolveInterval", Values::positiveDuration), protocol, policy, key, affinity == null ? null : cookie(name, affinity), HealthConfig.parse(section),
-        section.parsed("slowStart", Values::duration), section.parsed("connectTimeout", Values::positiveDuration), section.parsed("responseTimeout", Values::timeout), section.parsed("poolTimeout", Values::timeout),
-        section.number("poolSize", 0, MAX_COUNT), section.number("maxRequests", 0, MAX_COUNT), section.number("maxWaiting", 0, MAX_COUNT));
+    return new ClusterConfig(
+        endpoints,
+        source,
+        section.parsed("resolveInterval", Values::positiveDuration),
+        protocol,
+        policy,
+        key,
+        affinity == null ? null : cookie(name, affinity),
+        HealthConfig.parse(section),
+        section.parsed("slowStart", Values::duration),
+        section.parsed("connectTimeout", Values::positiveDuration),
+        section.parsed("responseTimeout", Values::timeout),
+        section.parsed("poolTimeout", Values::timeout),
+        section.number("poolSize", 0, MAX_COUNT),
+        section.number("maxRequests", 0, MAX_COUNT),
+        section.number("maxWaiting", 0, MAX_COUNT));
   }
 
   /** Tries the policy, because some fail only when a balancer creates them. */
   private static PolicyFactory policy(String name) {
     PolicyFactory policy = Policies.named(name);
     try {
-      LoadBalancer.builder().source(EndpointSource.fixed(Endpoint.of("trial", "localhost", 1))).policy(policy).build().close();
+      LoadBalancer.builder()
+          .source(EndpointSource.fixed(Endpoint.of("trial", "localhost", 1)))
+          .policy(policy)
+          .build()
+          .close();
     } catch (RuntimeException e) {
       throw new IllegalArgumentException("the proxy cannot use " + name + ": " + e.getMessage(), e);
     }
@@ -76,7 +116,10 @@ public record ClusterConfig(List<Endpoint> endpoints, @Nullable String source, D
 
   private static Cookie cookie(String cluster, ConfigSection section) {
     String name = section.optional("cookie", Values::token);
-    return new Cookie(name == null ? "ashlar-" + cluster : name, section.optional("secret", Values::secret), section.optional("maxAge", Values::positiveDuration));
+    return new Cookie(
+        name == null ? "ashlar-" + cluster : name,
+        section.optional("secret", Values::secret),
+        section.optional("maxAge", Values::positiveDuration));
   }
 
   private static Endpoint endpoint(String text) {
@@ -97,6 +140,12 @@ public record ClusterConfig(List<Endpoint> endpoints, @Nullable String source, D
         throw new IllegalArgumentException(word + " is not weight=N, backup or drain");
       }
     }
-    return new Endpoint(words[0], endpoint.address(), isDrained ? 0 : endpoint.weight(), "", endpoint.priority(), Map.of());
+    return new Endpoint(
+        words[0],
+        endpoint.address(),
+        isDrained ? 0 : endpoint.weight(),
+        "",
+        endpoint.priority(),
+        Map.of());
   }
 }

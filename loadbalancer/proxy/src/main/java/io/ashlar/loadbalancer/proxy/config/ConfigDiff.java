@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /** Compares two configurations. */
 public final class ConfigDiff {
-  private static final Pattern NEEDS_RESTART = Pattern.compile("listen\\[\\d+]\\.address|admin|metrics|threads|transport|accessLog");
+  private static final Pattern NEEDS_RESTART =
+      Pattern.compile("listen\\[\\d+]\\.address|admin|metrics|threads|transport|accessLog");
 
   private ConfigDiff() {}
 
@@ -28,17 +29,21 @@ public final class ConfigDiff {
         continue;
       }
       if (NEEDS_RESTART.matcher(option).matches()) {
-        throw new IllegalArgumentException(option + " needs a restart to change from " + shown(before) + " to " + shown(after));
+        throw new IllegalArgumentException(
+            option + " needs a restart to change from " + shown(before) + " to " + shown(after));
       }
       if (option.startsWith("routes")) {
-changes.add("routes have changed");
-continue;
-}
-Optional<String> added = clusterOnlyIn(next, current, option);
+        changes.add("routes have changed");
+        continue;
+      }
+      Optional<String> added = clusterOnlyIn(next, current, option);
       Optional<String> removed = clusterOnlyIn(current, next, option);
       if (added.isPresent() || removed.isPresent()) {
-        changes.add(added.map(name -> name + " is new").orElseGet(() -> removed.orElseThrow() + " is removed"));
-      
+        changes.add(
+            added
+                .map(name -> name + " is new")
+                .orElseGet(() -> removed.orElseThrow() + " is removed"));
+
       } else if (option.endsWith(".secret") || option.equals("adminToken")) {
         changes.add(option + " has changed");
       } else {
@@ -49,7 +54,11 @@ Optional<String> added = clusterOnlyIn(next, current, option);
   }
 
   private static Optional<String> clusterOnlyIn(Settings one, Settings other, String option) {
-    return one.clusters().keySet().stream().filter(name -> !other.clusters().containsKey(name)).map(name -> "clusters." + name).filter(path -> option.startsWith(path + ".")).findFirst();
+    return one.clusters().keySet().stream()
+        .filter(name -> !other.clusters().containsKey(name))
+        .map(name -> "clusters." + name)
+        .filter(path -> option.startsWith(path + "."))
+        .findFirst();
   }
 
   private static String shown(List<String> values) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A map of the configuration file with typed access. Its errors name the option. */
 final class ConfigSection {
-  private static final Pattern VARIABLE = Pattern.compile("\\$(\\$)(?=\\{)|\\$\\{(\\w+)(?::-([^}]*))?}|\\$\\{");
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\$(\\$)(?=\\{)|\\$\\{(\\w+)(?::-([^}]*))?}|\\$\\{");
 
   private final String path;
   private final String pattern;
@@ -37,7 +38,12 @@ final class ConfigSection {
    * @param path the position in the file with a final dot, or empty for the whole file
    * @param pattern the same as in {@link ConfigOption}
    */
-  private ConfigSection(String path, String pattern, Object value, Map<String, String> environment, Map<String, List<String>> read) {
+  private ConfigSection(
+      String path,
+      String pattern,
+      Object value,
+      Map<String, String> environment,
+      Map<String, List<String>> read) {
     this.path = path;
     this.pattern = pattern;
     this.environment = environment;
@@ -48,7 +54,8 @@ final class ConfigSection {
     map.forEach((key, item) -> values.put(String.valueOf(key), item == null ? "" : item));
     Set<String> known = new TreeSet<>();
     for (ConfigOption option : ConfigOption.ALL) {
-      String rest = option.path().startsWith(pattern) ? option.path().substring(pattern.length()) : ".";
+      String rest =
+          option.path().startsWith(pattern) ? option.path().substring(pattern.length()) : ".";
       if (rest.indexOf('.') < 0) {
         known.add(rest);
       }
@@ -108,24 +115,29 @@ final class ConfigSection {
     }
   }
 
-  /** Replaces variables. This happens after the YAML is parsed, so their values cannot change its structure. */
+  /**
+   * Replaces variables. This happens after the YAML is parsed, so their values cannot change its
+   * structure.
+   */
   private String expand(String key, String text) {
-    return VARIABLE.matcher(text).replaceAll(variable -> {
-      if (variable.group(1) != null) {
-        return "\\$";
-      }
-      if (variable.group(2) == null) {
-        throw error(key, "a variable is written as ${NAME} or ${NAME:-default}");
-      }
-      String value = environment.get(variable.group(2));
-      if (value == null || (value.isEmpty() && variable.group(3) != null)) {
-        value = variable.group(3);
-      }
-      if (value == null) {
-        throw error(key, "the environment variable " + variable.group(2) + " is not set");
-      }
-      return Matcher.quoteReplacement(value);
-    });
+    return VARIABLE
+        .matcher(text)
+        .replaceAll(variable -> {
+          if (variable.group(1) != null) {
+            return "\\$";
+          }
+          if (variable.group(2) == null) {
+            throw error(key, "a variable is written as ${NAME} or ${NAME:-default}");
+          }
+          String value = environment.get(variable.group(2));
+          if (value == null || (value.isEmpty() && variable.group(3) != null)) {
+            value = variable.group(3);
+          }
+          if (value == null) {
+            throw error(key, "the environment variable " + variable.group(2) + " is not set");
+          }
+          return Matcher.quoteReplacement(value);
+        });
   }
 
   private String scalar(String key, @Nullable Object value) {
@@ -159,7 +171,10 @@ final class ConfigSection {
     return parsed(key, text -> Values.number(text, min, max));
   }
 
-  /** Returns the converted items of a list. A single value is a list of one, and {@code none} is empty. */
+  /**
+   * Returns the converted items of a list. A single value is a list of one, and {@code none} is
+   * empty.
+   */
   <T> List<T> list(String key, Function<String, T> parser) {
     List<String> texts = items(key).stream().map(item -> scalar(key, item)).toList();
     read.put(path + key, texts);
@@ -179,11 +194,14 @@ final class ConfigSection {
   /** Returns the converted values of a map with free names. */
   <T> Map<String, T> map(String key, UnaryOperator<String> names, Function<String, T> parser) {
     Map<String, T> map = new LinkedHashMap<>();
-    entries(key).forEach((name, item) -> {
-      String text = scalar(key + "." + name, item);
-      read.put(path + key + "." + name, List.of(text));
-      map.put(converted(key, String.valueOf(name), names), converted(key + "." + name, text, parser));
-    });
+    entries(key)
+        .forEach((name, item) -> {
+          String text = scalar(key + "." + name, item);
+          read.put(path + key + "." + name, List.of(text));
+          map.put(
+              converted(key, String.valueOf(name), names),
+              converted(key + "." + name, text, parser));
+        });
     return Collections.unmodifiableMap(map);
   }
 
@@ -200,7 +218,8 @@ final class ConfigSection {
   /**
    * Returns a nested map, or null if the value is {@code none} or {@code false}.
    *
-   * @param shorthand the option that a single value stands for; null if only {@code true} is accepted, for all defaults
+   * @param shorthand the option that a single value stands for; null if only {@code true} is
+   *     accepted, for all defaults
    */
   @Nullable ConfigSection section(String key, @Nullable String shorthand) {
     Object value = value(key);
@@ -226,8 +245,17 @@ final class ConfigSection {
   List<ConfigSection> sections(String key, @Nullable String shorthand) {
     List<ConfigSection> sections = new ArrayList<>();
     for (Object item : items(key)) {
-      Object map = item == null ? "" : item instanceof Map || shorthand == null ? item : Map.of(shorthand, item);
-      sections.add(new ConfigSection(path + key + "[" + sections.size() + "].", pattern + key + "[].", map, environment, read));
+      Object map =
+          item == null
+              ? ""
+              : item instanceof Map || shorthand == null ? item : Map.of(shorthand, item);
+      sections.add(
+          new ConfigSection(
+              path + key + "[" + sections.size() + "].",
+              pattern + key + "[].",
+              map,
+              environment,
+              read));
     }
     return sections;
   }
@@ -235,13 +263,21 @@ final class ConfigSection {
   /** Returns the maps in a map with free names. */
   Map<String, ConfigSection> named(String key) {
     Map<String, ConfigSection> sections = new LinkedHashMap<>();
-    entries(key).forEach((name, item) -> {
-      String text = String.valueOf(name);
-      if (!text.matches("[\\w.-]+")) {
-        throw error(key, text + " is not a name");
-      }
-      sections.put(text, new ConfigSection(path + key + "." + text + ".", pattern + key + ".NAME.", item == null ? "" : item, environment, read));
-    });
+    entries(key)
+        .forEach((name, item) -> {
+          String text = String.valueOf(name);
+          if (!text.matches("[\\w.-]+")) {
+            throw error(key, text + " is not a name");
+          }
+          sections.put(
+              text,
+              new ConfigSection(
+                  path + key + "." + text + ".",
+                  pattern + key + ".NAME.",
+                  item == null ? "" : item,
+                  environment,
+                  read));
+        });
     return sections;
   }
 }

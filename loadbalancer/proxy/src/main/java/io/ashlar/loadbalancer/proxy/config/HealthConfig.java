@@ -18,15 +18,29 @@ import org.jspecify.annotations.Nullable;
  * @param breaker null without circuit breakers
  * @param failures the results that always count against a server
  */
-public record HealthConfig(@Nullable Check check, OutlierRules ejection, @Nullable Breaker breaker, Failures failures) {
+public record HealthConfig(
+    @Nullable Check check, OutlierRules ejection, @Nullable Breaker breaker, Failures failures) {
   /** An active check. Its path is null if it only connects. */
-  public record Check(@Nullable String path, @Nullable String host, Set<Integer> statuses, Duration interval, Duration timeout, int rise, int fall) {}
+  public record Check(
+      @Nullable String path,
+      @Nullable String host,
+      Set<Integer> statuses,
+      Duration interval,
+      Duration timeout,
+      int rise,
+      int fall) {}
 
   /** The options of each circuit breaker. */
-  public record Breaker(double failureRate, int window, Duration openFor) implements UnaryOperator<CircuitBreakerBuilder> {
+  public record Breaker(double failureRate, int window, Duration openFor)
+      implements UnaryOperator<CircuitBreakerBuilder> {
     @Override
     public CircuitBreakerBuilder apply(CircuitBreakerBuilder builder) {
-      return builder.failureRate(failureRate).countWindow(window).minimumCalls(Math.min(5, window)).probes(3).openWait(openFor, 1, openFor);
+      return builder
+          .failureRate(failureRate)
+          .countWindow(window)
+          .minimumCalls(Math.min(5, window))
+          .probes(3)
+          .openWait(openFor, 1, openFor);
     }
   }
 
@@ -37,16 +51,24 @@ public record HealthConfig(@Nullable Check check, OutlierRules ejection, @Nullab
     ConfigSection check = cluster.section("check", "path");
     ConfigSection ejection = cluster.section("ejection", null);
     ConfigSection breaker = cluster.section("breaker", null);
-    return new HealthConfig(check == null ? null : check(check), ejection == null ? OutlierRules.none() : ejection(ejection), breaker == null ? null : breaker(breaker), failures(cluster, breaker != null));
+    return new HealthConfig(
+        check == null ? null : check(check),
+        ejection == null ? OutlierRules.none() : ejection(ejection),
+        breaker == null ? null : breaker(breaker),
+        failures(cluster, breaker != null));
   }
 
   private static Check check(ConfigSection section) {
-    String path = section.parsed("path", text -> {
-      if (!text.matches("tcp|/[!-~&&[^#]]*")) {
-        throw new IllegalArgumentException(text + " is not tcp, or a path that begins with a slash and has no spaces");
-      }
-      return text;
-    });
+    String path =
+        section.parsed(
+            "path",
+            text -> {
+              if (!text.matches("tcp|/[!-~&&[^#]]*")) {
+                throw new IllegalArgumentException(
+                    text + " is not tcp, or a path that begins with a slash and has no spaces");
+              }
+              return text;
+            });
     if (path.equals("tcp") && (section.has("host") || section.has("status"))) {
       throw section.error("path", "a tcp check has no host and no status");
     }
@@ -54,7 +76,14 @@ public record HealthConfig(@Nullable Check check, OutlierRules ejection, @Nullab
     if (statuses.isEmpty()) {
       throw section.error("status", "no server could be healthy");
     }
-    return new Check(path.equals("tcp") ? null : path, section.optional("host", Values::authority), statuses, section.parsed("interval", Values::positiveDuration), section.parsed("timeout", Values::positiveDuration), section.number("rise", 1, 1_000), section.number("fall", 1, 1_000));
+    return new Check(
+        path.equals("tcp") ? null : path,
+        section.optional("host", Values::authority),
+        statuses,
+        section.parsed("interval", Values::positiveDuration),
+        section.parsed("timeout", Values::positiveDuration),
+        section.number("rise", 1, 1_000),
+        section.number("fall", 1, 1_000));
   }
 
   private static Set<Integer> union(List<Set<Integer>> sets) {
@@ -67,12 +96,20 @@ public record HealthConfig(@Nullable Check check, OutlierRules ejection, @Nullab
     int minRequests = section.number("minRequests", 1, 1_000_000);
     Duration duration = section.parsed("duration", Values::positiveDuration);
     double maxShare = section.parsed("maxShare", Values::share);
-    return section.validated(() -> OutlierRules.ofDefaults().failures(consecutive, rate, minRequests).ejections(duration, duration.multipliedBy(10), maxShare));
+    return section.validated(() ->
+        OutlierRules.ofDefaults()
+            .failures(consecutive, rate, minRequests)
+            .ejections(duration, duration.multipliedBy(10), maxShare));
   }
 
   private static Breaker breaker(ConfigSection section) {
-    Breaker breaker = new Breaker(section.parsed("failureRate", Values::share), section.number("window", 1, 10_000), section.parsed("openFor", Values::positiveDuration));
-    CircuitBreaker unused = section.validated(() -> breaker.apply(CircuitBreaker.builder()).build());
+    Breaker breaker =
+        new Breaker(
+            section.parsed("failureRate", Values::share),
+            section.number("window", 1, 10_000),
+            section.parsed("openFor", Values::positiveDuration));
+    CircuitBreaker unused =
+        section.validated(() -> breaker.apply(CircuitBreaker.builder()).build());
     return breaker;
   }
 
@@ -81,6 +118,15 @@ public record HealthConfig(@Nullable Check check, OutlierRules ejection, @Nullab
     if (words.equals(List.of("auto"))) {
       return new Failures(hasBreaker ? Values.statuses("5xx") : Set.of(), hasBreaker, hasBreaker);
     }
-    return new Failures(union(cluster.list("failureOn", word -> word.equals("timeout") || word.equals("error") ? Set.<Integer>of() : Values.statuses(word))), words.contains("timeout"), words.contains("error"));
+    return new Failures(
+        union(
+            cluster.list(
+                "failureOn",
+                word ->
+                    word.equals("timeout") || word.equals("error")
+                        ? Set.<Integer>of()
+                        : Values.statuses(word))),
+        words.contains("timeout"),
+        words.contains("error"));
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.loadbalancer.proxy.config;
 
-import java.util.HashMap;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.loadbalancer.proxy.message.HeaderName;
 import io.ashlar.loadbalancer.proxy.message.MalformedMessageException;
@@ -14,6 +15,7 @@ import io.ashlar.loadbalancer.proxy.route.Route;
 import io.ashlar.loadbalancer.proxy.route.RouteMatch;
 import io.ashlar.loadbalancer.proxy.route.Template;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,21 +23,22 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Parses routes. A route either works as it reads, or it is rejected. */
 final class RouteParser {
   private static final List<String> ACTIONS = List.of("cluster", "clusters", "redirect", "respond");
-  private static final List<String> FORWARDING = List.of("rewriteHost", "requestHeaders", "responseTimeout", "retries");
-  private static final Pattern HOST = Pattern.compile("(\\*\\.)?[\\w-]+(\\.[\\w-]+)*|\\[[0-9a-f:.]+]");
+  private static final List<String> FORWARDING =
+      List.of("rewriteHost", "requestHeaders", "responseTimeout", "retries");
+  private static final Pattern HOST =
+      Pattern.compile("(\\*\\.)?[\\w-]+(\\.[\\w-]+)*|\\[[0-9a-f:.]+]");
 
   private RouteParser() {}
 
-  static List<Route> parse(ConfigSection file, Set<String> clusters, long timeoutNanos, long maxBodyBytes) {
+  static List<Route> parse(
+      ConfigSection file, Set<String> clusters, long timeoutNanos, long maxBodyBytes) {
     List<Route> routes = new ArrayList<>();
-// Only routes with the same host, a wildcard or no host ("") can hide another one.
-Map<String, List<Integer>> byHost = new HashMap<>();
+    // Only routes with the same host, a wildcard or no host ("") can hide another one.
+    Map<String, List<Integer>> byHost = new HashMap<>();
     for (ConfigSection section : file.sections("routes", null)) {
       Route route = route(section, clusters, timeoutNanos, maxBodyBytes);
       List<String> hosts = route.match().hosts();
@@ -45,11 +48,17 @@ Map<String, List<Integer>> byHost = new HashMap<>();
       }
       for (int index : candidates) {
         if (routes.get(index).match().covers(route.match())) {
-          throw new IllegalArgumentException(section.name() + " can never match, because routes[" + index + "] matches all its requests; put the more specific route first");
+          throw new IllegalArgumentException(
+              section.name()
+                  + " can never match, because routes["
+                  + index
+                  + "] matches all its requests; put the more specific route first");
         }
       }
       for (String host : hosts.isEmpty() ? List.of("") : hosts) {
-        byHost.computeIfAbsent(host.startsWith("*") ? "" : host, any -> new ArrayList<>()).add(routes.size());
+        byHost
+            .computeIfAbsent(host.startsWith("*") ? "" : host, any -> new ArrayList<>())
+            .add(routes.size());
       }
       routes.add(route);
     }
@@ -59,7 +68,8 @@ Map<String, List<Integer>> byHost = new HashMap<>();
     return List.copyOf(routes);
   }
 
-  private static Route route(ConfigSection section, Set<String> clusters, long timeoutNanos, long maxBodyBytes) {
+  private static Route route(
+      ConfigSection section, Set<String> clusters, long timeoutNanos, long maxBodyBytes) {
     RouteMatch match = match(section);
     Action action = action(section, clusters);
     for (String option : FORWARDING) {
@@ -71,19 +81,33 @@ Map<String, List<Integer>> byHost = new HashMap<>();
     if (strips && match.path().equals("/")) {
       throw section.error("stripPrefix", "needs a path to remove");
     }
-    return new Route(match, action, strips, section.optional("rewriteHost", Values::authority), edits(section, "requestHeaders"), edits(section, "responseHeaders"),
-        section.is("timeout", "inherit") ? timeoutNanos : section.parsed("timeout", Values::timeout),
-        section.is("responseTimeout", "inherit") ? 0 : section.parsed("responseTimeout", Values::timeout),
+    return new Route(
+        match,
+        action,
+        strips,
+        section.optional("rewriteHost", Values::authority),
+        edits(section, "requestHeaders"),
+        edits(section, "responseHeaders"),
+        section.is("timeout", "inherit")
+            ? timeoutNanos
+            : section.parsed("timeout", Values::timeout),
+        section.is("responseTimeout", "inherit")
+            ? 0
+            : section.parsed("responseTimeout", Values::timeout),
         section.isNone("retries") ? 0 : section.number("retries", 0, 10),
-        section.is("maxBodySize", "inherit") ? maxBodyBytes : section.parsed("maxBodySize", Values::size),
-        addresses(section), section.optional("rateLimit", Values::rate));
+        section.is("maxBodySize", "inherit")
+            ? maxBodyBytes
+            : section.parsed("maxBodySize", Values::size),
+        addresses(section),
+        section.optional("rateLimit", Values::rate));
   }
 
   static AddressFilter addresses(ConfigSection section) {
     if (section.has("allow") && section.isNone("allow")) {
       throw section.error("allow", "none is ambiguous; omit the option to allow all clients");
     }
-    return new AddressFilter(section.list("allow", AddressRange::parse), section.list("deny", AddressRange::parse));
+    return new AddressFilter(
+        section.list("allow", AddressRange::parse), section.list("deny", AddressRange::parse));
   }
 
   private static RouteMatch match(ConfigSection section) {
@@ -91,14 +115,20 @@ Map<String, List<Integer>> byHost = new HashMap<>();
     if (isExact && section.has("path")) {
       throw section.error("exactPath", "cannot be combined with path");
     }
-    return new RouteMatch(section.is("host", "") ? List.of() : section.list("host", RouteParser::host), section.parsed(isExact ? "exactPath" : "path", RouteParser::path), isExact,
-        section.map("headers", name -> Values.token(name).toLowerCase(Locale.ROOT), RouteParser::bytes));
+    return new RouteMatch(
+        section.is("host", "") ? List.of() : section.list("host", RouteParser::host),
+        section.parsed(isExact ? "exactPath" : "path", RouteParser::path),
+        isExact,
+        section.map(
+            "headers", name -> Values.token(name).toLowerCase(Locale.ROOT), RouteParser::bytes));
   }
 
   private static String host(String text) {
     String host = text.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     if (!HOST.matcher(host).matches()) {
-      throw new IllegalArgumentException(text + " is not an ASCII name such as shop.example or *.example, without scheme and port; omit the option to match all hosts");
+      throw new IllegalArgumentException(
+          text
+              + " is not an ASCII name such as shop.example or *.example, without scheme and port; omit the option to match all hosts");
     }
     return host;
   }
@@ -108,7 +138,9 @@ Map<String, List<Integer>> byHost = new HashMap<>();
       throw new IllegalArgumentException(text + " does not begin with a slash");
     }
     if (!text.matches("[^*?#;{}^$|\\p{Cntrl}]*") || text.contains("/:")) {
-      throw new IllegalArgumentException(text + " is not a plain path; /api already matches all paths below it, and special characters must be percent-encoded");
+      throw new IllegalArgumentException(
+          text
+              + " is not a plain path; /api already matches all paths below it, and special characters must be percent-encoded");
     }
     try {
       RequestTarget.check("GET", text);
@@ -139,16 +171,19 @@ Map<String, List<Integer>> byHost = new HashMap<>();
     if (respond != null) {
       return response(respond);
     }
-    UnaryOperator<String> known = name -> {
-      if (!clusters.contains(name)) {
-        throw new IllegalArgumentException("there is no cluster " + name + ", only " + clusters);
-      }
-      return name;
-    };
+    UnaryOperator<String> known =
+        name -> {
+          if (!clusters.contains(name)) {
+            throw new IllegalArgumentException(
+                "there is no cluster " + name + ", only " + clusters);
+          }
+          return name;
+        };
     if (section.has("cluster")) {
       return new Action.Forward(List.of(section.parsed("cluster", known)), List.of(1));
     }
-    Map<String, Integer> weights = section.map("clusters", known, text -> Values.number(text, 0, 10_000));
+    Map<String, Integer> weights =
+        section.map("clusters", known, text -> Values.number(text, 0, 10_000));
     if (weights.values().stream().allMatch(weight -> weight == 0)) {
       throw section.error("clusters", "at least one weight must be above 0");
     }
@@ -158,13 +193,17 @@ Map<String, List<Integer>> byHost = new HashMap<>();
   private static Action response(ConfigSection section) {
     int status = section.number("status", 200, 599);
     String body = section.parsed("body", RouteParser::bytes);
-    String type = section.parsed("contentType", text -> {
-      if (!text.matches("[ -~]+")) {
-        throw new IllegalArgumentException(text + " is not a media type");
-      }
-      return text;
-    });
-    ResponseHead head = ResponseHead.of(status, body.isEmpty() ? "" : "Content-Type: " + type + "\r\n");
+    String type =
+        section.parsed(
+            "contentType",
+            text -> {
+              if (!text.matches("[ -~]+")) {
+                throw new IllegalArgumentException(text + " is not a media type");
+              }
+              return text;
+            });
+    ResponseHead head =
+        ResponseHead.of(status, body.isEmpty() ? "" : "Content-Type: " + type + "\r\n");
     if (head.isBodiless("GET") && !body.isEmpty()) {
       throw section.error("body", "the status " + status + " has no body");
     }
@@ -176,17 +215,23 @@ Map<String, List<Integer>> byHost = new HashMap<>();
     if (section == null) {
       return HeaderEdits.NONE;
     }
-    UnaryOperator<String> editable = name -> {
-      HeaderName kind = HeaderName.of(Values.token(name));
-      if (kind == HeaderName.HOST) {
-        throw new IllegalArgumentException("use rewriteHost to change Host");
-      }
-      if (kind.isFraming() || kind == HeaderName.SIMILAR || (kind == HeaderName.VIA && key.equals("requestHeaders"))) {
-        throw new IllegalArgumentException(name + " is managed by the proxy, also for WebSocket connections; omit it");
-      }
-      return name;
-    };
+    UnaryOperator<String> editable =
+        name -> {
+          HeaderName kind = HeaderName.of(Values.token(name));
+          if (kind == HeaderName.HOST) {
+            throw new IllegalArgumentException("use rewriteHost to change Host");
+          }
+          if (kind.isFraming()
+              || kind == HeaderName.SIMILAR
+              || (kind == HeaderName.VIA && key.equals("requestHeaders"))) {
+            throw new IllegalArgumentException(
+                name + " is managed by the proxy, also for WebSocket connections; omit it");
+          }
+          return name;
+        };
     Map<String, Template> set = section.map("set", editable, Template::new);
-    return new HeaderEdits(set, Stream.concat(set.keySet().stream(), section.list("remove", editable).stream()).toList());
+    return new HeaderEdits(
+        set,
+        Stream.concat(set.keySet().stream(), section.list("remove", editable).stream()).toList());
   }
 }

@@ -15,18 +15,25 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerProtocol(boolean http2, @Nullable TlsContext tls, @Nullable String serverName) {
   public static ServerProtocol parse(ConfigSection cluster) {
-    boolean http2 = cluster.parsed("protocol", text -> {
-      if (!text.equals("http1") && !text.equals("http2")) {
-        throw new IllegalArgumentException(text + " is not http1 or http2; TLS is the option tls");
-      }
-      return text.equals("http2");
-    });
+    boolean http2 =
+        cluster.parsed(
+            "protocol",
+            text -> {
+              if (!text.equals("http1") && !text.equals("http2")) {
+                throw new IllegalArgumentException(
+                    text + " is not http1 or http2; TLS is the option tls");
+              }
+              return text.equals("http2");
+            });
     ConfigSection tls = cluster.section("tls", null);
     if (tls == null) {
       return new ServerProtocol(http2, null, null);
     }
     Path authorities = tls.optional("ca", Path::of);
     Tls options = authorities == null ? Tls.ofDefaults() : Tls.ofDefaults().withTrust(authorities);
-    return new ServerProtocol(http2, tls.validated(() -> Values.tls(options)), tls.optional("serverName", name -> new SNIHostName(name).getAsciiName()));
+    return new ServerProtocol(
+        http2,
+        tls.validated(() -> Values.tls(options)),
+        tls.optional("serverName", name -> new SNIHostName(name).getAsciiName()));
   }
 }

@@ -5,8 +5,6 @@ import io.ashlar.loadbalancer.proxy.route.AddressRange;
 import io.ashlar.loadbalancer.proxy.route.Route;
 import io.ashlar.loadbalancer.proxy.route.TrustedProxies;
 import io.ashlar.resilience.limiter.Limit;
-import org.snakeyaml.engine.v2.nodes.Tag;
-import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,22 +18,46 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /**
- * A validated configuration, with options named as in the file. Everything that can fail is done while it is parsed. Immutable.
+ * A validated configuration, with options named as in the file. Everything that can fail is done
+ * while it is parsed. Immutable.
  *
  * @param traceSampling negative if the proxy creates no traces
  * @param values all options as strings by their path, for {@link ConfigDiff}
  */
-public record Settings(List<ListenerConfig> listeners, @Nullable InetSocketAddress admin, @Nullable String adminToken, @Nullable InetSocketAddress metrics, int threads, Transport transport, Duration warmUp, @Nullable String accessLog, double traceSampling, Timeouts timeouts, ClientLimits limits, TrustedProxies trustedProxies, Map<String, ClusterConfig> clusters, List<Route> routes, Map<String, List<String>> values) {
+public record Settings(
+    List<ListenerConfig> listeners,
+    @Nullable InetSocketAddress admin,
+    @Nullable String adminToken,
+    @Nullable InetSocketAddress metrics,
+    int threads,
+    Transport transport,
+    Duration warmUp,
+    @Nullable String accessLog,
+    double traceSampling,
+    Timeouts timeouts,
+    ClientLimits limits,
+    TrustedProxies trustedProxies,
+    Map<String, ClusterConfig> clusters,
+    List<Route> routes,
+    Map<String, List<String>> values) {
   private static final int MAX_CHARACTERS = 1 << 20;
   private static final int MAX_THREADS = 1_024;
 
   /** The time limits of clients. */
-  public record Timeouts(long pauseNanos, long headNanos, long idleNanos, long tunnelNanos, long drainNanos) {}
+  public record Timeouts(
+      long pauseNanos, long headNanos, long idleNanos, long tunnelNanos, long drainNanos) {}
 
   /** The limits of clients that apply to all routes. */
-  public record ClientLimits(int maxClients, int maxConnectionsPerClient, int maxStreams, @Nullable Limit rate, AddressFilter addresses) {}
+  public record ClientLimits(
+      int maxClients,
+      int maxConnectionsPerClient,
+      int maxStreams,
+      @Nullable Limit rate,
+      AddressFilter addresses) {}
 
   /**
    * Parses a configuration.
@@ -44,8 +66,15 @@ public record Settings(List<ListenerConfig> listeners, @Nullable InetSocketAddre
    */
   public static Settings parse(String name, String yaml, Map<String, String> environment) {
     requireNetty();
-// Scalars stay strings, because 1.10 in a header is not the number 1.1.
-LoadSettings options = LoadSettings.builder().setSchema(new FailsafeSchema()).setTagConstructors(Map.of(Tag.NULL, node -> "")).setLabel(name).setCodePointLimit(MAX_CHARACTERS).setMaxAliasesForCollections(0).build();
+    // Scalars stay strings, because 1.10 in a header is not the number 1.1.
+    LoadSettings options =
+        LoadSettings.builder()
+            .setSchema(new FailsafeSchema())
+            .setTagConstructors(Map.of(Tag.NULL, node -> ""))
+            .setLabel(name)
+            .setCodePointLimit(MAX_CHARACTERS)
+            .setMaxAliasesForCollections(0)
+            .build();
     try {
       Object file = new Load(options).loadFromString(yaml);
       return parse(ConfigSection.ofFile(file == null ? "" : file, environment));
@@ -60,25 +89,55 @@ LoadSettings options = LoadSettings.builder().setSchema(new FailsafeSchema()).se
     try {
       Class.forName("io.netty.channel.IoHandlerFactory", false, Settings.class.getClassLoader());
     } catch (ClassNotFoundException e) {
-      throw new IllegalStateException("the proxy needs Netty 4.2; set netty.version in your build, or run the application jar", e);
+      throw new IllegalStateException(
+          "the proxy needs Netty 4.2; set netty.version in your build, or run the application jar",
+          e);
     }
   }
 
   private static Settings parse(ConfigSection file) {
-    List<ListenerConfig> listeners = file.sections("listen", "address").stream().map(ListenerConfig::parse).toList();
-    Timeouts timeouts = new Timeouts(file.parsed("timeout", Values::timeout), file.parsed("headTimeout", Values::positiveDuration).toNanos(), file.parsed("idleTimeout", Values::timeout), file.parsed("tunnelTimeout", Values::timeout), file.parsed("drainTimeout", Values::duration).toNanos());
-    ClientLimits limits = new ClientLimits(file.parsed("maxClients", Values::limit), file.parsed("maxConnectionsPerClient", Values::limit), file.number("maxStreams", 1, 10_000), file.optional("rateLimit", Values::rate), RouteParser.addresses(file));
+    List<ListenerConfig> listeners =
+        file.sections("listen", "address").stream().map(ListenerConfig::parse).toList();
+    Timeouts timeouts =
+        new Timeouts(
+            file.parsed("timeout", Values::timeout),
+            file.parsed("headTimeout", Values::positiveDuration).toNanos(),
+            file.parsed("idleTimeout", Values::timeout),
+            file.parsed("tunnelTimeout", Values::timeout),
+            file.parsed("drainTimeout", Values::duration).toNanos());
+    ClientLimits limits =
+        new ClientLimits(
+            file.parsed("maxClients", Values::limit),
+            file.parsed("maxConnectionsPerClient", Values::limit),
+            file.number("maxStreams", 1, 10_000),
+            file.optional("rateLimit", Values::rate),
+            RouteParser.addresses(file));
     TrustedProxies trusted = new TrustedProxies(file.list("trustedProxies", AddressRange::parse));
     checkListeners(file, listeners, trusted);
     Map<String, ClusterConfig> clusters = new LinkedHashMap<>();
-    file.named("clusters").forEach((name, section) -> clusters.put(name, ClusterConfig.parse(name, section)));
-    return new Settings(listeners, file.optional("admin", Values::localAddress), file.optional("adminToken", Values::secret), file.optional("metrics", Values::localAddress),
-        file.number("threads", 0, MAX_THREADS), file.parsed("transport", Transport::parse), file.parsed("warmUp", Values::duration), file.optional("accessLog", text -> Path.of(text).toString()),
-        file.isNone("traceSampling") ? -1 : file.parsed("traceSampling", Values::share), timeouts, limits, trusted, Collections.unmodifiableMap(clusters),
-        RouteParser.parse(file, clusters.keySet(), timeouts.pauseNanos, file.parsed("maxBodySize", Values::size)), Collections.unmodifiableMap(file.read()));
+    file.named("clusters")
+        .forEach((name, section) -> clusters.put(name, ClusterConfig.parse(name, section)));
+    return new Settings(
+        listeners,
+        file.optional("admin", Values::localAddress),
+        file.optional("adminToken", Values::secret),
+        file.optional("metrics", Values::localAddress),
+        file.number("threads", 0, MAX_THREADS),
+        file.parsed("transport", Transport::parse),
+        file.parsed("warmUp", Values::duration),
+        file.optional("accessLog", text -> Path.of(text).toString()),
+        file.isNone("traceSampling") ? -1 : file.parsed("traceSampling", Values::share),
+        timeouts,
+        limits,
+        trusted,
+        Collections.unmodifiableMap(clusters),
+        RouteParser.parse(
+            file, clusters.keySet(), timeouts.pauseNanos, file.parsed("maxBodySize", Values::size)),
+        Collections.unmodifiableMap(file.read()));
   }
 
-  private static void checkListeners(ConfigSection file, List<ListenerConfig> listeners, TrustedProxies trusted) {
+  private static void checkListeners(
+      ConfigSection file, List<ListenerConfig> listeners, TrustedProxies trusted) {
     if (listeners.isEmpty()) {
       throw file.error("listen", "at least one listener is needed");
     }
@@ -87,11 +146,14 @@ LoadSettings options = LoadSettings.builder().setSchema(new FailsafeSchema()).se
       if (listener.address().getPort() != 0 && !addresses.add(listener.address())) {
         throw file.error("listen", listener.address() + " is listed twice");
       }
-      if (listener.httpsPort() == ListenerConfig.TLS_LISTENER && listeners.stream().noneMatch(ListenerConfig::usesTls)) {
+      if (listener.httpsPort() == ListenerConfig.TLS_LISTENER
+          && listeners.stream().noneMatch(ListenerConfig::usesTls)) {
         throw file.error("listen", "redirectToHttps needs a listener with certificates, or a port");
       }
       if (listener.proxyProtocol() && trusted.ranges().isEmpty()) {
-        throw file.error("listen", "proxyProtocol needs trustedProxies, because any sender could forge an address");
+        throw file.error(
+            "listen",
+            "proxyProtocol needs trustedProxies, because any sender could forge an address");
       }
     }
   }
@@ -99,6 +161,10 @@ LoadSettings options = LoadSettings.builder().setSchema(new FailsafeSchema()).se
   /** Leaves out the values, because some are secrets. */
   @Override
   public String toString() {
-    return listeners.size() + " listeners, " + routes.size() + " routes, clusters " + clusters.keySet();
+    return listeners.size()
+        + " listeners, "
+        + routes.size()
+        + " routes, clusters "
+        + clusters.keySet();
   }
 }

@@ -20,7 +20,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
  * @param connection the type of connections to servers
  */
 public record Transport(
-    String name, IoHandlerFactory handlers,
+    String name,
+    IoHandlerFactory handlers,
     Class<? extends ServerChannel> listener,
     Class<? extends Channel> connection) {
   private static final String LIBRARY = "META-INF/native/libnetty_transport_native_epoll_x86_64.so";
@@ -43,10 +44,15 @@ public record Transport(
   }
 
   private static Transport epoll() {
-    return new Transport("auto", EpollIoHandler.newFactory(), EpollServerSocketChannel.class, EpollSocketChannel.class);
+    return new Transport(
+        "auto",
+        EpollIoHandler.newFactory(),
+        EpollServerSocketChannel.class,
+        EpollSocketChannel.class);
   }
 
   private static Transport nio() {
-    return new Transport("nio", NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
+    return new Transport(
+        "nio", NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
   }
 }

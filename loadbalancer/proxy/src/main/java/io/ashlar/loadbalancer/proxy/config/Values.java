@@ -27,9 +27,12 @@ final class Values {
   private static final Duration MAX_DURATION = Duration.ofDays(365);
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
   private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9}) ?(?:([kmg])(i?b)?|b)?");
-  private static final Pattern RATE = Pattern.compile("([1-9]\\d{0,6})r?/(s|m|h)(?: +burst=([1-9]\\d{0,6}))?");
-  private static final Pattern STATUSES = Pattern.compile("([1-5])xx|([1-5]\\d\\d)(?:-([1-5]\\d\\d))?");
-  private static final Pattern ADDRESS = Pattern.compile("(?:\\[([0-9A-Fa-f:.]+)]|([A-Za-z0-9._-]+)):(\\d{1,5})");
+  private static final Pattern RATE =
+      Pattern.compile("([1-9]\\d{0,6})r?/(s|m|h)(?: +burst=([1-9]\\d{0,6}))?");
+  private static final Pattern STATUSES =
+      Pattern.compile("([1-5])xx|([1-5]\\d\\d)(?:-([1-5]\\d\\d))?");
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?:\\[([0-9A-Fa-f:.]+)]|([A-Za-z0-9._-]+)):(\\d{1,5})");
 
   private Values() {}
 
@@ -107,10 +110,13 @@ final class Values {
     }
     Matcher parts = SIZE.matcher(text);
     if (!parts.matches() || Long.parseLong(parts.group(1)) == 0) {
-      throw new IllegalArgumentException(text + " is not none or a positive size such as 512KiB or 10MiB");
+      throw new IllegalArgumentException(
+          text + " is not none or a positive size such as 512KiB or 10MiB");
     }
-    int power = parts.group(2) == null ? 0 : "kmg".indexOf(parts.group(2).toLowerCase(Locale.ROOT)) + 1;
-    return Long.parseLong(parts.group(1)) * (long) Math.pow("b".equalsIgnoreCase(parts.group(3)) ? 1000 : 1024, power);
+    int power =
+        parts.group(2) == null ? 0 : "kmg".indexOf(parts.group(2).toLowerCase(Locale.ROOT)) + 1;
+    return Long.parseLong(parts.group(1))
+        * (long) Math.pow("b".equalsIgnoreCase(parts.group(3)) ? 1000 : 1024, power);
   }
 
   /** Parses a rate. The default burst is the number of requests per period. */
@@ -120,7 +126,10 @@ final class Values {
       throw new IllegalArgumentException(text + " is not a rate such as 10/s or 100/m burst=20");
     }
     long permits = Long.parseLong(parts.group(1));
-    Limit limit = Limit.tokenBucket(Rate.of(permits, unit(parts.group(2))), parts.group(3) == null ? permits : Long.parseLong(parts.group(3)));
+    Limit limit =
+        Limit.tokenBucket(
+            Rate.of(permits, unit(parts.group(2))),
+            parts.group(3) == null ? permits : Long.parseLong(parts.group(3)));
     KeyedLimiter unused = KeyedLimiter.builder(limit).capacity(1).build(); // validates the range
     return limit;
   }
@@ -130,8 +139,10 @@ final class Values {
     Matcher parts = STATUSES.matcher(text);
     if (parts.matches()) {
       boolean isClass = parts.group(1) != null;
-      int first = isClass ? 100 * Integer.parseInt(parts.group(1)) : Integer.parseInt(parts.group(2));
-      int last = isClass ? first + 99 : parts.group(3) == null ? first : Integer.parseInt(parts.group(3));
+      int first =
+          isClass ? 100 * Integer.parseInt(parts.group(1)) : Integer.parseInt(parts.group(2));
+      int last =
+          isClass ? first + 99 : parts.group(3) == null ? first : Integer.parseInt(parts.group(3));
       if (first <= last) {
         return IntStream.rangeClosed(first, last).boxed().collect(Collectors.toUnmodifiableSet());
       }
@@ -187,7 +198,8 @@ final class Values {
     try {
       return TlsContext.of(options);
     } catch (UncheckedIOException e) {
-      throw new IllegalArgumentException(e.getCause() == null ? e.toString() : e.getCause().getMessage(), e);
+      throw new IllegalArgumentException(
+          e.getCause() == null ? e.toString() : e.getCause().getMessage(), e);
     }
   }
 }

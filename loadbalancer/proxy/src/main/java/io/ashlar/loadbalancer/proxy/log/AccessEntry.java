@@ -21,10 +21,34 @@ import java.time.Instant;
  * @param cause the reason for an error
  * @param detail further information about the cause, or about the failure before a retry
  */
-public record AccessEntry(String client, String protocol, RequestHead request, String requestId, String cluster, String endpoint, int status, long bytes, long nanos, int attempts, Cause cause, String detail) {
+public record AccessEntry(
+    String client,
+    String protocol,
+    RequestHead request,
+    String requestId,
+    String cluster,
+    String endpoint,
+    int status,
+    long bytes,
+    long nanos,
+    int attempts,
+    Cause cause,
+    String detail) {
   /** Returns the entry of a connection that has failed outside of a request. */
   public static AccessEntry ofConnection(String client, Cause cause, String detail) {
-    return new AccessEntry(client, "", RequestHead.unparsed(new byte[0]), "", "", "", cause.status(), 0, 0, 0, cause, detail);
+    return new AccessEntry(
+        client,
+        "",
+        RequestHead.unparsed(new byte[0]),
+        "",
+        "",
+        "",
+        cause.status(),
+        0,
+        0,
+        0,
+        cause,
+        detail);
   }
 
   /** Returns an estimate of the memory that the entry retains. */
@@ -35,21 +59,22 @@ public record AccessEntry(String client, String protocol, RequestHead request, S
   /** Returns the entry as a JSON object without a line end. */
   public String toJson(Instant time) {
     String userAgent = request.headers().get(HeaderName.USER_AGENT);
-    Json json = new Json()
-        .string("time", time.toString())
-        .string("client", client)
-        .string("method", request.method())
-        .string("target", request.target())
-        .string("cluster", cluster)
-        .string("endpoint", endpoint)
-        .value("status", status)
-        .value("bytes", bytes)
-        .value("millis", BigDecimal.valueOf(nanos / 1_000, 3))
-        .value("attempts", attempts)
-        .string("protocol", protocol)
-        .string("host", request.authority())
-        .string("userAgent", userAgent == null ? "" : userAgent)
-        .string("requestId", requestId);
+    Json json =
+        new Json()
+            .string("time", time.toString())
+            .string("client", client)
+            .string("method", request.method())
+            .string("target", request.target())
+            .string("cluster", cluster)
+            .string("endpoint", endpoint)
+            .value("status", status)
+            .value("bytes", bytes)
+            .value("millis", BigDecimal.valueOf(nanos / 1_000, 3))
+            .value("attempts", attempts)
+            .string("protocol", protocol)
+            .string("host", request.authority())
+            .string("userAgent", userAgent == null ? "" : userAgent)
+            .string("requestId", requestId);
     String trace = request.headers().get(HeaderName.TRACEPARENT);
     if (trace != null) {
       json.string("traceparent", trace);

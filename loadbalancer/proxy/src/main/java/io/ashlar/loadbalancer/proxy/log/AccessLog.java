@@ -1,14 +1,13 @@
 package io.ashlar.loadbalancer.proxy.log;
 
-import java.io.PrintStream;
-import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
-
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
@@ -33,7 +32,7 @@ public final class AccessLog implements AutoCloseable {
 
   private final LongAdder dropped = new LongAdder();
   private final AtomicLong waitingBytes = new AtomicLong();
-private final InstantSource clock;
+  private final InstantSource clock;
   private final @Nullable OutputStream out;
   private final @Nullable Thread writer;
   private volatile boolean isClosed;
@@ -68,7 +67,8 @@ private final InstantSource clock;
       return new AccessLog(null, InstantSource.system());
     }
     try {
-      return new AccessLog(file.equals("-") ? standardOutput() : new LogFile(Path.of(file)), InstantSource.system());
+      return new AccessLog(
+          file.equals("-") ? standardOutput() : new LogFile(Path.of(file)), InstantSource.system());
     } catch (IOException e) {
       throw new IOException("cannot open the access log " + file + ": " + e, e);
     }
@@ -90,7 +90,7 @@ private final InstantSource clock;
 
   public void add(AccessEntry entry) {
     if (waitingBytes.addAndGet(entry.retainedBytes()) > MAX_WAITING_BYTES || !queue.offer(entry)) {
-waitingBytes.addAndGet(-entry.retainedBytes());
+      waitingBytes.addAndGet(-entry.retainedBytes());
       dropped.increment();
     }
   }
@@ -134,7 +134,9 @@ waitingBytes.addAndGet(-entry.retainedBytes());
     }
   }
 
-  /** An error ends neither the thread nor the log, because the disk may have free space again later. */
+  /**
+   * An error ends neither the thread nor the log, because the disk may have free space again later.
+   */
   private void write(OutputStream file, StringBuilder lines, int count) {
     if (isBroken) {
       lines.insert(0, '\n'); // ends a line of which only a part was written

@@ -11,7 +11,10 @@ public final class Json {
     return value(name, quoted(value));
   }
 
-  /** Adds a value whose {@code toString} is JSON: a number, a boolean, an object, or a list of these. */
+  /**
+   * Adds a value whose {@code toString} is JSON: a number, a boolean, an object, or a list of
+   * these.
+   */
   public Json value(String name, Object value) {
     members.add('"' + name + "\":" + value);
     return this;

@@ -10,7 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to a file by its name. After the file was renamed or deleted, the next write creates a new one, so log rotation needs no signal. Not thread-safe.
+ * Appends to a file by its name. After the file was renamed or deleted, the next write creates a
+ * new one, so log rotation needs no signal. Not thread-safe.
  */
 final class LogFile extends OutputStream {
   private final Path path;
@@ -25,7 +26,8 @@ final class LogFile extends OutputStream {
   }
 
   private OutputStream open() throws IOException {
-    OutputStream opened = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    OutputStream opened =
+        Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     key = currentKey();
     return opened;
   }

@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs requests and counts the causes of their errors. Thread-safe.
  *
- * <p>Errors on the side of the servers also appear in the process log, at most once in ten seconds for each cause. So a 502 has an explanation even without an access log.
+ * <p>Errors on the side of the servers also appear in the process log, at most once in ten seconds
+ * for each cause. So a 502 has an explanation even without an access log.
  */
 public final class Recorder {
   private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
@@ -38,7 +39,10 @@ public final class Recorder {
     return local;
   }
 
-  /** Returns whether {@link #record} has anything to do, so that the caller can avoid creating an entry. */
+  /**
+   * Returns whether {@link #record} has anything to do, so that the caller can avoid creating an
+   * entry.
+   */
   public boolean needsEntry(Cause cause) {
     return cause != Cause.NONE || accessLog.isOpen();
   }
@@ -51,8 +55,20 @@ public final class Recorder {
       long now = ticker.getAsLong();
       long next = nextWarnings.get(cause.ordinal());
       boolean needsOperator = cause.status() >= 500 || cause == Cause.PROXY_PROTOCOL;
-      if (needsOperator && now - next >= 0 && nextWarnings.compareAndSet(cause.ordinal(), next, now + WARNING_INTERVAL_NANOS)) {
-        LOG.warn("{} {} ({} so far): {}; cluster={} endpoint={} client={} requestId={} detail={}", entry.status(), cause.label(), count, cause.description(), entry.cluster(), entry.endpoint(), entry.client(), entry.requestId(), Json.quoted(entry.detail()));
+      if (needsOperator
+          && now - next >= 0
+          && nextWarnings.compareAndSet(cause.ordinal(), next, now + WARNING_INTERVAL_NANOS)) {
+        LOG.warn(
+            "{} {} ({} so far): {}; cluster={} endpoint={} client={} requestId={} detail={}",
+            entry.status(),
+            cause.label(),
+            count,
+            cause.description(),
+            entry.cluster(),
+            entry.endpoint(),
+            entry.client(),
+            entry.requestId(),
+            Json.quoted(entry.detail()));
       }
     }
     if (accessLog.isOpen()) {

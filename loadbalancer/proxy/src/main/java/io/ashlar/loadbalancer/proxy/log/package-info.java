@@ -1,6 +1,4 @@
-/**
- * The record of requests: the access log, causes of errors, and counters.
- */
+/** The record of requests: the access log, causes of errors, and counters. */
 @NullMarked
 package io.ashlar.loadbalancer.proxy.log;
 

@@ -13,10 +13,12 @@ public final class BodyDecoder {
 
   /** A chunk's size and its extensions, which are removed. Quoted extensions are ambiguous. */
   private static final Pattern SIZE =
-      Pattern.compile("([0-9A-Fa-f]{1,15})(?:;[\\w!#$%&'*+.^`|~-]+(?:=[\\w!#$%&'*+.^`|~-]+)?)*\r\n");
+      Pattern.compile(
+          "([0-9A-Fa-f]{1,15})(?:;[\\w!#$%&'*+.^`|~-]+(?:=[\\w!#$%&'*+.^`|~-]+)?)*\r\n");
 
   /** The same in a response, which may have white space, any extension and a bare line feed. */
-  private static final Pattern LENIENT_SIZE = Pattern.compile("0*([0-9A-Fa-f]{1,15})[ \\t]*(?:;[^\\r\\n]*)?\\r?\\n");
+  private static final Pattern LENIENT_SIZE =
+      Pattern.compile("0*([0-9A-Fa-f]{1,15})[ \\t]*(?:;[^\\r\\n]*)?\\r?\\n");
 
   /** For all messages without a body: its state never changes. */
   private static final BodyDecoder NONE = new BodyDecoder(BodyLength.NONE, false);
@@ -30,14 +32,14 @@ public final class BodyDecoder {
   }
 
   private final BodyLength.Kind kind;
-private final boolean isLenient;
+  private final boolean isLenient;
   private @Nullable HeadScanner scanner;
   private State state;
   private long remaining;
   private Headers trailers = Headers.NONE;
 
   private BodyDecoder(BodyLength length, boolean isLenient) {
-this.isLenient = isLenient;
+    this.isLenient = isLenient;
     kind = length.kind();
     remaining = kind == BodyLength.Kind.UNTIL_CLOSE ? Long.MAX_VALUE : length.bytes();
     state = kind == BodyLength.Kind.CHUNKED ? State.SIZE : remaining == 0 ? State.DONE : State.DATA;

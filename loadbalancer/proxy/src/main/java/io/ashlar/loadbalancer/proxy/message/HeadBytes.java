@@ -39,7 +39,8 @@ public final class HeadBytes {
   public HeadBytes hex(long number) {
     int start = grow(16);
     for (int digit = 0; digit < 16; digit++) {
-      bytes[start + digit] = (byte) "0123456789abcdef".charAt((int) (number >>> (60 - 4 * digit)) & 15);
+      bytes[start + digit] =
+          (byte) "0123456789abcdef".charAt((int) (number >>> (60 - 4 * digit)) & 15);
     }
     return this;
   }

@@ -1,11 +1,10 @@
 package io.ashlar.loadbalancer.proxy.message;
 
-import java.util.regex.Pattern;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ public final class HeadParser {
   private static final byte[] HTTP_11 = "HTTP/1.1".getBytes(ISO_8859_1);
 
   private static final Pattern CARRIES_HTTP = Pattern.compile("(?i)\\b(h2c?|http|tls)\\b");
-private static final boolean[] TOKEN = new boolean[256];
+  private static final boolean[] TOKEN = new boolean[256];
 
   static {
     for (char c : "!#$%&'*+-.^_`|~".toCharArray()) {
@@ -55,7 +54,8 @@ private static final boolean[] TOKEN = new boolean[256];
     }
     Headers headers = fields(head, end + 2, MAX_FIELDS);
     String authority = authority(headers, isHttp11);
-    if (target.regionMatches(true, 0, "http://", 0, 7) || target.regionMatches(true, 0, "https://", 0, 8)) {
+    if (target.regionMatches(true, 0, "http://", 0, 7)
+        || target.regionMatches(true, 0, "https://", 0, 8)) {
       int start = target.indexOf('/') + 2;
       int slash = slashOrEnd(target, start);
       authority = target.substring(start, slash);
@@ -65,8 +65,18 @@ private static final boolean[] TOKEN = new boolean[256];
     }
     RequestTarget.check(method, target);
     BodyLength body = requestBody(headers, isHttp11);
-    boolean keepAlive = !headers.hasToken(HeaderName.CONNECTION, "close") && (isHttp11 || headers.hasToken(HeaderName.CONNECTION, "keep-alive"));
-    return new RequestHead(method, target, authority, isHttp11, headers, body == null ? BodyLength.NONE : body, keepAlive, isHttp11 ? upgrade(headers) : null);
+    boolean keepAlive =
+        !headers.hasToken(HeaderName.CONNECTION, "close")
+            && (isHttp11 || headers.hasToken(HeaderName.CONNECTION, "keep-alive"));
+    return new RequestHead(
+        method,
+        target,
+        authority,
+        isHttp11,
+        headers,
+        body == null ? BodyLength.NONE : body,
+        keepAlive,
+        isHttp11 ? upgrade(headers) : null);
   }
 
   /**
@@ -75,10 +85,18 @@ private static final boolean[] TOKEN = new boolean[256];
    */
   private static @Nullable String upgrade(Headers headers) {
     String protocols = headers.get(HeaderName.UPGRADE);
-    return protocols == null || protocols.isEmpty() || !headers.hasToken(HeaderName.CONNECTION, "upgrade") || CARRIES_HTTP.matcher(protocols).find() ? null : protocols;
+    return protocols == null
+            || protocols.isEmpty()
+            || !headers.hasToken(HeaderName.CONNECTION, "upgrade")
+            || CARRIES_HTTP.matcher(protocols).find()
+        ? null
+        : protocols;
   }
 
-  /** Parses a complete head of a response. It may have the flaws that {@link ResponseNormalizer} repairs. */
+  /**
+   * Parses a complete head of a response. It may have the flaws that {@link ResponseNormalizer}
+   * repairs.
+   */
   public static ResponseHead response(byte[] head) throws MalformedMessageException {
     try {
       return strictResponse(head);
@@ -100,7 +118,8 @@ private static final boolean[] TOKEN = new boolean[256];
     if (status < 100 || status > 999) {
       throw malformed("invalid status");
     }
-    return new ResponseHead(status, reason(head, end), isHttp11, fields(head, end + 2, MAX_RESPONSE_FIELDS));
+    return new ResponseHead(
+        status, reason(head, end), isHttp11, fields(head, end + 2, MAX_RESPONSE_FIELDS));
   }
 
   /** Returns the end of the status line. The most frequent one needs no new string. */
@@ -173,13 +192,12 @@ private static final boolean[] TOKEN = new boolean[256];
     return method;
   }
 
-  
-
   private static boolean isAt(byte[] head, int from, int to, byte[] text) {
     return Arrays.equals(head, from, to, text, 0, text.length);
   }
 
-  private static Headers fields(byte[] head, int from, int maxFields) throws MalformedMessageException {
+  private static Headers fields(byte[] head, int from, int maxFields)
+      throws MalformedMessageException {
     Headers headers = new Headers(head);
     int at = from;
     while (head[at] != '\r' || at + 2 != head.length) {
@@ -269,8 +287,6 @@ private static final boolean[] TOKEN = new boolean[256];
     return at;
   }
 
-  
-
   private static @Nullable BodyLength requestBody(Headers headers, boolean isHttp11)
       throws MalformedMessageException {
     if (headers.count(HeaderName.CONTENT_LENGTH) > 1) {
@@ -281,11 +297,15 @@ private static final boolean[] TOKEN = new boolean[256];
 
   /**
    * Returns the declared length of a response's body, or null if there is no declaration. Some
-   * servers repeat the same length, which a recipient may accept (RFC 9110, section 8.6). Chunks override a length (RFC 9112, section 6.3).
+   * servers repeat the same length, which a recipient may accept (RFC 9110, section 8.6). Chunks
+   * override a length (RFC 9112, section 6.3).
    */
   static @Nullable BodyLength responseBody(Headers headers, boolean isHttp11)
       throws MalformedMessageException {
-    String length = headers.count(HeaderName.TRANSFER_ENCODING) > 0 ? null : headers.get(HeaderName.CONTENT_LENGTH);
+    String length =
+        headers.count(HeaderName.TRANSFER_ENCODING) > 0
+            ? null
+            : headers.get(HeaderName.CONTENT_LENGTH);
     if (length != null && length.indexOf(',') >= 0) {
       String[] lengths = length.split(",", -1);
       length = lengths[0].strip();

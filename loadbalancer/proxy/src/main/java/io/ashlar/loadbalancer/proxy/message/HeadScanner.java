@@ -2,9 +2,7 @@ package io.ashlar.loadbalancer.proxy.message;
 
 import io.netty.buffer.ByteBuf;
 
-/**
- * Finds the end of a head whose bytes arrive in pieces. It examines each byte once.
- */
+/** Finds the end of a head whose bytes arrive in pieces. It examines each byte once. */
 public final class HeadScanner {
   public static final int MAX_BYTES = 32 * 1024;
 
@@ -40,11 +38,11 @@ public final class HeadScanner {
         return -1;
       }
       boolean isBare = newline == start || in.getByte(newline - 1) != '\r';
-if (isBare && !acceptsLineFeeds) {
+      if (isBare && !acceptsLineFeeds) {
         throw new MalformedMessageException(400, "line feed without carriage return");
       }
       int lineEndBytes = isBare ? 1 : 2;
-boolean isEmpty = end - lineEndBytes == lineStart;
+      boolean isEmpty = end - lineEndBytes == lineStart;
       lineStart = end;
       if (isEmpty) {
         scanned = 0;

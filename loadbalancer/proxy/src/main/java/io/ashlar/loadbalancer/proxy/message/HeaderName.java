@@ -107,7 +107,8 @@ public enum HeaderName {
   public static HeaderName of(byte[] bytes, int from, int to) {
     int length = to - from;
     if (length >= BY_LENGTH.length) {
- return unlisted(bytes, from, length); }
+      return unlisted(bytes, from, length);
+    }
     for (HeaderName name : BY_LENGTH[length]) {
       int equal = 0;
       int underscores = 0;
@@ -116,7 +117,9 @@ public enum HeaderName {
         equal++;
       }
       if (equal == length) {
-        return underscores == 0 ? name : name.rule == Rule.NOT_IN_TRAILERS ? OTHER : SIMILAR; } }
+        return underscores == 0 ? name : name.rule == Rule.NOT_IN_TRAILERS ? OTHER : SIMILAR;
+      }
+    }
     return unlisted(bytes, from, length);
   }
 
@@ -138,10 +141,14 @@ public enum HeaderName {
 
   /** Returns whether a server gets the header as the client has sent it. */
   public boolean isInRequests(boolean isFromTrustedProxy) {
-    return rule == Rule.NONE || rule == Rule.NOT_IN_TRAILERS || (rule == Rule.CLAIM && isFromTrustedProxy);
+    return rule == Rule.NONE
+        || rule == Rule.NOT_IN_TRAILERS
+        || (rule == Rule.CLAIM && isFromTrustedProxy);
   }
 
-  /** Returns whether the header describes a connection or the framing, which no route may change. */
+  /**
+   * Returns whether the header describes a connection or the framing, which no route may change.
+   */
   public boolean isFraming() {
     return rule == Rule.HOP_BY_HOP || this == CONTENT_LENGTH;
   }

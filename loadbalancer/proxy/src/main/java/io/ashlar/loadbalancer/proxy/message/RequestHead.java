@@ -31,11 +31,21 @@ public record RequestHead(
   /** The log of a rejected request shows at most this many bytes of its first line. */
   public static final int MAX_LOGGED_BYTES = 256;
 
-  /** Returns a stand-in for a head that cannot be parsed, with its method and target for the log. */
+  /**
+   * Returns a stand-in for a head that cannot be parsed, with its method and target for the log.
+   */
   public static RequestHead unparsed(byte[] head) {
     String start = new String(head, 0, Math.min(head.length, MAX_LOGGED_BYTES), ISO_8859_1);
     String[] words = start.split("[ \r\n]", 3);
-    return new RequestHead(words[0], words.length > 1 ? words[1] : "", "", true, Headers.NONE, BodyLength.NONE, false, null);
+    return new RequestHead(
+        words[0],
+        words.length > 1 ? words[1] : "",
+        "",
+        true,
+        Headers.NONE,
+        BodyLength.NONE,
+        false,
+        null);
   }
 
   /** Returns the {@linkplain RequestTarget#normalPath normal form} of the path. */
@@ -55,7 +65,7 @@ public record RequestHead(
 
   /** Returns whether the proxy can send the request again. It keeps no copy of a body. */
   public boolean isRetryable() {
- return isIdempotent() && body.isEmpty();
+    return isIdempotent() && body.isEmpty();
   }
 
   /** Returns whether the request has an idempotent method. */

@@ -1,20 +1,27 @@
 package io.ashlar.loadbalancer.proxy.message;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.HexFormat;
 import java.util.Locale;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * Validates request targets and computes the normal form of their paths.
  *
- * <p>Servers treat many spellings of a path as equal. If routes compared the raw bytes, {@code /%61dmin} would bypass the route for {@code /admin}. So routes compare the normal form: percent-encoded bytes are decoded, a backslash is a slash, repeated slashes are merged, and path parameters ({@code ;jsessionid=1}) are removed. The server still gets the client's spelling.
+ * <p>Servers treat many spellings of a path as equal. If routes compared the raw bytes, {@code
+ * /%61dmin} would bypass the route for {@code /admin}. So routes compare the normal form:
+ * percent-encoded bytes are decoded, a backslash is a slash, repeated slashes are merged, and path
+ * parameters ({@code ;jsessionid=1}) are removed. The server still gets the client's spelling.
  */
 public final class RequestTarget {
   private static final int MAX_BYTES = 8 * 1024;
 
   private RequestTarget() {}
 
-  /** Returns the target in a head. Bytes above 127 are percent-encoded in the query, and rejected in the path. */
+  /**
+   * Returns the target in a head. Bytes above 127 are percent-encoded in the query, and rejected in
+   * the path.
+   */
   public static String read(byte[] head, int from, int to) throws MalformedMessageException {
     int ascii = from;
     while (ascii < to && head[ascii] >= 0) {
@@ -102,7 +109,9 @@ public final class RequestTarget {
     return "/" + target.substring(normalize(target, new StringBuilder(), prefix.length()));
   }
 
-  /** Appends the normal form up to a length, and returns the position of the first unused character. */
+  /**
+   * Appends the normal form up to a length, and returns the position of the first unused character.
+   */
   private static int normalize(String target, StringBuilder path, int maxLength) {
     int end = pathEnd(target);
     int at = 0;
@@ -115,7 +124,10 @@ public final class RequestTarget {
         }
         continue;
       }
-      if (c == '%' && at + 2 < end && HexFormat.isHexDigit(target.charAt(at + 1)) && HexFormat.isHexDigit(target.charAt(at + 2))) {
+      if (c == '%'
+          && at + 2 < end
+          && HexFormat.isHexDigit(target.charAt(at + 1))
+          && HexFormat.isHexDigit(target.charAt(at + 2))) {
         c = (char) HexFormat.fromHexDigits(target, at + 1, at + 3);
         next = at + 3;
       }

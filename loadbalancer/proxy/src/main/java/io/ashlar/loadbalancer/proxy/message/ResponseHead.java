@@ -18,7 +18,8 @@ public record ResponseHead(int status, String reason, boolean isHttp11, Headers 
 
   /** Returns whether the server accepts further requests on the connection. */
   public boolean keepAlive() {
-    if (headers.count(HeaderName.TRANSFER_ENCODING) > 0 && headers.count(HeaderName.CONTENT_LENGTH) > 0) {
+    if (headers.count(HeaderName.TRANSFER_ENCODING) > 0
+        && headers.count(HeaderName.CONTENT_LENGTH) > 0) {
       return false; // The server may disagree about the end of the body.
     }
     return isHttp11

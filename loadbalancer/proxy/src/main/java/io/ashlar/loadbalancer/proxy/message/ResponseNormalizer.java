@@ -1,12 +1,16 @@
 package io.ashlar.loadbalancer.proxy.message;
 
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.regex.Pattern;
+
 /**
- * Repairs the flaws of a response head that leave no doubt about its meaning: bare line feeds, folded lines, white space before a colon, control characters, and extra spaces in the status line.
+ * Repairs the flaws of a response head that leave no doubt about its meaning: bare line feeds,
+ * folded lines, white space before a colon, control characters, and extra spaces in the status
+ * line.
  *
- * <p>Requests get no such tolerance. Servers belong to the operator, while any attacker can be a client.
+ * <p>Requests get no such tolerance. Servers belong to the operator, while any attacker can be a
+ * client.
  */
 final class ResponseNormalizer {
   private static final Pattern FOLD = Pattern.compile("\\r?\\n[ \\t]+");

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param host the host that the client has requested; null if it is the one in the request
  * @param isTrusted whether the peer is a trusted proxy
  */
-public record Sender(String peer, String client, String scheme, @Nullable String host, boolean isTrusted) {
+public record Sender(
+    String peer, String client, String scheme, @Nullable String host, boolean isTrusted) {
   /** Returns a client that is connected to this proxy. */
   public static Sender of(String address, boolean usesTls) {
     return new Sender(address, address, usesTls ? "https" : "http", null, false);
@@ -25,7 +26,8 @@ public record Sender(String peer, String client, String scheme, @Nullable String
 
   /** Returns the key for limits per client. An IPv6 client usually owns a whole /64 network. */
   public String limitKey() {
-    byte[] address = client.indexOf(':') < 0 ? null : NetUtil.createByteArrayFromIpAddressString(client);
+    byte[] address =
+        client.indexOf(':') < 0 ? null : NetUtil.createByteArrayFromIpAddressString(client);
     return address == null ? client : HexFormat.of().formatHex(address, 0, address.length / 2);
   }
 }

@@ -1,6 +1,4 @@
-/**
- * HTTP messages: the strict parser, header fields and the framing of bodies. No I/O.
- */
+/** HTTP messages: the strict parser, header fields and the framing of bodies. No I/O. */
 @NullMarked
 package io.ashlar.loadbalancer.proxy.message;
 

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The servers that one request tries, and the outcomes that count for their health.
  *
- * <p>An unreachable server always counts as failed. A time-out, a 5xx status or a broken response may also be caused by the request. By default it counts only with evidence against the server: a retry succeeds elsewhere, or {@link Blame} has seen another server serve the same target.
+ * <p>An unreachable server always counts as failed. A time-out, a 5xx status or a broken response
+ * may also be caused by the request. By default it counts only with evidence against the server: a
+ * retry succeeds elsewhere, or {@link Blame} has seen another server serve the same target.
  */
 final class Attempts {
   private final Cluster cluster;
@@ -66,7 +68,9 @@ final class Attempts {
    * @param pinned the id of the server on which the client has authenticated, or null
    */
   boolean next(String client, @Nullable String pinned, long now) {
-    Lease next = cluster.lease(request, client, pinned == null ? cluster.stickyServer(request) : pinned, tried);
+    Lease next =
+        cluster.lease(
+            request, client, pinned == null ? cluster.stickyServer(request) : pinned, tried);
     if (next == null) {
       return false;
     }
@@ -86,10 +90,14 @@ final class Attempts {
 
   /** Ends the current attempt after a complete response. */
   void onResponse(int status) {
-    boolean alwaysCounts = status >= 300 && cluster.config().health().failures().statuses().contains(status);
+    boolean alwaysCounts =
+        status >= 300 && cluster.config().health().failures().statuses().contains(status);
     if (alwaysCounts || status >= 500) {
       cluster.noteFailure(member().endpoint(), "status " + status);
-      close(alwaysCounts || cluster.blame().onFailure(request.target(), member()) ? Outcome.FAILURE : Outcome.NONE);
+      close(
+          alwaysCounts || cluster.blame().onFailure(request.target(), member())
+              ? Outcome.FAILURE
+              : Outcome.NONE);
     } else {
       cluster.blame().onSuccess(request.target(), member());
       cluster.retryBudget().onSuccess();
@@ -105,7 +113,9 @@ final class Attempts {
     boolean isTimeout = cause.status() == 504;
     Outcome outcome = isTimeout ? Outcome.TIMEOUT : Outcome.FAILURE;
     HealthConfig.Failures failures = cluster.config().health().failures();
-    if (cause.isUnreachable() || (isTimeout ? failures.timeouts() : failures.errors()) || cluster.blame().onFailure(request.target(), member)) {
+    if (cause.isUnreachable()
+        || (isTimeout ? failures.timeouts() : failures.errors())
+        || cluster.blame().onFailure(request.target(), member)) {
       close(outcome);
     } else {
       closeSuspect(false);

@@ -25,7 +25,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life cycle of a client's connection: the PROXY header, the connection limits, TLS, and the selection of HTTP/1.1 or HTTP/2. Confined to its event loop.
+ * The life cycle of a client's connection: the PROXY header, the connection limits, TLS, and the
+ * selection of HTTP/1.1 or HTTP/2. Confined to its event loop.
  */
 final class ClientSession {
   /** The handler of the requests on a connection. */
@@ -73,7 +74,10 @@ final class ClientSession {
     InetSocketAddress remote = socket.remoteAddress();
     // Without the zone of a link-local address, which is not valid in a header.
     String address = remote == null ? "unknown" : remote.getAddress().getHostAddress();
-    this.peer = Sender.of(address.indexOf('%') < 0 ? address : address.substring(0, address.indexOf('%')), usesTls);
+    this.peer =
+        Sender.of(
+            address.indexOf('%') < 0 ? address : address.substring(0, address.indexOf('%')),
+            usesTls);
     this.deadline = loop.deadline(loop.timeouts().headNanos());
   }
 
@@ -100,7 +104,9 @@ final class ClientSession {
 
   private void begin() {
     Settings settings = loop.context().settings();
-    boolean isLimited = settings.limits().maxConnectionsPerClient() < Integer.MAX_VALUE && !settings.trustedProxies().contains(peer.peer());
+    boolean isLimited =
+        settings.limits().maxConnectionsPerClient() < Integer.MAX_VALUE
+            && !settings.trustedProxies().contains(peer.peer());
     limitKey = isLimited ? peer.limitKey() : null;
     admission = acquireSlot();
     if (usesTls) {
@@ -180,20 +186,24 @@ final class ClientSession {
   }
 
   /**
-   * Closes the connection gracefully. First the client receives all output, however slow it is. Then only the output ends, and input is discarded for a while. If the whole connection were closed while the client still sends, its system would discard the response.
+   * Closes the connection gracefully. First the client receives all output, however slow it is.
+   * Then only the output ends, and input is discarded for a while. If the whole connection were
+   * closed while the client still sends, its system would discard the response.
    */
   void linger() {
     if (!isLingering) {
       isLingering = true;
       deadline = loop.deadline(Math.min(loop.timeouts().pauseNanos(), TimeUnit.HOURS.toNanos(1)));
-      socket.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
-        SslHandler tls = socket.pipeline().get(SslHandler.class);
-        if (tls == null) {
-          endOutput();
-        } else {
-          tls.closeOutbound().addListener(notified -> endOutput());
-        }
-      });
+      socket
+          .writeAndFlush(Unpooled.EMPTY_BUFFER)
+          .addListener(sent -> {
+            SslHandler tls = socket.pipeline().get(SslHandler.class);
+            if (tls == null) {
+              endOutput();
+            } else {
+              tls.closeOutbound().addListener(notified -> endOutput());
+            }
+          });
       socket.read();
     }
   }
@@ -211,7 +221,10 @@ final class ClientSession {
     }
   }
 
-  /** Closes the socket without the closing messages of TLS and HTTP/2, which would signal a complete response. */
+  /**
+   * Closes the socket without the closing messages of TLS and HTTP/2, which would signal a complete
+   * response.
+   */
   void close() {
     ChannelHandlerContext first = socket.pipeline().firstContext();
     ChannelFuture unused = first == null ? socket.close() : first.close();
@@ -265,14 +278,21 @@ final class ClientSession {
     }
 
     @Override
-    protected io.netty.util.concurrent.Future<TlsContext> lookup(ChannelHandlerContext context, @Nullable String host) {
+    protected io.netty.util.concurrent.Future<TlsContext> lookup(
+        ChannelHandlerContext context, @Nullable String host) {
       return context.executor().newSucceededFuture(options.certificateFor(host));
     }
 
     @Override
-    protected void onLookupComplete(ChannelHandlerContext context, @Nullable String host, io.netty.util.concurrent.Future<TlsContext> certificate) {
+    protected void onLookupComplete(
+        ChannelHandlerContext context,
+        @Nullable String host,
+        io.netty.util.concurrent.Future<TlsContext> certificate) {
       SSLEngine engine = certificate.getNow().newServerEngine();
-      engine.setHandshakeApplicationProtocolSelector((any, offered) -> options.http2() && offered.contains("h2") ? "h2" : offered.contains("http/1.1") ? "http/1.1" : "");
+      engine.setHandshakeApplicationProtocolSelector((any, offered) ->
+          options.http2() && offered.contains("h2")
+              ? "h2"
+              : offered.contains("http/1.1") ? "http/1.1" : "");
       SslHandler tls = new SslHandler(engine);
       tls.setHandshakeTimeoutMillis(0); // The session has the deadline.
       context.pipeline().replace(this, "tls", tls);
@@ -291,7 +311,8 @@ final class ClientSession {
       if (event instanceof SslHandshakeCompletionEvent handshake) {
         if (handshake.isSuccess()) {
           context.pipeline().remove(this);
-          if ("h2".equals(socket.pipeline().get(SslHandler.class).engine().getApplicationProtocol())) {
+          if ("h2"
+              .equals(socket.pipeline().get(SslHandler.class).engine().getApplicationProtocol())) {
             useHttp2();
           } else {
             useHttp1();

@@ -5,7 +5,10 @@ import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.ashlar.loadbalancer.proxy.message.ResponseHead;
 import io.netty.buffer.ByteBuf;
 
-/** The client's side of one {@link Exchange}: an HTTP/1.1 connection for one request, or an HTTP/2 stream. */
+/**
+ * The client's side of one {@link Exchange}: an HTTP/1.1 connection for one request, or an HTTP/2
+ * stream.
+ */
 interface ClientStream {
   ClientSession session();
 

@@ -49,7 +49,9 @@ public final class Engine {
       loop.start();
       loops.put(loop.eventLoop(), loop);
     }
-    this.clusters = new Clusters((cluster, endpoint, check) -> HealthRequest.send(loopOf(group.next()), cluster, endpoint, check));
+    this.clusters =
+        new Clusters((cluster, endpoint, check) ->
+            HealthRequest.send(loopOf(group.next()), cluster, endpoint, check));
   }
 
   private ProxyLoop loopOf(EventLoop loop) {
@@ -70,21 +72,23 @@ public final class Engine {
 
   private Channel listen(Settings settings, int index) throws IOException {
     InetSocketAddress address = settings.listeners().get(index).address();
-    ChannelFuture bound = new ServerBootstrap()
-        .group(group)
-        .channel(settings.transport().listener())
-        .option(ChannelOption.SO_BACKLOG, BACKLOG)
-        .childOption(ChannelOption.TCP_NODELAY, true)
-        .childOption(ChannelOption.SO_KEEPALIVE, true)
-        .childOption(ChannelOption.AUTO_READ, false)
-        .childHandler(new ChannelInitializer<SocketChannel>() {
-          @Override
-          protected void initChannel(SocketChannel socket) {
-            new ClientSession(loopOf(socket.eventLoop()), socket, index).start();
-          }
-        })
-        .bind(address)
-        .awaitUninterruptibly();
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(group)
+            .channel(settings.transport().listener())
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childOption(ChannelOption.AUTO_READ, false)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel socket) {
+                    new ClientSession(loopOf(socket.eventLoop()), socket, index).start();
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IOException("cannot listen on " + address + ": " + bound.cause(), bound.cause());
     }
@@ -114,7 +118,10 @@ public final class Engine {
     return loops.values().stream().mapToInt(loop -> loop.idleConnections().get()).sum();
   }
 
-  /** Stops accepting connections, waits for in-flight requests up to the drain time, and closes everything. */
+  /**
+   * Stops accepting connections, waits for in-flight requests up to the drain time, and closes
+   * everything.
+   */
   public void close() {
     context.drain();
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());

@@ -2,36 +2,34 @@ package io.ashlar.loadbalancer.proxy.relay;
 
 import io.ashlar.loadbalancer.proxy.cluster.Affinity;
 import io.ashlar.loadbalancer.proxy.cluster.Cluster;
-import io.ashlar.loadbalancer.proxy.config.ListenerConfig;
 import io.ashlar.loadbalancer.proxy.log.AccessEntry;
 import io.ashlar.loadbalancer.proxy.log.Cause;
 import io.ashlar.loadbalancer.proxy.log.Recorder;
 import io.ashlar.loadbalancer.proxy.message.BodyLength;
 import io.ashlar.loadbalancer.proxy.message.HeadBytes;
-import io.ashlar.loadbalancer.proxy.message.HeadScanner;
-import io.ashlar.loadbalancer.proxy.message.HeaderName;
 import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.ashlar.loadbalancer.proxy.message.MalformedMessageException;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.ashlar.loadbalancer.proxy.message.ResponseHead;
-import io.ashlar.loadbalancer.proxy.message.Sender;
 import io.ashlar.loadbalancer.proxy.route.Action;
 import io.ashlar.loadbalancer.proxy.route.Route;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
- * One request and its response, between a {@link ClientStream} and a {@link ServerStream} of any HTTP version. Confined to the event loop of the client's connection, which also owns the server's.
+ * One request and its response, between a {@link ClientStream} and a {@link ServerStream} of any
+ * HTTP version. Confined to the event loop of the client's connection, which also owns the
+ * server's.
  *
- * <p><b>Back-pressure.</b> Nothing is queued here. Each side passes on a body only while the other side accepts it.
+ * <p><b>Back-pressure.</b> Nothing is queued here. Each side passes on a body only while the other
+ * side accepts it.
  *
- * <p><b>Retries.</b> If a server fails before its response has begun, the request goes to another one, unless a part of its body has been sent, or it could take effect twice.
+ * <p><b>Retries.</b> If a server fails before its response has begun, the request goes to another
+ * one, unless a part of its body has been sent, or it could take effect twice.
  *
- * <p><b>One exit.</b> Every exchange ends in {@link #finish}, which logs and counts it with its cause.
+ * <p><b>One exit.</b> Every exchange ends in {@link #finish}, which logs and counts it with its
+ * cause.
  */
 final class Exchange implements Requester, Runnable {
   private enum State {
@@ -69,7 +67,10 @@ final class Exchange implements Requester, Runnable {
 
   private @Nullable ServerStream server;
 
-  /** Whether the server's connection has carried other requests, and so may have been closed as idle. */
+  /**
+   * Whether the server's connection has carried other requests, and so may have been closed as
+   * idle.
+   */
   private boolean isReused;
 
   /** 0 before the response has begun. */
@@ -85,7 +86,12 @@ final class Exchange implements Requester, Runnable {
     this.client = client;
     this.loop = client.session().loop();
     this.router = loop.context().router();
-    this.context = new RequestContext(request, client.session().peer(), router.settings(), request.isParsed() ? router.route(request) : null);
+    this.context =
+        new RequestContext(
+            request,
+            client.session().peer(),
+            router.settings(),
+            request.isParsed() ? router.route(request) : null);
     this.startNanos = loop.context().nanoTime();
   }
 
@@ -97,46 +103,13 @@ final class Exchange implements Requester, Runnable {
    * @param admission the result of the connection limits
    */
   void begin(Cause admission) {
-    Route route = context.route();
-    Sender sender = context.sender();
-    String via = request().headers().get(HeaderName.VIA);
-    int httpsPort = client.session().listener().httpsPort();
-    if (admission != Cause.NONE) {
-      reject(admission, admission.status(), "", "", "Retry-After: 1\r\n");
-    } else if (!router.settings().limits().addresses().accepts(sender.client()) || (route != null && !route.addresses().accepts(sender.client()))) {
-      reject(Cause.ADDRESS_DENIED, "");
-    } else if (httpsPort != 0 && !sender.isSecure() && !request().host().isEmpty()) {
-      int port = httpsPort == ListenerConfig.TLS_LISTENER ? loop.context().tlsPort() : httpsPort;
-      redirect(308, "https://" + request().host() + (port == 443 ? "" : ":" + port) + (request().target().equals("*") ? "/" : request().target()));
-    } else if (isWithinRate(route)) {
-      if (route == null) {
-        reject(Cause.NO_ROUTE, "");
-      } else if (via != null && via.contains(loop.context().name())) {
-        reject(Cause.LOOP, "");
-      } else if (request().body().bytes() > route.maxBodyBytes()) {
-        rejectBody();
-      } else {
-        act(route.action());
-      }
-    }
-  }
-
-  private boolean isWithinRate(@Nullable Route route) {
-    long waitNanos = router.acquire(route, context.sender());
-    if (waitNanos != 0) {
-      long seconds = TimeUnit.NANOSECONDS.toSeconds(waitNanos - 1) + 1;
-      reject(Cause.RATE_LIMITED, 429, "", "", "Retry-After: " + seconds + "\r\n");
-    }
-    return waitNanos == 0;
-  }
-
-  private void act(Action action) {
-    if (action instanceof Action.Redirect redirect) {
-      // Browsers take a location that begins with two slashes for another host.
-      redirect(redirect.status(), redirect.location().expand(context).replaceFirst("^[/\\\\]{2,}", "/"));
-    } else if (action instanceof Action.Respond fixed) {
-      respond(fixed.head(), fixed.body(), Cause.NONE, "");
-    } else if (action instanceof Action.Forward forward) {
+    LocalResponse local =
+        admission == Cause.NONE
+            ? LocalResponse.intercept(context, router, client.session())
+            : LocalResponse.retryAfter(admission, 1);
+    if (local != null) {
+      respond(local);
+    } else if (route().action() instanceof Action.Forward forward) {
       Cluster cluster = router.cluster(forward, request());
       attempts = new Attempts(cluster, request());
       state = State.QUEUED;
@@ -205,7 +178,11 @@ final class Exchange implements Requester, Runnable {
 
   @Override
   public void writeRequestFields(HeadBytes out, String authority) {
-    context.writeRequestFields(out, authority, client.isMultiplexed() ? "2" : request().isHttp11() ? "1.1" : "1.0", loop.context().name());
+    context.writeRequestFields(
+        out,
+        authority,
+        client.isMultiplexed() ? "2" : request().isHttp11() ? "1.1" : "1.0",
+        loop.context().name());
   }
 
   @Override
@@ -247,7 +224,9 @@ final class Exchange implements Requester, Runnable {
 
   /** Returns whether the client's side may pass on a part of the body, or its end. */
   boolean acceptsRequest() {
-    return server != null && (upload != Upload.COMPLETE || state == State.TUNNEL) && server.isWritable();
+    return server != null
+        && (upload != Upload.COMPLETE || state == State.TUNNEL)
+        && server.isWritable();
   }
 
   void onRequestBody(ByteBuf input, int length) {
@@ -256,7 +235,7 @@ final class Exchange implements Requester, Runnable {
       requestBytes += length;
     }
     if (requestBytes > route().maxBodyBytes()) {
-      rejectBody();
+      respond(LocalResponse.bodyTooLarge(route()));
     } else {
       touch();
       Objects.requireNonNull(server).writeBody(input, length);
@@ -267,7 +246,8 @@ final class Exchange implements Requester, Runnable {
     upload = Upload.COMPLETE;
     if (state == State.WAITING) {
       long own = route().responseTimeoutNanos();
-      deadline = loop.deadline(own == 0 ? attempts().cluster().config().responseTimeoutNanos() : own);
+      deadline =
+          loop.deadline(own == 0 ? attempts().cluster().config().responseTimeoutNanos() : own);
     }
     Objects.requireNonNull(server).end(trailers);
   }
@@ -281,7 +261,10 @@ final class Exchange implements Requester, Runnable {
   // ---- The response
 
   void writeResponseFields(HeadBytes out, ResponseHead head, BodyLength body) {
-    Affinity affinity = attempts == null || head.isInterim() || state == State.DONE ? null : attempts.cluster().affinity();
+    Affinity affinity =
+        attempts == null || head.isInterim() || state == State.DONE
+            ? null
+            : attempts.cluster().affinity();
     if (affinity != null) {
       affinity.write(out, request(), attempts().serverId(), context.sender().isSecure());
     }
@@ -333,7 +316,10 @@ final class Exchange implements Requester, Runnable {
   public void onEnd(Headers trailers) {
     server = null;
     attempts().onResponse(status);
-    finish(status, Cause.NONE, retried); // first, so that a client with a response finds it in the metrics
+    finish(
+        status,
+        Cause.NONE,
+        retried); // first, so that a client with a response finds it in the metrics
     client.end(trailers);
   }
 
@@ -361,9 +347,17 @@ final class Exchange implements Requester, Runnable {
       return;
     }
     tries.onFailure(cause, detail);
-    retried = "retried after " + cause.label() + " of " + tries.serverId() + (detail.isEmpty() ? "" : ": " + detail);
+    retried =
+        "retried after "
+            + cause.label()
+            + " of "
+            + tries.serverId()
+            + (detail.isEmpty() ? "" : ": " + detail);
     // A request that has reached no server adds no load, so it needs no budget.
-    if (!(isRetryable && tries.count() <= route().retries() && (cause.isUnreachable() || tries.cluster().retryBudget().tryWithdraw()) && attempt())) {
+    if (!(isRetryable
+        && tries.count() <= route().retries()
+        && (cause.isUnreachable() || tries.cluster().retryBudget().tryWithdraw())
+        && attempt())) {
       reject(cause, detail);
     }
   }
@@ -377,7 +371,10 @@ final class Exchange implements Requester, Runnable {
     deadline = loop.deadline(pauseNanos());
   }
 
-  /** Enforces the deadline. A server that waits for the client is not blamed. Connecting has its own time limits. */
+  /**
+   * Enforces the deadline. A server that waits for the client is not blamed. Connecting has its own
+   * time limits.
+   */
   void check(long now) {
     if (now - deadline < 0) {
       return;
@@ -392,40 +389,30 @@ final class Exchange implements Requester, Runnable {
           onFailure(Cause.RESPONSE_TIMEOUT, "");
         }
       }
-      case RESPONDING -> reject(acceptsResponse() ? Cause.STREAM_TIMEOUT : Cause.CLIENT_READ_TIMEOUT, "");
+      case RESPONDING ->
+          reject(acceptsResponse() ? Cause.STREAM_TIMEOUT : Cause.CLIENT_READ_TIMEOUT, "");
       case TUNNEL -> reject(Cause.TUNNEL_TIMEOUT, "");
       case NEW, CONNECTING, DONE -> {}
     }
   }
 
   void onMalformedRequest(MalformedMessageException e) {
-    String reason = String.valueOf(e.getMessage());
-    reject(Cause.MALFORMED_REQUEST, e.status(), reason, reason, "");
+    respond(LocalResponse.malformed(e.status(), String.valueOf(e.getMessage())));
   }
 
-  private void rejectBody() {
-    reject(Cause.BODY_TOO_LARGE, "maxBodySize is " + route().maxBodyBytes() + " bytes");
-  }
-
-  /** Ends the exchange with an error response, or with a reset if the response has begun. */
   void reject(Cause cause, String detail) {
-    reject(cause, cause.status(), "", detail, "");
+    respond(LocalResponse.error(cause, detail));
   }
 
-  /**
-   * Does the same with all parts of the response.
-   *
-   * @param reason for the client; empty for the description of the cause
-   * @param detail for the log
-   * @param fields further header lines
-   */
-  private void reject(Cause cause, int errorStatus, String reason, String detail, String fields) {
+  /** Ends the exchange with a response of the proxy, or with a reset if another one has begun. */
+  private void respond(LocalResponse local) {
     if (status != 0) {
-      cancel(cause, detail);
+      cancel(local.cause(), local.detail());
       client.reset();
     } else if (state != State.DONE) {
-      String text = errorStatus + " " + (reason.isEmpty() ? cause.description() : reason) + "\n";
-      respond(ResponseHead.of(errorStatus, "Content-Type: text/plain\r\n" + fields), text, cause, detail);
+      responseBytes = local.sentBytes(request().method());
+      finish(local.head().status(), local.cause(), local.detail());
+      local.writeTo(client, request().method());
     }
   }
 
@@ -438,30 +425,11 @@ final class Exchange implements Requester, Runnable {
       finish(status == 0 ? cause.status() : status, cause, detail);
     } else {
       // A truncated response is never counted as a success.
-      finish(cause.status(), cause, "reset after status " + status + (detail.isEmpty() ? "" : ": " + detail));
+      finish(
+          cause.status(),
+          cause,
+          "reset after status " + status + (detail.isEmpty() ? "" : ": " + detail));
     }
-  }
-
-  private void redirect(int redirectStatus, String location) {
-    if (location.length() > HeadScanner.MAX_BYTES) {
-      onMalformedRequest(new MalformedMessageException(414, "the location of the redirect is too long"));
-    } else {
-      respond(ResponseHead.of(redirectStatus, "Location: " + location + "\r\n"), "", Cause.NONE, "");
-    }
-  }
-
-  /** Sends a response of the proxy itself. */
-  private void respond(ResponseHead head, String body, Cause cause, String detail) {
-    boolean isBodiless = head.isBodiless(request().method());
-    responseBytes = isBodiless ? 0 : body.length();
-    finish(head.status(), cause, detail);
-    client.writeHead(head, head.isBodiless("GET") ? BodyLength.NONE : BodyLength.fixed(body.length()), cause != Cause.NONE && cause != Cause.RATE_LIMITED);
-    if (responseBytes > 0) {
-      ByteBuf bytes = Unpooled.wrappedBuffer(body.getBytes(ISO_8859_1));
-      client.writeBody(bytes, body.length());
-      bytes.release();
-    }
-    client.end(Headers.NONE);
   }
 
   /** Releases everything that the exchange holds, and records it. */
@@ -488,7 +456,20 @@ final class Exchange implements Requester, Runnable {
     long nanos = loop.context().nanoTime() - startNanos;
     (tries == null ? recorder.local() : tries.cluster().stats()).finished(finalStatus, nanos);
     if (recorder.needsEntry(cause)) {
-      recorder.record(new AccessEntry(context.sender().client(), client.protocol(), request(), context.requestId(), tries == null ? "" : tries.cluster().name(), tries == null ? "" : tries.serverId(), finalStatus, responseBytes, nanos, tries == null ? 0 : tries.count(), cause, detail));
+      recorder.record(
+          new AccessEntry(
+              context.sender().client(),
+              client.protocol(),
+              request(),
+              context.requestId(),
+              tries == null ? "" : tries.cluster().name(),
+              tries == null ? "" : tries.serverId(),
+              finalStatus,
+              responseBytes,
+              nanos,
+              tries == null ? 0 : tries.count(),
+              cause,
+              detail));
     }
   }
 }

@@ -18,7 +18,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The request of an active health check. It uses a new connection, with the protocol and TLS of its cluster. */
+/**
+ * The request of an active health check. It uses a new connection, with the protocol and TLS of its
+ * cluster.
+ */
 final class HealthRequest implements Requester {
   private final HealthConfig.Check check;
   private final RequestHead request;
@@ -29,17 +32,36 @@ final class HealthRequest implements Requester {
   private HealthRequest(ServerPool pool, HealthConfig.Check check) {
     this.pool = pool;
     this.check = check;
-    this.request = new RequestHead("GET", String.valueOf(check.path()), Objects.requireNonNullElse(check.host(), ""), true, Headers.NONE, BodyLength.NONE, false, null);
+    this.request =
+        new RequestHead(
+            "GET",
+            String.valueOf(check.path()),
+            Objects.requireNonNullElse(check.host(), ""),
+            true,
+            Headers.NONE,
+            BodyLength.NONE,
+            false,
+            null);
   }
 
   /** Starts a check. The stage fails with the reason if the server is unhealthy. Thread-safe. */
-  static CompletionStage<Boolean> send(ProxyLoop loop, Cluster cluster, Endpoint endpoint, HealthConfig.Check check) {
+  static CompletionStage<Boolean> send(
+      ProxyLoop loop, Cluster cluster, Endpoint endpoint, HealthConfig.Check check) {
     HealthRequest probe = new HealthRequest(new ServerPool(loop, cluster, endpoint), check);
-    loop.eventLoop().execute(() -> {
-      Future<?> timer = loop.eventLoop().schedule(() -> probe.complete("no response within " + check.timeout().toMillis() + " ms"), check.timeout().toNanos(), TimeUnit.NANOSECONDS);
-      CompletableFuture<Boolean> unused = probe.result.whenComplete((healthy, failure) -> timer.cancel(false));
-      probe.pool.connect(probe);
-    });
+    loop.eventLoop()
+        .execute(() -> {
+          Future<?> timer =
+              loop.eventLoop()
+                  .schedule(
+                      () ->
+                          probe.complete(
+                              "no response within " + check.timeout().toMillis() + " ms"),
+                      check.timeout().toNanos(),
+                      TimeUnit.NANOSECONDS);
+          CompletableFuture<Boolean> unused =
+              probe.result.whenComplete((healthy, failure) -> timer.cancel(false));
+          probe.pool.connect(probe);
+        });
     return probe.result;
   }
 

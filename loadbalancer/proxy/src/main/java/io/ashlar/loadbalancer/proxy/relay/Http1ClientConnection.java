@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy.relay;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.ashlar.loadbalancer.proxy.log.Cause;
 import io.ashlar.loadbalancer.proxy.message.BodyDecoder;
 import io.ashlar.loadbalancer.proxy.message.BodyLength;
@@ -20,12 +22,13 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
- * The HTTP/1.1 connection of a client. Requests are served one after the other, so responses keep their order. Pipelined requests wait in the input. Confined to its event loop.
+ * The HTTP/1.1 connection of a client. Requests are served one after the other, so responses keep
+ * their order. Pipelined requests wait in the input. Confined to its event loop.
  */
-final class Http1ClientConnection extends ChannelInboundHandlerAdapter implements ClientStream, ClientSession.Protocol {
+final class Http1ClientConnection extends ChannelInboundHandlerAdapter
+    implements ClientStream, ClientSession.Protocol {
   /** While a request is served, reading pauses at this size. */
   private static final int MAX_WAITING_BYTES = 16 * 1024;
 
@@ -67,10 +70,13 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter implement
       return;
     }
     boolean beginsHead = exchange == null && !input.isReadable();
-    input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), input, (ByteBuf) message);
+    input =
+        ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), input, (ByteBuf) message);
     advance();
     if (beginsHead && exchange == null && input.isReadable()) {
-      deadline = loop.deadline(loop.timeouts().headNanos()); // for the whole head, however slowly it arrives
+      deadline =
+          loop.deadline(
+              loop.timeouts().headNanos()); // for the whole head, however slowly it arrives
     }
   }
 
@@ -82,7 +88,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter implement
 
   /** Reads unless enough input is waiting. A pending read also notices when the client leaves. */
   private void readMore() {
-    if (session.isLingering() || input.readableBytes() < MAX_WAITING_BYTES || (exchange == null ? channel.isWritable() : exchange.acceptsRequest())) {
+    if (session.isLingering()
+        || input.readableBytes() < MAX_WAITING_BYTES
+        || (exchange == null ? channel.isWritable() : exchange.acceptsRequest())) {
       channel.read();
     }
   }
@@ -127,7 +135,11 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter implement
   }
 
   private RequestHead unparsedInput() {
-    return RequestHead.unparsed(ByteBufUtil.getBytes(input, input.readerIndex(), Math.min(input.readableBytes(), RequestHead.MAX_LOGGED_BYTES)));
+    return RequestHead.unparsed(
+        ByteBufUtil.getBytes(
+            input,
+            input.readerIndex(),
+            Math.min(input.readableBytes(), RequestHead.MAX_LOGGED_BYTES)));
   }
 
   private Exchange open(RequestHead request) {
@@ -139,7 +151,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter implement
   }
 
   private void switchToHttp2() {
-    ByteBuf received = session.socket().alloc().buffer().writeBytes(HTTP2_PREFACE).writeBytes(input);
+    ByteBuf received =
+        session.socket().alloc().buffer().writeBytes(HTTP2_PREFACE).writeBytes(input);
     releaseInput();
     session.socket().pipeline().remove(this);
     session.useHttp2();
@@ -166,7 +179,10 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter implement
       }
     }
     current.flushRequest();
-    return current.acceptsRequest() && current.isTunnel() && current.isRequestSent() && input.isReadable();
+    return current.acceptsRequest()
+        && current.isTunnel()
+        && current.isRequestSent()
+        && input.isReadable();
   }
 
   @Override
@@ -202,15 +218,28 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter implement
     if (head.isInterim() && !request.isHttp11()) {
       return;
     }
-    HeadBytes out = channel.head().text("HTTP/1.1 ").number(head.status()).text(" ").text(head.reason()).text("\r\n");
+    HeadBytes out =
+        channel
+            .head()
+            .text("HTTP/1.1 ")
+            .number(head.status())
+            .text(" ")
+            .text(head.reason())
+            .text("\r\n");
     current.writeResponseFields(out, head, body);
     if (head.status() == 101) {
       chunksResponse = false;
       closesAfterResponse = true;
-      out.field("Connection", "Upgrade").field("Upgrade", String.valueOf(head.headers().get(HeaderName.UPGRADE)));
+      out.field("Connection", "Upgrade")
+          .field("Upgrade", String.valueOf(head.headers().get(HeaderName.UPGRADE)));
     } else if (!head.isInterim()) {
       chunksResponse = !body.isKnown() && request.isHttp11();
-      closesAfterResponse = isLast || !request.keepAlive() || !requestBody.isDone() || (!body.isKnown() && !chunksResponse) || loop.context().isDraining();
+      closesAfterResponse =
+          isLast
+              || !request.keepAlive()
+              || !requestBody.isDone()
+              || (!body.isKnown() && !chunksResponse)
+              || loop.context().isDraining();
       if (chunksResponse) {
         out.text("Transfer-Encoding: chunked\r\n");
       }
@@ -236,7 +265,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter implement
     if (closesAfterResponse) {
       session.linger();
     } else {
-      deadline = loop.deadline(input.isReadable() ? loop.timeouts().headNanos() : loop.timeouts().idleNanos());
+      deadline =
+          loop.deadline(
+              input.isReadable() ? loop.timeouts().headNanos() : loop.timeouts().idleNanos());
       resumeRequest();
     }
   }

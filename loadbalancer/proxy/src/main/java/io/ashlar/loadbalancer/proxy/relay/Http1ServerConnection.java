@@ -22,12 +22,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1.1 connection to a server. It serves one request at a time, and waits in its pool between them. Confined to its event loop.
+ * An HTTP/1.1 connection to a server. It serves one request at a time, and waits in its pool
+ * between them. Confined to its event loop.
  *
- * <p>NTLM and Negotiate authenticate the connection, not the request. A connection that has carried one of them never returns to the pool: it is pinned to its client, or closed.
+ * <p>NTLM and Negotiate authenticate the connection, not the request. A connection that has carried
+ * one of them never returns to the pool: it is pinned to its client, or closed.
  */
 final class Http1ServerConnection extends ChannelInboundHandlerAdapter implements ServerStream {
-  private static final Pattern CONNECTION_AUTH = Pattern.compile("(?i)(^|,)\\s*(NTLM|Negotiate|Kerberos)\\b");
+  private static final Pattern CONNECTION_AUTH =
+      Pattern.compile("(?i)(^|,)\\s*(NTLM|Negotiate|Kerberos)\\b");
 
   private final ServerPool pool;
   private final MessageChannel channel;
@@ -74,7 +77,14 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
     String authorization = request.headers().get(HeaderName.AUTHORIZATION);
     isAuthenticated |= authorization != null && CONNECTION_AUTH.matcher(authorization).find();
     String authority = pool.authority(next);
-    HeadBytes out = channel.head().text(request.method()).text(" ").text(next.target()).text(" HTTP/1.1\r\n").field("Host", authority);
+    HeadBytes out =
+        channel
+            .head()
+            .text(request.method())
+            .text(" ")
+            .text(next.target())
+            .text(" HTTP/1.1\r\n")
+            .field("Host", authority);
     next.writeRequestFields(out, authority);
     request.body().writeLength(out);
     if (chunksRequest) {
@@ -151,7 +161,8 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
 
   private boolean readHead(Requester current) throws MalformedMessageException {
     if (input.isReadable() && "H\r\n".indexOf(input.getByte(input.readerIndex())) < 0) {
-      throw new MalformedMessageException(502, "not an HTTP/1.1 response; check the options protocol and tls");
+      throw new MalformedMessageException(
+          502, "not an HTTP/1.1 response; check the options protocol and tls");
     }
     int length = scanner.scan(input);
     if (length < 0) {
@@ -165,7 +176,8 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
       return true;
     }
     boolean isTunnel = head.status() == 101;
-    if (isTunnel && (current.request().upgrade() == null || head.headers().count(HeaderName.UPGRADE) == 0)) {
+    if (isTunnel
+        && (current.request().upgrade() == null || head.headers().count(HeaderName.UPGRADE) == 0)) {
       throw new MalformedMessageException(502, "unexpected change of the protocol");
     }
     BodyLength declared = isTunnel ? BodyLength.UNTIL_CLOSE : head.body(current.request().method());
@@ -175,14 +187,19 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
     return true;
   }
 
-  private boolean readBody(Requester current, BodyDecoder decoder) throws MalformedMessageException {
+  private boolean readBody(Requester current, BodyDecoder decoder)
+      throws MalformedMessageException {
     int length = decoder.next(input);
     if (length > 0) {
       current.onBody(input, length);
       return true;
     }
     if (decoder.isDone()) {
-      boolean isReusable = Objects.requireNonNull(response).keepAlive() && error == null && !input.isReadable() && isRequestSent;
+      boolean isReusable =
+          Objects.requireNonNull(response).keepAlive()
+              && error == null
+              && !input.isReadable()
+              && isRequestSent;
       requester = null;
       response = null;
       body = null;
@@ -200,7 +217,8 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
   }
 
   private void pinTo(@Nullable ClientSession owner) {
-    Http1ServerConnection unwanted = owner == null || !owner.socket().isOpen() ? this : owner.pin(this);
+    Http1ServerConnection unwanted =
+        owner == null || !owner.socket().isOpen() ? this : owner.pin(this);
     if (unwanted != null) {
       unwanted.abort();
     }
@@ -226,7 +244,9 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
   }
 
   /**
-   * After an error while writing, Netty only ends the output. The input may still have a response: a server may reject a large body with status 413, and close the connection without reading it. After an error while reading, Netty closes the connection.
+   * After an error while writing, Netty only ends the output. The input may still have a response:
+   * a server may reject a large body with status 413, and close the connection without reading it.
+   * After an error while reading, Netty closes the connection.
    */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
@@ -246,11 +266,17 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
     requester = null;
     if (current != null) {
       // A server that rejects a body without reading it resets the connection after its response.
-      boolean isExpected = error == null || (response != null && response.status() >= 400 && !current.request().body().isEmpty());
+      boolean isExpected =
+          error == null
+              || (response != null
+                  && response.status() >= 400
+                  && !current.request().body().isEmpty());
       if (isExpected && body != null && body.endsWithConnection()) {
         current.onEnd(body.trailers());
       } else {
-        current.onFailure(Cause.SERVER_CLOSED, error == null ? "connection closed" : MessageChannel.describe(error));
+        current.onFailure(
+            Cause.SERVER_CLOSED,
+            error == null ? "connection closed" : MessageChannel.describe(error));
       }
     }
   }

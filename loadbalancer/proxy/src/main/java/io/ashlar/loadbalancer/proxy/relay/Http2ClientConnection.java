@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The HTTP/2 connection of a client.
  *
- * <p><b>Floods.</b> Resets, pings, settings and similar frames cost the proxy work and the client almost nothing (CVE-2019-9512, CVE-2019-9515, CVE-2023-44487). All of them draw from one budget, which time and useful work refill. A client that exhausts it gets GOAWAY with ENHANCE_YOUR_CALM. While a client does not read, its connection is not read either.
+ * <p><b>Floods.</b> Resets, pings, settings and similar frames cost the proxy work and the client
+ * almost nothing (CVE-2019-9512, CVE-2019-9515, CVE-2023-44487). All of them draw from one budget,
+ * which time and useful work refill. A client that exhausts it gets GOAWAY with ENHANCE_YOUR_CALM.
+ * While a client does not read, its connection is not read either.
  */
 final class Http2ClientConnection extends Http2Link implements ClientSession.Protocol {
   private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
@@ -48,16 +51,24 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
   private int goAways;
 
   private Http2ClientConnection(ClientSession session, int maxStreams) {
-    super(session.loop(), Codec.of(true), new Http2Settings().maxConcurrentStreams(maxStreams), CONNECTION_WINDOW_BYTES);
+    super(
+        session.loop(),
+        Codec.of(true),
+        new Http2Settings().maxConcurrentStreams(maxStreams),
+        CONNECTION_WINDOW_BYTES);
     this.session = session;
     this.maxBudget = Math.max(MIN_BUDGET, 2 * maxStreams);
     this.budget = maxBudget;
     this.deadline = loop.deadline(loop.timeouts().headNanos());
-    connection().remote().maxActiveStreams(maxStreams); // also before the client has acknowledged it
+    connection()
+        .remote()
+        .maxActiveStreams(maxStreams); // also before the client has acknowledged it
   }
 
   static ClientSession.Protocol install(ClientSession session) {
-    Http2ClientConnection connection = new Http2ClientConnection(session, session.loop().context().settings().limits().maxStreams());
+    Http2ClientConnection connection =
+        new Http2ClientConnection(
+            session, session.loop().context().settings().limits().maxStreams());
     session.socket().pipeline().addLast(connection);
     return connection;
   }
@@ -114,7 +125,11 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
   }
 
   @Override
-  protected void onStreamError(ChannelHandlerContext ctx, boolean outbound, Throwable cause, Http2Exception.StreamException error) {
+  protected void onStreamError(
+      ChannelHandlerContext ctx,
+      boolean outbound,
+      Throwable cause,
+      Http2Exception.StreamException error) {
     if (!outbound) {
       if (flow(error.streamId()) == null && error.error() != Http2Error.STREAM_CLOSED) {
         session.record(Cause.HTTP2_ERROR, MessageChannel.describe(error));
@@ -131,7 +146,11 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
 
   /** Sends GOAWAY and lingers, because an immediate close could discard the frame. */
   @Override
-  protected void onConnectionError(ChannelHandlerContext ctx, boolean outbound, Throwable cause, @Nullable Http2Exception error) {
+  protected void onConnectionError(
+      ChannelHandlerContext ctx,
+      boolean outbound,
+      Throwable cause,
+      @Nullable Http2Exception error) {
     if (session.isLingering() || !ctx.channel().isActive()) {
       return;
     }
@@ -139,13 +158,21 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       exceptionCaught(ctx, cause);
       return;
     }
-    Cause reason = error.error() == Http2Error.ENHANCE_YOUR_CALM ? Cause.HTTP2_FLOOD : Cause.HTTP2_ERROR;
+    Cause reason =
+        error.error() == Http2Error.ENHANCE_YOUR_CALM ? Cause.HTTP2_FLOOD : Cause.HTTP2_ERROR;
     String detail = MessageChannel.describe(error);
     if (streams.stream().allMatch(stream -> stream.exchange == null)) {
       session.record(reason, detail);
     }
     List.copyOf(streams).forEach(stream -> stream.cancel(reason, detail));
-    ChannelFuture unused = frameWriter().writeGoAway(ctx, connection().remote().lastStreamCreated(), error.error().code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
+    ChannelFuture unused =
+        frameWriter()
+            .writeGoAway(
+                ctx,
+                connection().remote().lastStreamCreated(),
+                error.error().code(),
+                Unpooled.EMPTY_BUFFER,
+                ctx.newPromise());
     session.linger();
   }
 
@@ -166,10 +193,20 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       if (isIdle) {
         session.linger();
       }
-    } else if (goAways == 1 || loop.context().isDraining() || session.admission() != Cause.NONE || (isIdle && now - deadline >= 0)) {
+    } else if (goAways == 1
+        || loop.context().isDraining()
+        || session.admission() != Cause.NONE
+        || (isIdle && now - deadline >= 0)) {
       // The first GOAWAY still admits the streams that are on their way: RFC 9113, section 6.8.
-      int lastStream = goAways++ == 0 ? Integer.MAX_VALUE : connection().remote().lastStreamCreated();
-      ChannelFuture unused = goAway(context(), lastStream, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context().newPromise());
+      int lastStream =
+          goAways++ == 0 ? Integer.MAX_VALUE : connection().remote().lastStreamCreated();
+      ChannelFuture unused =
+          goAway(
+              context(),
+              lastStream,
+              Http2Error.NO_ERROR.code(),
+              Unpooled.EMPTY_BUFFER,
+              context().newPromise());
       scheduleFlush();
     }
   }
@@ -181,7 +218,15 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
 
   private final class RequestFrames extends Frames {
     @Override
-    public void onHeadersRead(ChannelHandlerContext ctx, int streamId, Http2Headers block, int dependency, short weight, boolean exclusive, int padding, boolean endsStream) {
+    public void onHeadersRead(
+        ChannelHandlerContext ctx,
+        int streamId,
+        Http2Headers block,
+        int dependency,
+        short weight,
+        boolean exclusive,
+        int padding,
+        boolean endsStream) {
       if (flow(streamId) instanceof Stream known) {
         known.onTrailers(block);
       } else {
@@ -192,7 +237,9 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     }
 
     @Override
-    public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream) throws Http2Exception {
+    public int onDataRead(
+        ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream)
+        throws Http2Exception {
       if (!data.isReadable() && !endsStream) {
         charge();
       }
@@ -200,7 +247,8 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     }
 
     @Override
-    public void onRstStreamRead(ChannelHandlerContext ctx, int streamId, long code) throws Http2Exception {
+    public void onRstStreamRead(ChannelHandlerContext ctx, int streamId, long code)
+        throws Http2Exception {
       charge();
     }
 
@@ -215,12 +263,15 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     }
 
     @Override
-    public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
+    public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+        throws Http2Exception {
       charge();
     }
 
     @Override
-    public void onPriorityRead(ChannelHandlerContext ctx, int streamId, int dependency, short weight, boolean exclusive) throws Http2Exception {
+    public void onPriorityRead(
+        ChannelHandlerContext ctx, int streamId, int dependency, short weight, boolean exclusive)
+        throws Http2Exception {
       charge();
     }
   }
@@ -230,7 +281,9 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     /** Null after the exchange has ended. */
     private @Nullable Exchange exchange;
 
-    /** Whether the stream counts as a connection. The first one is covered by the connection itself. */
+    /**
+     * Whether the stream counts as a connection. The first one is covered by the connection itself.
+     */
     private boolean hasSlot;
 
     /** Applies after the exchange, while the rest of the response is being sent. */
@@ -369,7 +422,9 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     public void writeHead(ResponseHead head, BodyLength body, boolean isLast) {
       HeadBytes fields = lines();
       Objects.requireNonNull(exchange).writeResponseFields(fields, head, body);
-      Http2Headers block = new DefaultHttp2Headers(false).status(HttpResponseStatus.valueOf(head.status()).codeAsText());
+      Http2Headers block =
+          new DefaultHttp2Headers(false)
+              .status(HttpResponseStatus.valueOf(head.status()).codeAsText());
       // gRPC requires that a response without messages is a single frame.
       writeHeaders(Http2Fields.add(block, fields), !head.isInterim() && body.isEmpty());
     }
@@ -386,7 +441,8 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       refill(1);
       endOutput(trailers);
       if (!isInputEnded()) {
-        afterOutput(() -> sendReset(Http2Error.NO_ERROR)); // stops the upload: RFC 9113, section 8.1
+        afterOutput(
+            () -> sendReset(Http2Error.NO_ERROR)); // stops the upload: RFC 9113, section 8.1
       }
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.loadbalancer.proxy.relay;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.ashlar.loadbalancer.proxy.message.HeadBytes;
 import io.ashlar.loadbalancer.proxy.message.HeadParser;
 import io.ashlar.loadbalancer.proxy.message.HeadScanner;
@@ -13,18 +15,20 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import java.util.Map;
 import java.util.Objects;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * Converts between the header blocks of HTTP/2 and the heads of HTTP/1.1.
  *
- * <p>An incoming block is written as an HTTP/1.1 head and parsed by {@link HeadParser}. So both versions pass the same validation, and a downgrade cannot produce a head that the proxy would reject. This class only has to ensure that each field stays one line.
+ * <p>An incoming block is written as an HTTP/1.1 head and parsed by {@link HeadParser}. So both
+ * versions pass the same validation, and a downgrade cannot produce a head that the proxy would
+ * reject. This class only has to ensure that each field stays one line.
  */
 final class Http2Fields {
   private Http2Fields() {}
 
   /** Parses the headers of a request. */
-  static RequestHead request(Http2Headers block, boolean endsStream, HeadBytes out) throws MalformedMessageException {
+  static RequestHead request(Http2Headers block, boolean endsStream, HeadBytes out)
+      throws MalformedMessageException {
     if (AsciiString.contentEquals(block.method(), "CONNECT")) {
       throw new MalformedMessageException(501, "CONNECT is not supported");
     }
@@ -35,7 +39,8 @@ final class Http2Fields {
     value(value(out, block.method()).text(" "), path).text(" HTTP/1.1\r\n");
     CharSequence authority = block.authority();
     // Equal values are one host. Different ones become two fields, which the parser rejects.
-    if (authority != null && !AsciiString.contentEqualsIgnoreCase(authority, block.get(HttpHeaderNames.HOST))) {
+    if (authority != null
+        && !AsciiString.contentEqualsIgnoreCase(authority, block.get(HttpHeaderNames.HOST))) {
       value(out.text("host: "), authority).text("\r\n");
     }
     if (!endsStream && !block.contains(HttpHeaderNames.CONTENT_LENGTH)) {
@@ -46,7 +51,8 @@ final class Http2Fields {
 
   /** Returns a stand-in for the log of a rejected request. */
   static RequestHead unparsed(Http2Headers block) {
-    return RequestHead.unparsed((block.method() + " " + Objects.requireNonNullElse(block.path(), "")).getBytes(ISO_8859_1));
+    return RequestHead.unparsed(
+        (block.method() + " " + Objects.requireNonNullElse(block.path(), "")).getBytes(ISO_8859_1));
   }
 
   /** Parses the headers of a response. */
@@ -55,7 +61,11 @@ final class Http2Fields {
     if (status.length() != 3 || !HeadParser.isDigits(status) || status.equals("101")) {
       throw new MalformedMessageException(502, "invalid status");
     }
-    out.text("HTTP/1.1 ").text(status).text(" ").text(StatusText.of(Integer.parseInt(status))).text("\r\n");
+    out.text("HTTP/1.1 ")
+        .text(status)
+        .text(" ")
+        .text(StatusText.of(Integer.parseInt(status)))
+        .text("\r\n");
     return HeadParser.response(lines(block, out));
   }
 
@@ -63,7 +73,10 @@ final class Http2Fields {
     return HeadParser.trailers(lines(block, out));
   }
 
-  /** Appends the regular fields and the final empty line. Cookies are joined: RFC 9113, section 8.2.3. */
+  /**
+   * Appends the regular fields and the final empty line. Cookies are joined: RFC 9113, section
+   * 8.2.3.
+   */
   private static byte[] lines(Http2Headers block, HeadBytes out) throws MalformedMessageException {
     boolean hasCookies = false;
     for (Map.Entry<CharSequence, CharSequence> field : block) {
@@ -78,7 +91,8 @@ final class Http2Fields {
       }
     }
     if (hasCookies) {
-      value(out.text("cookie: "), String.join("; ", block.getAll(HttpHeaderNames.COOKIE))).text("\r\n");
+      value(out.text("cookie: "), String.join("; ", block.getAll(HttpHeaderNames.COOKIE)))
+          .text("\r\n");
     }
     if (out.text("\r\n").length() > HeadScanner.MAX_BYTES) {
       throw new MalformedMessageException(431, "head exceeds " + HeadScanner.MAX_BYTES + " bytes");
@@ -86,7 +100,8 @@ final class Http2Fields {
     return out.toArray();
   }
 
-  private static HeadBytes value(HeadBytes out, CharSequence text) throws MalformedMessageException {
+  private static HeadBytes value(HeadBytes out, CharSequence text)
+      throws MalformedMessageException {
     AsciiString ascii = AsciiString.of(text);
     byte[] bytes = ascii.array();
     int end = ascii.arrayOffset() + ascii.length();
@@ -113,7 +128,9 @@ final class Http2Fields {
       while (bytes[end] != '\r') {
         end++;
       }
-      block.add(new AsciiString(bytes, start, colon - start, true), new AsciiString(bytes, colon + 2, end - colon - 2, true));
+      block.add(
+          new AsciiString(bytes, start, colon - start, true),
+          new AsciiString(bytes, colon + 2, end - colon - 2, true));
       start = end + 2;
     }
     return block;

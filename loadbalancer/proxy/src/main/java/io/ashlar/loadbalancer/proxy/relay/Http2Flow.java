@@ -16,19 +16,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * The flow control of one HTTP/2 stream, in both directions. Confined to its event loop.
  *
- * <p>Received bytes are acknowledged only after the other side of the proxy has accepted them. So a slow receiver stops the sender of its own stream, and no other stream of the connection.
+ * <p>Received bytes are acknowledged only after the other side of the proxy has accepted them. So a
+ * slow receiver stops the sender of its own stream, and no other stream of the connection.
  */
 abstract class Http2Flow {
   /** The stream accepts no more output while this many bytes are not sent. */
   private static final int MAX_UNSENT_BYTES = 64 * 1024;
 
-  /** The assumed size of a header block, so that interim responses are subject to the same limit. */
+  /**
+   * The assumed size of a header block, so that interim responses are subject to the same limit.
+   */
   private static final int HEADERS_BYTES = 256;
 
   final Http2Link link;
   final Http2Stream stream;
 
-  /** Received bytes that the consumer has not accepted yet. They are copied, so that tiny frames pin no large buffers. */
+  /**
+   * Received bytes that the consumer has not accepted yet. They are copied, so that tiny frames pin
+   * no large buffers.
+   */
   private ByteBuf backlog = Unpooled.EMPTY_BUFFER;
 
   /** Not null after the peer has ended the stream. */
@@ -132,14 +138,22 @@ abstract class Http2Flow {
   void writeHeaders(Http2Headers block, boolean endsStream) {
     if (canWrite()) {
       isOutputEnded = endsStream;
-      track(link.encoder().writeHeaders(link.context(), stream.id(), block, 0, endsStream, link.context().newPromise()), HEADERS_BYTES);
+      track(
+          link.encoder()
+              .writeHeaders(
+                  link.context(), stream.id(), block, 0, endsStream, link.context().newPromise()),
+          HEADERS_BYTES);
     }
   }
 
   public void writeBody(ByteBuf input, int length) {
     if (canWrite()) {
       // A small part is copied, because a slice would pin the whole input until it is sent.
-      writeData(length <= MessageChannel.SMALL_BYTES ? link.context().alloc().ioBuffer(length).writeBytes(input, length) : input.readRetainedSlice(length), false);
+      writeData(
+          length <= MessageChannel.SMALL_BYTES
+              ? link.context().alloc().ioBuffer(length).writeBytes(input, length)
+              : input.readRetainedSlice(length),
+          false);
     } else {
       input.skipBytes(length);
     }
@@ -148,7 +162,11 @@ abstract class Http2Flow {
   private void writeData(ByteBuf data, boolean endsStream) {
     int length = data.readableBytes();
     isOutputEnded = endsStream;
-    track(link.encoder().writeData(link.context(), stream.id(), data, 0, endsStream, link.context().newPromise()), length);
+    track(
+        link.encoder()
+            .writeData(
+                link.context(), stream.id(), data, 0, endsStream, link.context().newPromise()),
+        length);
   }
 
   private void track(ChannelFuture write, int length) {
@@ -190,7 +208,8 @@ abstract class Http2Flow {
   void sendReset(Http2Error error) {
     discardBacklog();
     if (stream.state() != Http2Stream.State.CLOSED) {
-      ChannelFuture unused = link.resetStream(link.context(), stream.id(), error.code(), link.context().newPromise());
+      ChannelFuture unused =
+          link.resetStream(link.context(), stream.id(), error.code(), link.context().newPromise());
       link.scheduleFlush();
     }
   }

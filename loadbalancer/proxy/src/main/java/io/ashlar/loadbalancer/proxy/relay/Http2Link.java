@@ -33,9 +33,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/2 connection on Netty's codec: the part that is the same for clients and servers. Confined to its event loop.
+ * An HTTP/2 connection on Netty's codec: the part that is the same for clients and servers.
+ * Confined to its event loop.
  *
- * <p>Flushes are deferred to the end of the loop's iteration, so that the frames of many streams share a system call.
+ * <p>Flushes are deferred to the end of the loop's iteration, so that the frames of many streams
+ * share a system call.
  */
 abstract class Http2Link extends Http2ConnectionHandler {
   /** A stream's window bounds the bytes that wait in the proxy for a slow receiver. */
@@ -54,16 +56,37 @@ abstract class Http2Link extends Http2ConnectionHandler {
     static Codec of(boolean isServer) {
       Http2Connection connection = new DefaultHttp2Connection(isServer);
       // RFC 9113 deprecates the priority tree, which is also a target for floods.
-      connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, new UniformStreamByteDistributor(connection)));
-      Http2ConnectionEncoder encoder = new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter(Http2HeadersEncoder.NEVER_SENSITIVE, true));
+      connection
+          .remote()
+          .flowController(
+              new DefaultHttp2RemoteFlowController(
+                  connection, new UniformStreamByteDistributor(connection)));
+      Http2ConnectionEncoder encoder =
+          new DefaultHttp2ConnectionEncoder(
+              connection, new DefaultHttp2FrameWriter(Http2HeadersEncoder.NEVER_SENSITIVE, true));
       // The reader limits the number of small CONTINUATION frames, and the total size of a block.
-      Http2FrameReader reader = new DefaultHttp2FrameReader(isServer ? new RequestDecoder(connection) : new DefaultHttp2HeadersDecoder(true, false, HeadScanner.MAX_BYTES));
-      return new Codec(new DefaultHttp2ConnectionDecoder(connection, encoder, reader, Http2PromisedRequestVerifier.ALWAYS_VERIFY, true, true, true, true), encoder);
+      Http2FrameReader reader =
+          new DefaultHttp2FrameReader(
+              isServer
+                  ? new RequestDecoder(connection)
+                  : new DefaultHttp2HeadersDecoder(true, false, HeadScanner.MAX_BYTES));
+      return new Codec(
+          new DefaultHttp2ConnectionDecoder(
+              connection,
+              encoder,
+              reader,
+              Http2PromisedRequestVerifier.ALWAYS_VERIFY,
+              true,
+              true,
+              true,
+              true),
+          encoder);
     }
   }
 
   /**
-   * Rejects two things that Netty tolerates: lengths such as {@code 5, 5}, which HTTP/1.1 rejects too, and the reuse of a stream id (RFC 9113, section 5.1).
+   * Rejects two things that Netty tolerates: lengths such as {@code 5, 5}, which HTTP/1.1 rejects
+   * too, and the reuse of a stream id (RFC 9113, section 5.1).
    */
   private static final class RequestDecoder extends DefaultHttp2HeadersDecoder {
     private final Http2Connection connection;
@@ -74,14 +97,15 @@ abstract class Http2Link extends Http2ConnectionHandler {
     RequestDecoder(Http2Connection connection) {
       super(true, false, HeadScanner.MAX_BYTES);
       this.connection = connection;
-      connection.addListener(new Http2ConnectionAdapter() {
-        @Override
-        public void onStreamClosed(Http2Stream stream) {
-          if (stream.isResetSent()) {
-            noteReset(stream.id());
-          }
-        }
-      });
+      connection.addListener(
+          new Http2ConnectionAdapter() {
+            @Override
+            public void onStreamClosed(Http2Stream stream) {
+              if (stream.isResetSent()) {
+                noteReset(stream.id());
+              }
+            }
+          });
     }
 
     private void noteReset(int streamId) {
@@ -92,11 +116,17 @@ abstract class Http2Link extends Http2ConnectionHandler {
     public Http2Headers decodeHeaders(int streamId, ByteBuf block) throws Http2Exception {
       Http2Stream known = connection.stream(streamId);
       if (known != null && !known.isResetSent() && !known.state().remoteSideOpen()) {
-        throw Http2Exception.connectionError(Http2Error.STREAM_CLOSED, "stream %d is half-closed", streamId);
+        throw Http2Exception.connectionError(
+            Http2Error.STREAM_CLOSED, "stream %d is half-closed", streamId);
       }
       if (known == null && streamId > maxResetId) {
         if (connection.streamMayHaveExisted(streamId)) {
-          throw Http2Exception.connectionError(streamId == connection.remote().lastStreamCreated() ? Http2Error.STREAM_CLOSED : Http2Error.PROTOCOL_ERROR, "stream %d is closed", streamId);
+          throw Http2Exception.connectionError(
+              streamId == connection.remote().lastStreamCreated()
+                  ? Http2Error.STREAM_CLOSED
+                  : Http2Error.PROTOCOL_ERROR,
+              "stream %d is closed",
+              streamId);
         }
         if (!connection.remote().canOpenStream()) {
           noteReset(streamId);
@@ -104,8 +134,11 @@ abstract class Http2Link extends Http2ConnectionHandler {
       }
       try {
         Http2Headers headers = super.decodeHeaders(streamId, block);
-        if (headers.contains(HttpHeaderNames.CONTENT_LENGTH) && !HeadParser.isDigits(String.join(",", headers.getAll(HttpHeaderNames.CONTENT_LENGTH)))) {
-          throw Http2Exception.streamError(streamId, Http2Error.PROTOCOL_ERROR, "invalid Content-Length");
+        if (headers.contains(HttpHeaderNames.CONTENT_LENGTH)
+            && !HeadParser.isDigits(
+                String.join(",", headers.getAll(HttpHeaderNames.CONTENT_LENGTH)))) {
+          throw Http2Exception.streamError(
+              streamId, Http2Error.PROTOCOL_ERROR, "invalid Content-Length");
         }
         return headers;
       } catch (Http2Exception.StreamException e) {
@@ -116,7 +149,11 @@ abstract class Http2Link extends Http2ConnectionHandler {
   }
 
   Http2Link(ProxyLoop loop, Codec codec, Http2Settings settings, int connectionWindowBytes) {
-    super(codec.decoder, codec.encoder, settings.initialWindowSize(STREAM_WINDOW_BYTES).maxHeaderListSize(HeadScanner.MAX_BYTES), true);
+    super(
+        codec.decoder,
+        codec.encoder,
+        settings.initialWindowSize(STREAM_WINDOW_BYTES).maxHeaderListSize(HeadScanner.MAX_BYTES),
+        true);
     this.loop = loop;
     this.connectionWindowBytes = connectionWindowBytes;
     this.key = codec.encoder.connection().newKey();
@@ -126,17 +163,23 @@ abstract class Http2Link extends Http2ConnectionHandler {
   public void handlerAdded(ChannelHandlerContext added) throws Exception {
     context = added;
     decoder().frameListener(newListener());
-    connection().addListener(new Http2ConnectionAdapter() {
-      @Override
-      public void onStreamClosed(Http2Stream stream) {
-        Http2Flow flow = stream.removeProperty(key);
-        if (flow != null) {
-          flow.onClosed();
-        }
-      }
-    });
+    connection()
+        .addListener(
+            new Http2ConnectionAdapter() {
+              @Override
+              public void onStreamClosed(Http2Stream stream) {
+                Http2Flow flow = stream.removeProperty(key);
+                if (flow != null) {
+                  flow.onClosed();
+                }
+              }
+            });
     super.handlerAdded(added);
-    decoder().flowController().incrementWindowSize(connection().connectionStream(), connectionWindowBytes - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    decoder()
+        .flowController()
+        .incrementWindowSize(
+            connection().connectionStream(),
+            connectionWindowBytes - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     scheduleFlush();
     added.read();
   }
@@ -162,9 +205,9 @@ abstract class Http2Link extends Http2ConnectionHandler {
   }
 
   private void flushNow() {
-isFlushScheduled = false;
-flush(context());
-}
+    isFlushScheduled = false;
+    flush(context());
+  }
 
   void scheduleFlush() {
     if (!isFlushScheduled) {
@@ -174,7 +217,11 @@ flush(context());
   }
 
   @Override
-  protected void onStreamError(ChannelHandlerContext ctx, boolean outbound, Throwable cause, Http2Exception.StreamException error) {
+  protected void onStreamError(
+      ChannelHandlerContext ctx,
+      boolean outbound,
+      Throwable cause,
+      Http2Exception.StreamException error) {
     Http2Flow flow = flow(error.streamId());
     if (flow != null) {
       flow.onError(MessageChannel.describe(error));
@@ -185,7 +232,9 @@ flush(context());
   /** Passes the frames of a stream to its flow. */
   class Frames extends Http2FrameAdapter {
     @Override
-    public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream) throws Http2Exception {
+    public int onDataRead(
+        ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream)
+        throws Http2Exception {
       Http2Flow flow = flow(streamId);
       return padding + (flow == null ? data.readableBytes() : flow.onData(data, endsStream));
     }

@@ -7,7 +7,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The HTTP/2 connections of one event loop to one server. Requests share a connection up to the server's limit of streams. Only one connection is opened at a time, and requests wait for it. Confined to the event loop.
+ * The HTTP/2 connections of one event loop to one server. Requests share a connection up to the
+ * server's limit of streams. Only one connection is opened at a time, and requests wait for it.
+ * Confined to the event loop.
  */
 final class Http2Pool {
   private final ServerPool server;
@@ -37,7 +39,10 @@ final class Http2Pool {
   private void open() {
     if (!isConnecting) {
       isConnecting = true;
-      server.open(true, channel -> channel.pipeline().addLast(new Http2ServerConnection(this)), this::onConnectFailed);
+      server.open(
+          true,
+          channel -> channel.pipeline().addLast(new Http2ServerConnection(this)),
+          this::onConnectFailed);
     }
   }
 

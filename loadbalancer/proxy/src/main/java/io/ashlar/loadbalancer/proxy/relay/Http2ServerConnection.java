@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP/2 connection to a server, which the requests of many clients share. */
 final class Http2ServerConnection extends Http2Link {
-  /** Also applies if the server permits more. It limits the requests that one lost connection fails. */
+  /**
+   * Also applies if the server permits more. It limits the requests that one lost connection fails.
+   */
   private static final int MAX_STREAMS = 256;
 
   /** More than twice the windows of all streams, so that slow clients cannot stall the others. */
@@ -43,14 +45,19 @@ final class Http2ServerConnection extends Http2Link {
   private String closeReason = "connection closed";
 
   Http2ServerConnection(Http2Pool pool) {
-    super(pool.server().loop(), Codec.of(false), new Http2Settings().pushEnabled(false), CONNECTION_WINDOW_BYTES);
+    super(
+        pool.server().loop(),
+        Codec.of(false),
+        new Http2Settings().pushEnabled(false),
+        CONNECTION_WINDOW_BYTES);
     this.pool = pool;
     this.idleSince = loop.coarseNanos();
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext added) throws Exception {
-    handshakeTimer = loop.eventLoop().schedule(this::shutDown, ServerPool.HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+    handshakeTimer =
+        loop.eventLoop().schedule(this::shutDown, ServerPool.HANDSHAKE_SECONDS, TimeUnit.SECONDS);
     super.handlerAdded(added);
   }
 
@@ -70,7 +77,12 @@ final class Http2ServerConnection extends Http2Link {
   }
 
   boolean hasCapacity() {
-    return !isRetired && context().channel().isActive() && !connection().goAwayReceived() && !connection().goAwaySent() && connection().local().canOpenStream() && connection().numActiveStreams() < MAX_STREAMS;
+    return !isRetired
+        && context().channel().isActive()
+        && !connection().goAwayReceived()
+        && !connection().goAwaySent()
+        && connection().local().canOpenStream()
+        && connection().numActiveStreams() < MAX_STREAMS;
   }
 
   /** Opens a stream and writes the head of a request. */
@@ -94,7 +106,12 @@ final class Http2ServerConnection extends Http2Link {
     if (request.headers().hasToken(HeaderName.TE, "trailers")) {
       fields.field("te", "trailers");
     }
-    Http2Headers block = new DefaultHttp2Headers(false).method(request.method()).scheme(pool.server().protocol().tls() == null ? "http" : "https").authority(authority).path(requester.target());
+    Http2Headers block =
+        new DefaultHttp2Headers(false)
+            .method(request.method())
+            .scheme(pool.server().protocol().tls() == null ? "http" : "https")
+            .authority(authority)
+            .path(requester.target());
     stream.writeHeaders(Http2Fields.add(block, fields), request.body().is(BodyLength.Kind.NONE));
     requester.onConnected(stream, isReused);
   }
@@ -106,7 +123,8 @@ final class Http2ServerConnection extends Http2Link {
   }
 
   void closeIfUnneeded() {
-    if (connection().numActiveStreams() == 0 && (isRetired || connection().goAwayReceived() || pool.server().isClosed())) {
+    if (connection().numActiveStreams() == 0
+        && (isRetired || connection().goAwayReceived() || pool.server().isClosed())) {
       shutDown();
     }
   }
@@ -114,14 +132,24 @@ final class Http2ServerConnection extends Http2Link {
   void shutDown() {
     isRetired = true;
     if (context().channel().isActive()) {
-      ChannelFuture unused = goAway(context(), 0, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context().newPromise());
+      ChannelFuture unused =
+          goAway(
+              context(),
+              0,
+              Http2Error.NO_ERROR.code(),
+              Unpooled.EMPTY_BUFFER,
+              context().newPromise());
       context().flush();
       unused = context().close();
     }
   }
 
   @Override
-  protected void onConnectionError(ChannelHandlerContext ctx, boolean outbound, Throwable cause, @Nullable Http2Exception error) {
+  protected void onConnectionError(
+      ChannelHandlerContext ctx,
+      boolean outbound,
+      Throwable cause,
+      @Nullable Http2Exception error) {
     closeReason = MessageChannel.describe(cause);
     isRetired = true;
     super.onConnectionError(ctx, outbound, cause, error);
@@ -139,7 +167,8 @@ final class Http2ServerConnection extends Http2Link {
     pool.remove(this);
     super.channelInactive(ctx);
     if (endHandshake()) {
-      pool.onConnectFailed(Cause.CONNECT_FAILED, "no HTTP/2 settings from the server: " + closeReason);
+      pool.onConnectFailed(
+          Cause.CONNECT_FAILED, "no HTTP/2 settings from the server: " + closeReason);
     }
   }
 
@@ -152,14 +181,24 @@ final class Http2ServerConnection extends Http2Link {
     }
 
     @Override
-    public void onHeadersRead(ChannelHandlerContext ctx, int streamId, Http2Headers block, int dependency, short weight, boolean exclusive, int padding, boolean endsStream) {
+    public void onHeadersRead(
+        ChannelHandlerContext ctx,
+        int streamId,
+        Http2Headers block,
+        int dependency,
+        short weight,
+        boolean exclusive,
+        int padding,
+        boolean endsStream) {
       if (flow(streamId) instanceof Stream stream) {
         stream.onHeaders(block, endsStream);
       }
     }
 
     @Override
-    public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream) throws Http2Exception {
+    public int onDataRead(
+        ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream)
+        throws Http2Exception {
       if (flow(streamId) instanceof Stream stream) {
         stream.count(data.readableBytes());
       }
@@ -169,7 +208,9 @@ final class Http2ServerConnection extends Http2Link {
     @Override
     public void onRstStreamRead(ChannelHandlerContext ctx, int streamId, long code) {
       if (flow(streamId) instanceof Stream stream && !stream.isInputEnded()) {
-        stream.fail(code == Http2Error.REFUSED_STREAM.code() ? Cause.STREAM_REFUSED : Cause.SERVER_CLOSED, "stream reset with " + Http2Error.valueOf(code));
+        stream.fail(
+            code == Http2Error.REFUSED_STREAM.code() ? Cause.STREAM_REFUSED : Cause.SERVER_CLOSED,
+            "stream reset with " + Http2Error.valueOf(code));
       }
     }
   }
@@ -206,7 +247,8 @@ final class Http2ServerConnection extends Http2Link {
           }
         } else {
           BodyLength declared = head.body(current.request().method());
-          body = declared.isKnown() ? declared : endsStream ? BodyLength.fixed(0) : BodyLength.CHUNKED;
+          body =
+              declared.isKnown() ? declared : endsStream ? BodyLength.fixed(0) : BodyLength.CHUNKED;
           current.onHead(head, body);
         }
         if (endsStream) {
@@ -219,11 +261,14 @@ final class Http2ServerConnection extends Http2Link {
       }
     }
 
-    /** Checks the length, because surplus bytes would be the next response of an HTTP/1.1 client. */
+    /**
+     * Checks the length, because surplus bytes would be the next response of an HTTP/1.1 client.
+     */
     void count(int bytes) throws Http2Exception {
       receivedBytes += bytes;
       if (body == null || (body.isKnown() && receivedBytes > body.bytes())) {
-        throw Http2Exception.streamError(stream.id(), Http2Error.PROTOCOL_ERROR, "unexpected DATA frame");
+        throw Http2Exception.streamError(
+            stream.id(), Http2Error.PROTOCOL_ERROR, "unexpected DATA frame");
       }
     }
 
@@ -255,7 +300,9 @@ final class Http2ServerConnection extends Http2Link {
       Requester current = Objects.requireNonNull(requester);
       requester = null;
       if (stream.state().localSideOpen()) {
-        loop.eventLoop().execute(() -> sendReset(Http2Error.CANCEL)); // The server needs no more of the request.
+        loop.eventLoop()
+            .execute(
+                () -> sendReset(Http2Error.CANCEL)); // The server needs no more of the request.
       }
       current.onEnd(trailers);
     }
@@ -284,8 +331,12 @@ final class Http2ServerConnection extends Http2Link {
     void onClosed() {
       idleSince = loop.coarseNanos();
       if (!isInputEnded()) {
-        boolean isUnprocessed = connection().goAwayReceived() && stream.id() > connection().local().lastStreamKnownByPeer();
-        fail(isUnprocessed ? Cause.STREAM_REFUSED : Cause.SERVER_CLOSED, isUnprocessed ? "GOAWAY" : closeReason);
+        boolean isUnprocessed =
+            connection().goAwayReceived()
+                && stream.id() > connection().local().lastStreamKnownByPeer();
+        fail(
+            isUnprocessed ? Cause.STREAM_REFUSED : Cause.SERVER_CLOSED,
+            isUnprocessed ? "GOAWAY" : closeReason);
       }
       if (connection().numActiveStreams() == 0) {
         loop.eventLoop().execute(Http2ServerConnection.this::closeIfUnneeded);

@@ -1,11 +1,10 @@
 package io.ashlar.loadbalancer.proxy.relay;
 
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
-import java.util.concurrent.atomic.AtomicInteger;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +24,13 @@ import org.jspecify.annotations.Nullable;
  * until that is known, and then use the others again.
  */
 final class IdleConnections {
-  
 
   /** The clock stands still between two checks of the event loop. */
   private static final long MARGIN_NANOS =
       TimeUnit.MILLISECONDS.toNanos(2 * ProxyLoop.CHECK_MILLIS);
 
   private final LongSupplier clock;
-private final AtomicInteger total;
+  private final AtomicInteger total;
 
   /** In the order in which they became idle. */
   private final Deque<Http1ServerConnection> waiting = new ArrayDeque<>();
@@ -54,9 +52,9 @@ private final AtomicInteger total;
    *
    * @param clock returns the time of the last check of the event loop
    * @param total counts the idle connections to all servers
- */
-IdleConnections(LongSupplier clock, AtomicInteger total) {
-this.total = total;
+   */
+  IdleConnections(LongSupplier clock, AtomicInteger total) {
+    this.total = total;
     this.clock = clock;
     this.surpriseNanos = clock.getAsLong();
   }
@@ -75,8 +73,8 @@ this.total = total;
       closeSecond();
     }
     connection.idleSince = clock.getAsLong();
-waiting.add(connection);
-total.incrementAndGet();
+    waiting.add(connection);
+    total.incrementAndGet();
   }
 
   /** Closes the connection that has been idle for the longest time, except for the oldest. */
@@ -85,7 +83,7 @@ total.incrementAndGet();
     Http1ServerConnection second = waiting.removeFirst();
     waiting.addFirst(oldest);
     total.decrementAndGet();
-second.abort();
+    second.abort();
   }
 
   /**
@@ -99,11 +97,11 @@ second.abort();
       latest = waiting.peekLast();
     }
     if (latest == null) {
-return null;
-}
-if (request.isRetryable() || isSafe(latest)) {
-total.decrementAndGet();
-return waiting.pollLast();
+      return null;
+    }
+    if (request.isRetryable() || isSafe(latest)) {
+      total.decrementAndGet();
+      return waiting.pollLast();
     }
     surplus += waiting.size() > 1 ? 1 : 0;
     return null;
@@ -119,15 +117,16 @@ return waiting.pollLast();
   /** Removes a connection that the server has closed. */
   void remove(Http1ServerConnection connection) {
     if (!waiting.remove(connection)) {
-      return; }
-total.decrementAndGet();
+      return;
+    }
+    total.decrementAndGet();
     long now = clock.getAsLong();
     long idleNanos = now - connection.idleSince;
     if (idleNanos <= keptNanos) {
       keptNanos = idleNanos;
       surpriseNanos = now;
     }
-    }
+  }
 
   /** Closes the connections that have been idle since a time, or longer. */
   void closeIdleSince(long time) {

@@ -1,7 +1,6 @@
 package io.ashlar.loadbalancer.proxy.relay;
 
 import io.ashlar.loadbalancer.proxy.message.HeadBytes;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;

@@ -2,14 +2,13 @@ package io.ashlar.loadbalancer.proxy.relay;
 
 import io.ashlar.loadbalancer.proxy.message.HeadBytes;
 import io.ashlar.loadbalancer.proxy.message.Headers;
-import java.util.Objects;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.io.IOException;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +26,7 @@ final class MessageChannel {
 
   private static final int MAX_DESCRIPTION = 200;
 
-private final Channel channel;
+  private final Channel channel;
   private final LoopBuffers buffers;
   private ByteBuf gathered = Unpooled.EMPTY_BUFFER;
 
@@ -88,8 +87,8 @@ private final Channel channel;
 
   void writeLastChunk(Headers trailers) {
     HeadBytes end = head().text("0\r\n");
-trailers.copyTrailers(end);
-write(end.text("\r\n"));
+    trailers.copyTrailers(end);
+    write(end.text("\r\n"));
   }
 
   /** Returns a buffer with capacity for some more bytes. */
@@ -167,7 +166,8 @@ write(end.text("\r\n"));
 
   /** Returns a short description of a failure for the log. */
   static String describe(Throwable failure) {
-    String text = Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName());
+    String text =
+        Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName());
     return text.substring(0, Math.min(text.length(), MAX_DESCRIPTION));
   }
 }

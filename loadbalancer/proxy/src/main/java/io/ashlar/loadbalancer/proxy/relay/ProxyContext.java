@@ -92,7 +92,8 @@ public final class ProxyContext {
   Cause acquireSlot(@Nullable String client) {
     Settings.ClientLimits limits = settings().limits();
     boolean isFull = slots.incrementAndGet() > limits.maxClients();
-    if (client != null && slotsByClient.merge(client, 1, Integer::sum) > limits.maxConnectionsPerClient()) {
+    if (client != null
+        && slotsByClient.merge(client, 1, Integer::sum) > limits.maxConnectionsPerClient()) {
       return Cause.CLIENT_CONNECTION_LIMIT;
     }
     return isFull ? Cause.TOO_MANY_CLIENTS : Cause.NONE;

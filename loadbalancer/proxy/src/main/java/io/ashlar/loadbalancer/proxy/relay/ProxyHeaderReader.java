@@ -12,7 +12,7 @@ import java.io.IOException;
 /** Reads the header of the PROXY protocol, with which a layer-4 balancer names its client. */
 final class ProxyHeaderReader extends SimpleChannelInboundHandler<HAProxyMessage> {
   private final ClientSession session;
-private boolean hasFailed;
+  private boolean hasFailed;
 
   private ProxyHeaderReader(ClientSession session) {
     this.session = session;
@@ -37,10 +37,10 @@ private boolean hasFailed;
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
     if (!hasFailed && !(failure instanceof IOException)) {
-hasFailed = true;
+      hasFailed = true;
       // The exception may quote a request with its credentials.
       session.record(Cause.PROXY_PROTOCOL, "the connection does not begin with a PROXY header");
-}
-session.close();
+    }
+    session.close();
   }
 }

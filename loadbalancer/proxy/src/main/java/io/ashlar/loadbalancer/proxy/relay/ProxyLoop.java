@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the proxy that is confined to one event loop: its clients and its connections to servers. A request and its response never leave their loop, so they need no locks.
+ * The part of the proxy that is confined to one event loop: its clients and its connections to
+ * servers. A request and its response never leave their loop, so they need no locks.
  */
 final class ProxyLoop {
   static final long CHECK_MILLIS = 250;
@@ -41,7 +42,8 @@ final class ProxyLoop {
 
   /** Starts to check deadlines. */
   void start() {
-    checks = loop.scheduleWithFixedDelay(this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    checks =
+        loop.scheduleWithFixedDelay(this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Closes all connections, and returns when that is done. */
@@ -49,11 +51,13 @@ final class ProxyLoop {
     if (checks != null) {
       checks.cancel(false);
     }
-    loop.submit(() -> {
-      List.copyOf(clients).forEach(ClientSession::stop);
-      pools.values().forEach(ServerPool::close);
-      pools.clear();
-    }).awaitUninterruptibly();
+    loop.submit(
+            () -> {
+              List.copyOf(clients).forEach(ClientSession::stop);
+              pools.values().forEach(ServerPool::close);
+              pools.clear();
+            })
+        .awaitUninterruptibly();
   }
 
   EventLoop eventLoop() {

@@ -21,13 +21,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request with its origin, its identity and its route. It writes the header fields that the proxy sends.
+ * A request with its origin, its identity and its route. It writes the header fields that the proxy
+ * sends.
  *
- * <p>Hop-by-hop fields are not passed on. Fields for which the proxy is responsible are written once, from its own knowledge. Both protocols use the same lines: HTTP/2 converts them afterwards.
+ * <p>Hop-by-hop fields are not passed on. Fields for which the proxy is responsible are written
+ * once, from its own knowledge. Both protocols use the same lines: HTTP/2 converts them afterwards.
  */
 final class RequestContext implements Template.Values {
   private static final int MAX_ID_LENGTH = 128;
-  private static final Pattern TRACEPARENT = Pattern.compile("(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-.*)?");
+  private static final Pattern TRACEPARENT =
+      Pattern.compile(
+          "(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-.*)?");
 
   private final RequestHead request;
   private final Sender sender;
@@ -68,7 +72,9 @@ final class RequestContext implements Template.Values {
   @Override
   public String requestId() {
     String sent = sentId();
-    return sent == null ? HexFormat.of().toHexDigits(idHigh) + HexFormat.of().toHexDigits(idLow) : sent;
+    return sent == null
+        ? HexFormat.of().toHexDigits(idHigh) + HexFormat.of().toHexDigits(idLow)
+        : sent;
   }
 
   private @Nullable String sentId() {
@@ -87,12 +93,18 @@ final class RequestContext implements Template.Values {
     Headers headers = request.headers();
     HeaderEdits edits = route == null ? HeaderEdits.NONE : route.requestHeaders();
     String strippedPrefix = route != null && route.stripPrefix() ? route.prefix() : null;
-    boolean startsTrace = settings.traceSampling() >= 0 && !hasValidTrace() && !edits.drops("traceparent");
+    boolean startsTrace =
+        settings.traceSampling() >= 0 && !hasValidTrace() && !edits.drops("traceparent");
     Set<String> hopByHop = hopByHop(headers);
     for (int index = 0; index < headers.size(); index++) {
       HeaderName name = headers.kind(index);
-      boolean isReplaced = (startsTrace && name == HeaderName.TRACEPARENT) || (strippedPrefix != null && name == HeaderName.X_FORWARDED_PREFIX);
-      if (name.isInRequests(sender.isTrusted()) && !isReplaced && !isListed(headers, index, hopByHop) && !edits.drops(headers, index)) {
+      boolean isReplaced =
+          (startsTrace && name == HeaderName.TRACEPARENT)
+              || (strippedPrefix != null && name == HeaderName.X_FORWARDED_PREFIX);
+      if (name.isInRequests(sender.isTrusted())
+          && !isReplaced
+          && !isListed(headers, index, hopByHop)
+          && !edits.drops(headers, index)) {
         headers.copy(index, out);
       }
     }
@@ -110,9 +122,18 @@ final class RequestContext implements Template.Values {
     if (startsTrace) {
       // Derived from the id, so that all attempts agree.
       boolean isSampled = (idLow >>> 11) * 0x1p-53 < settings.traceSampling();
-      out.text("traceparent: 00-").hex(idHigh).hex(idLow).text("-").hex(idHigh | 1).text(isSampled ? "-01\r\n" : "-00\r\n");
+      out.text("traceparent: 00-")
+          .hex(idHigh)
+          .hex(idLow)
+          .text("-")
+          .hex(idHigh | 1)
+          .text(isSampled ? "-01\r\n" : "-00\r\n");
     }
-    previous(out.text("Via: "), HeaderName.VIA, true).text(version).text(" ").text(via).text("\r\n");
+    previous(out.text("Via: "), HeaderName.VIA, true)
+        .text(version)
+        .text(" ")
+        .text(via)
+        .text("\r\n");
     edits.write(out, this);
   }
 
@@ -124,7 +145,9 @@ final class RequestContext implements Template.Values {
   /** Writes from where and for which host the request was sent. */
   private void writeOrigin(HeadBytes out, HeaderEdits edits, String host) {
     if (!edits.drops("X-Forwarded-For")) {
-      previous(out.text("X-Forwarded-For: "), HeaderName.X_FORWARDED_FOR, sender.isTrusted()).text(sender.peer()).text("\r\n");
+      previous(out.text("X-Forwarded-For: "), HeaderName.X_FORWARDED_FOR, sender.isTrusted())
+          .text(sender.peer())
+          .text("\r\n");
     }
     if (!edits.drops("X-Forwarded-Host")) {
       out.field("X-Forwarded-Host", host);
@@ -134,7 +157,10 @@ final class RequestContext implements Template.Values {
     }
     // The sender's Forwarded is never kept: most trusted proxies pass on that of their clients.
     // Frameworks prefer this header, so it must not contradict the fields that a route changes.
-    if (!edits.drops("Forwarded") && !edits.drops("X-Forwarded-For") && !edits.drops("X-Forwarded-Host") && !edits.drops("X-Forwarded-Proto")) {
+    if (!edits.drops("Forwarded")
+        && !edits.drops("X-Forwarded-For")
+        && !edits.drops("X-Forwarded-Host")
+        && !edits.drops("X-Forwarded-Proto")) {
       boolean isIpv6 = sender.client().indexOf(':') >= 0;
       out.text(isIpv6 ? "Forwarded: for=\"[" : "Forwarded: for=").text(sender.client());
       out.text(isIpv6 ? "]\";host=\"" : ";host=\"").text(host);
@@ -151,13 +177,16 @@ final class RequestContext implements Template.Values {
   /** Writes the fields of a response to the client, including its length if that is known. */
   void writeResponseFields(HeadBytes out, ResponseHead head, BodyLength body) {
     Headers headers = head.headers();
-    HeaderEdits edits = route == null || head.isInterim() ? HeaderEdits.NONE : route.responseHeaders();
+    HeaderEdits edits =
+        route == null || head.isInterim() ? HeaderEdits.NONE : route.responseHeaders();
     Set<String> hopByHop = hopByHop(headers);
     // These responses state the length of a body that they do not have.
-    boolean keepsLength = head.status() == 304 || (head.status() >= 200 && request.method().equals("HEAD"));
+    boolean keepsLength =
+        head.status() == 304 || (head.status() >= 200 && request.method().equals("HEAD"));
     for (int index = 0; index < headers.size(); index++) {
       HeaderName name = headers.kind(index);
-      boolean isKept = name == HeaderName.CONTENT_LENGTH ? keepsLength : !isListed(headers, index, hopByHop);
+      boolean isKept =
+          name == HeaderName.CONTENT_LENGTH ? keepsLength : !isListed(headers, index, hopByHop);
       if (isKept && name.isInResponses() && !edits.drops(headers, index)) {
         headers.copy(index, out);
       }

@@ -9,7 +9,9 @@ import io.ashlar.loadbalancer.proxy.message.ResponseHead;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a request to a server and consumes the response: an {@link Exchange}, or a health check. */
+/**
+ * Sends a request to a server and consumes the response: an {@link Exchange}, or a health check.
+ */
 interface Requester {
   RequestHead request();
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The routes of one configuration, with their clusters and rate limiters. Immutable. */
 public final class Router {
   private final Settings settings;
-private final boolean hasHosts;
+  private final boolean hasHosts;
   private final Map<String, Cluster> clusters;
   private final @Nullable KeyedLimiter globalLimiter;
   private final Map<RouteMatch, KeyedLimiter> limiters = new HashMap<>();
@@ -32,13 +32,16 @@ private final boolean hasHosts;
   Router(Settings settings, Map<String, Cluster> clusters, @Nullable Router previous) {
     this.settings = settings;
     this.clusters = clusters;
-this.hasHosts = settings.routes().stream().anyMatch(route -> !route.match().hosts().isEmpty());
+    this.hasHosts = settings.routes().stream().anyMatch(route -> !route.match().hosts().isEmpty());
     Limit global = settings.limits().rate();
-    globalLimiter = global == null ? null : limiter(global, previous == null ? null : previous.globalLimiter);
+    globalLimiter =
+        global == null ? null : limiter(global, previous == null ? null : previous.globalLimiter);
     for (Route route : settings.routes()) {
       Limit limit = route.rateLimit();
       if (limit != null) {
-        limiters.put(route.match(), limiter(limit, previous == null ? null : previous.limiters.get(route.match())));
+        limiters.put(
+            route.match(),
+            limiter(limit, previous == null ? null : previous.limiters.get(route.match())));
       }
     }
   }
@@ -62,7 +65,7 @@ this.hasHosts = settings.routes().stream().anyMatch(route -> !route.match().host
   /** Returns the first route that matches, or null. */
   public @Nullable Route route(RequestHead request) {
     String path = request.path();
-String host = hasHosts ? request.host() : "";
+    String host = hasHosts ? request.host() : "";
     List<Route> routes = settings.routes();
     for (int index = 0; index < routes.size(); index++) {
       if (routes.get(index).match().matches(request, host, path)) {
@@ -72,10 +75,15 @@ String host = hasHosts ? request.host() : "";
     return null;
   }
 
-  /** Acquires a permit from each rate limit. Returns 0, or the nanoseconds until the client may retry. */
+  /**
+   * Acquires a permit from each rate limit. Returns 0, or the nanoseconds until the client may
+   * retry.
+   */
   long acquire(@Nullable Route route, Sender sender) {
     long wait = acquire(globalLimiter, sender);
-    return wait != 0 || route == null || route.rateLimit() == null ? wait : acquire(limiters.get(route.match()), sender);
+    return wait != 0 || route == null || route.rateLimit() == null
+        ? wait
+        : acquire(limiters.get(route.match()), sender);
   }
 
   private static long acquire(@Nullable KeyedLimiter limiter, Sender sender) {

@@ -104,40 +104,55 @@ final class ServerPool {
       multiplexed.connect(requester);
       return;
     }
-    open(false, channel -> {
-      Http1ServerConnection connection = new Http1ServerConnection(this, new MessageChannel(channel, loop.buffers()));
-      channel.pipeline().addLast(connection);
-      if (requester.isDone()) {
-        connection.abort();
-      } else {
-        connection.begin(requester, false);
-      }
-    }, requester::onFailure);
+    open(
+        false,
+        channel -> {
+          Http1ServerConnection connection =
+              new Http1ServerConnection(this, new MessageChannel(channel, loop.buffers()));
+          channel.pipeline().addLast(connection);
+          if (requester.isDone()) {
+            connection.abort();
+          } else {
+            connection.begin(requester, false);
+          }
+        },
+        requester::onFailure);
   }
 
   /** Opens a connection and completes its TLS handshake, if the cluster uses TLS. */
   void open(boolean http2, Consumer<Channel> onOpen, BiConsumer<Cause, String> onFailure) {
-    ChannelFuture unused = new Bootstrap()
-        .group(loop.eventLoop())
-        .channel(loop.context().settings().transport().connection())
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(ChannelOption.AUTO_READ, false)
-        .option(ChannelOption.AUTO_CLOSE, http2) // see Http1ServerConnection.exceptionCaught
-        .option(ChannelOption.RECVBUF_ALLOCATOR, loop.buffers())
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, cluster.config().connectTimeout().toMillis()))
-        .handler(new ChannelInboundHandlerAdapter())
-        .connect(endpoint.address())
-        .addListener((ChannelFuture connected) -> {
-          TlsContext tls = protocol.tls();
-          if (!connected.isSuccess()) {
-            onFailure.accept(connected.cause() instanceof ConnectTimeoutException ? Cause.CONNECT_TIMEOUT : Cause.CONNECT_FAILED, MessageChannel.describe(connected.cause()));
-          } else if (tls == null) {
-            onOpen.accept(connected.channel());
-          } else {
-            connected.channel().pipeline().addLast(newTlsHandler(tls, http2), new Handshake(http2, onOpen, onFailure)).read();
-          }
-        });
+    ChannelFuture unused =
+        new Bootstrap()
+            .group(loop.eventLoop())
+            .channel(loop.context().settings().transport().connection())
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.SO_KEEPALIVE, true)
+            .option(ChannelOption.AUTO_READ, false)
+            .option(ChannelOption.AUTO_CLOSE, http2) // see Http1ServerConnection.exceptionCaught
+            .option(ChannelOption.RECVBUF_ALLOCATOR, loop.buffers())
+            .option(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                (int) Math.min(Integer.MAX_VALUE, cluster.config().connectTimeout().toMillis()))
+            .handler(new ChannelInboundHandlerAdapter())
+            .connect(endpoint.address())
+            .addListener((ChannelFuture connected) -> {
+              TlsContext tls = protocol.tls();
+              if (!connected.isSuccess()) {
+                onFailure.accept(
+                    connected.cause() instanceof ConnectTimeoutException
+                        ? Cause.CONNECT_TIMEOUT
+                        : Cause.CONNECT_FAILED,
+                    MessageChannel.describe(connected.cause()));
+              } else if (tls == null) {
+                onOpen.accept(connected.channel());
+              } else {
+                connected
+                    .channel()
+                    .pipeline()
+                    .addLast(newTlsHandler(tls, http2), new Handshake(http2, onOpen, onFailure))
+                    .read();
+              }
+            });
   }
 
   private SslHandler newTlsHandler(TlsContext tls, boolean http2) {
@@ -171,7 +186,10 @@ final class ServerPool {
     return isClosed;
   }
 
-  /** Closes connections that have been idle for too long. Returns false after the server has left its cluster. */
+  /**
+   * Closes connections that have been idle for too long. Returns false after the server has left
+   * its cluster.
+   */
   boolean check(long now) {
     if (!cluster.lists(endpoint)) {
       close();
@@ -212,7 +230,10 @@ final class ServerPool {
       if (event instanceof SslHandshakeCompletionEvent handshake) {
         if (!handshake.isSuccess()) {
           exceptionCaught(context, handshake.cause());
-        } else if (http2 && !"h2".equals(context.pipeline().get(SslHandler.class).engine().getApplicationProtocol())) {
+        } else if (http2
+            && !"h2"
+                .equals(
+                    context.pipeline().get(SslHandler.class).engine().getApplicationProtocol())) {
           exceptionCaught(context, new SSLException("the server does not offer h2 by ALPN"));
         } else {
           context.pipeline().remove(this);

@@ -3,7 +3,9 @@ package io.ashlar.loadbalancer.proxy.relay;
 import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.netty.buffer.ByteBuf;
 
-/** The server's side of one request: an HTTP/1.1 connection for one request, or an HTTP/2 stream. */
+/**
+ * The server's side of one request: an HTTP/1.1 connection for one request, or an HTTP/2 stream.
+ */
 interface ServerStream {
   /** Returns whether the server accepts more of the request. */
   boolean isWritable();

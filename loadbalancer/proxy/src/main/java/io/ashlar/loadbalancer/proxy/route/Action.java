@@ -40,7 +40,12 @@ public sealed interface Action {
     public String toString() {
       StringJoiner text = new StringJoiner(", ");
       for (int index = 0; index < clusters.size(); index++) {
-        text.add(clusters.get(index) + (clusters.size() == 1 ? "" : String.format(Locale.ROOT, " %.1f %%", 100.0 * weights.get(index) / total())));
+        text.add(
+            clusters.get(index)
+                + (clusters.size() == 1
+                    ? ""
+                    : String.format(
+                        Locale.ROOT, " %.1f %%", 100.0 * weights.get(index) / total())));
       }
       return text.toString();
     }

@@ -15,6 +15,8 @@ public record AddressFilter(List<AddressRange> allowed, List<AddressRange> denie
       return true;
     }
     InetAddress address = AddressRange.address(client);
-    return address != null && !AddressRange.anyContains(denied, address) && (allowed.isEmpty() || AddressRange.anyContains(allowed, address));
+    return address != null
+        && !AddressRange.anyContains(denied, address)
+        && (allowed.isEmpty() || AddressRange.anyContains(allowed, address));
   }
 }

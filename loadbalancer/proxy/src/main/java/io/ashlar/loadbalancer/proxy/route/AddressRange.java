@@ -1,10 +1,9 @@
 package io.ashlar.loadbalancer.proxy.route;
 
-import java.util.List;
-
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

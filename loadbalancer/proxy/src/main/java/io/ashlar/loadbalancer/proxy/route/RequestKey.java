@@ -2,8 +2,6 @@ package io.ashlar.loadbalancer.proxy.route;
 
 import io.ashlar.loadbalancer.proxy.message.HeadParser;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
-
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +44,4 @@ public record RequestKey(Source source, String header) {
       case HEADER -> request.headers().get(header);
     };
   }
-
-  
 }

@@ -14,13 +14,26 @@ import org.jspecify.annotations.Nullable;
  * @param requestHeaders changes of requests
  * @param responseHeaders changes of responses, including those of the proxy itself
  * @param timeoutNanos the maximum pause within a request or response
- * @param responseTimeoutNanos the maximum wait for the head of a response; 0 for that of the cluster
+ * @param responseTimeoutNanos the maximum wait for the head of a response; 0 for that of the
+ *     cluster
  * @param retries the maximum number of attempts after the first one
  * @param maxBodyBytes the maximum length of a request's body
  * @param addresses the clients that may use the route
  * @param rateLimit the limit for each client, or null
  */
-public record Route(RouteMatch match, Action action, boolean stripPrefix, @Nullable String rewriteHost, HeaderEdits requestHeaders, HeaderEdits responseHeaders, long timeoutNanos, long responseTimeoutNanos, int retries, long maxBodyBytes, AddressFilter addresses, @Nullable Limit rateLimit) {
+public record Route(
+    RouteMatch match,
+    Action action,
+    boolean stripPrefix,
+    @Nullable String rewriteHost,
+    HeaderEdits requestHeaders,
+    HeaderEdits responseHeaders,
+    long timeoutNanos,
+    long responseTimeoutNanos,
+    int retries,
+    long maxBodyBytes,
+    AddressFilter addresses,
+    @Nullable Limit rateLimit) {
   /** Returns the prefix without a trailing slash, percent-encoded for a header. */
   public String prefix() {
     StringBuilder prefix = new StringBuilder();
@@ -37,6 +50,7 @@ public record Route(RouteMatch match, Action action, boolean stripPrefix, @Nulla
     if (!stripPrefix || original.equals("*")) {
       return original;
     }
-    return RequestTarget.withoutPrefix(original, match.path().endsWith("/") ? match.path() : match.path() + "/");
+    return RequestTarget.withoutPrefix(
+        original, match.path().endsWith("/") ? match.path() : match.path() + "/");
   }
 }

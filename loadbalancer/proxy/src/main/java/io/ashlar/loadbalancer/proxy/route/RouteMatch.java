@@ -1,13 +1,14 @@
 package io.ashlar.loadbalancer.proxy.route;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.ashlar.loadbalancer.proxy.message.RequestTarget;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The conditions of a route. A request must meet all of them.
@@ -17,22 +18,29 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param isExact false if the paths below it match, too
  * @param headers the required values by lower-case name; {@value #ANY} for any value
  */
-public record RouteMatch(List<String> hosts, String path, boolean isExact, Map<String, String> headers) {
+public record RouteMatch(
+    List<String> hosts, String path, boolean isExact, Map<String, String> headers) {
   static final String ANY = "*";
 
   public boolean matches(RequestHead request, String host, String normalPath) {
-    return matchesPath(normalPath) && (hosts.isEmpty() || matchesHost(host)) && (headers.isEmpty() || matchesHeaders(request.headers()));
+    return matchesPath(normalPath)
+        && (hosts.isEmpty() || matchesHost(host))
+        && (headers.isEmpty() || matchesHeaders(request.headers()));
   }
 
   /** The path {@code /shop} contains {@code /shop/cart}, but not {@code /shopping}. */
   private boolean matchesPath(String other) {
-    return other.startsWith(path) && (other.length() == path.length() || (!isExact && (path.endsWith("/") || other.charAt(path.length()) == '/')));
+    return other.startsWith(path)
+        && (other.length() == path.length()
+            || (!isExact && (path.endsWith("/") || other.charAt(path.length()) == '/')));
   }
 
   private boolean matchesHost(String host) {
     for (String own : hosts) {
       int suffix = own.length() - 1;
-      if (own.startsWith("*") ? host.length() > suffix && host.regionMatches(host.length() - suffix, own, 1, suffix) : own.equals(host)) {
+      if (own.startsWith("*")
+          ? host.length() > suffix && host.regionMatches(host.length() - suffix, own, 1, suffix)
+          : own.equals(host)) {
         return true;
       }
     }
@@ -43,7 +51,9 @@ public record RouteMatch(List<String> hosts, String path, boolean isExact, Map<S
     for (Map.Entry<String, String> required : headers.entrySet()) {
       boolean isFound = false;
       for (int index = 0; index < fields.size() && !isFound; index++) {
-        isFound = fields.hasName(index, required.getKey()) && accepts(required.getValue(), fields.value(index));
+        isFound =
+            fields.hasName(index, required.getKey())
+                && accepts(required.getValue(), fields.value(index));
       }
       if (!isFound) {
         return false;
@@ -58,15 +68,22 @@ public record RouteMatch(List<String> hosts, String path, boolean isExact, Map<S
 
   /** Returns whether each request that matches the other conditions also matches these. */
   public boolean covers(RouteMatch other) {
-    return matchesPath(other.path) && (hosts.isEmpty() || (!other.hosts.isEmpty() && other.hosts.stream().allMatch(this::matchesHost)))
+    return matchesPath(other.path)
+        && (hosts.isEmpty()
+            || (!other.hosts.isEmpty() && other.hosts.stream().allMatch(this::matchesHost)))
         && (!isExact || other.isExact)
-        && headers.entrySet().stream().allMatch(own -> accepts(own.getValue(), other.headers.get(own.getKey())));
+        && headers.entrySet().stream()
+            .allMatch(own -> accepts(own.getValue(), other.headers.get(own.getKey())));
   }
 
   @Override
   public String toString() {
-    String shown = new String(path.getBytes(ISO_8859_1), UTF_8) + (isExact ? "" : path.endsWith("/") ? "**" : "/**");
+    String shown =
+        new String(path.getBytes(ISO_8859_1), UTF_8)
+            + (isExact ? "" : path.endsWith("/") ? "**" : "/**");
     // Values are left out, because they may be secrets.
-    return (hosts.isEmpty() ? "" : String.join(", ", hosts) + " ") + shown + (headers.isEmpty() ? "" : " with " + String.join(", ", headers.keySet()));
+    return (hosts.isEmpty() ? "" : String.join(", ", hosts) + " ")
+        + shown
+        + (headers.isEmpty() ? "" : " with " + String.join(", ", headers.keySet()));
   }
 }

@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy.route;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.ashlar.loadbalancer.proxy.message.Sender;
 import java.util.ArrayList;
@@ -8,8 +11,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A header value or a URL with placeholders such as {@code {host}}. Immutable. */
 public final class Template {
@@ -26,7 +27,8 @@ public final class Template {
   }
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{([A-Za-z][\\w.]*)}");
-  private static final Pattern NGINX_VARIABLE = Pattern.compile("\\$(host|scheme|uri|args|(remote|request|http|proxy|server)_[a-z_]+)\\b");
+  private static final Pattern NGINX_VARIABLE =
+      Pattern.compile("\\$(host|scheme|uri|args|(remote|request|http|proxy|server)_[a-z_]+)\\b");
   private static final Map<String, Function<Values, String>> KNOWN =
       Map.of(
           "client", values -> values.sender().client(),
@@ -61,7 +63,9 @@ public final class Template {
   }
 
   private static IllegalArgumentException unknown(String placeholder) {
-    return new IllegalArgumentException(placeholder + " is not a placeholder; use {client}, {scheme}, {host}, {target} or {requestId}");
+    return new IllegalArgumentException(
+        placeholder
+            + " is not a placeholder; use {client}, {scheme}, {host}, {target} or {requestId}");
   }
 
   private void addLiteral(String text) {

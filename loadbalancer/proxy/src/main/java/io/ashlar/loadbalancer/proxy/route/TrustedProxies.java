@@ -4,7 +4,6 @@ import io.ashlar.loadbalancer.proxy.message.HeadParser;
 import io.ashlar.loadbalancer.proxy.message.HeaderName;
 import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.ashlar.loadbalancer.proxy.message.Sender;
-
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param ranges their addresses
  */
 public record TrustedProxies(List<AddressRange> ranges) {
-  
 
   /**
    * Returns the origin of a request.
@@ -33,7 +31,8 @@ public record TrustedProxies(List<AddressRange> ranges) {
         peer.peer(),
         client(headers.get(HeaderName.X_FORWARDED_FOR), peer.peer()),
         HeadParser.isToken(scheme) ? scheme : peer.scheme(),
-        HeadParser.isAuthority(host) ? host : null, true);
+        HeadParser.isAuthority(host) ? host : null,
+        true);
   }
 
   public boolean contains(String peer) {
@@ -73,6 +72,4 @@ public record TrustedProxies(List<AddressRange> ranges) {
     int colon = address.indexOf(':');
     return colon >= 0 && colon == address.lastIndexOf(':') ? address.substring(0, colon) : address;
   }
-
-  
 }

@@ -1,6 +1,4 @@
-/**
- * Routes: the requests that they match, and their actions. Immutable values.
- */
+/** Routes: the requests that they match, and their actions. Immutable values. */
 @NullMarked
 package io.ashlar.loadbalancer.proxy.route;
 

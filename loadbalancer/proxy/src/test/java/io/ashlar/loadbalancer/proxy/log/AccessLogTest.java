@@ -1,16 +1,12 @@
 package io.ashlar.loadbalancer.proxy.log;
 
-import io.ashlar.loadbalancer.proxy.message.RequestHead;
-
-import io.ashlar.loadbalancer.proxy.log.AccessEntry;
-import io.ashlar.loadbalancer.proxy.log.AccessLog;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,7 +38,19 @@ class AccessLogTest {
   }
 
   private static AccessEntry entry(String target) {
-    return new AccessEntry("127.0.0.1", "HTTP/1.1", RequestHead.unparsed(("GET " + target).getBytes(UTF_8)), "id", "shop", "a", 200, 2, 1_000, 1, Cause.NONE, "");
+    return new AccessEntry(
+        "127.0.0.1",
+        "HTTP/1.1",
+        RequestHead.unparsed(("GET " + target).getBytes(UTF_8)),
+        "id",
+        "shop",
+        "a",
+        200,
+        2,
+        1_000,
+        1,
+        Cause.NONE,
+        "");
   }
 
   /** Red if the first error ends the log. */

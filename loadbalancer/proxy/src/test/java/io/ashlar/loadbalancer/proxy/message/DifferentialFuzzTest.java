@@ -1,5 +1,8 @@
 package io.ashlar.loadbalancer.proxy.message;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.loadbalancer.proxy.log.Json;
 import io.ashlar.testkit.Tier;
 import io.netty.buffer.ByteBuf;
@@ -14,13 +17,33 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Mutates requests. Each one that our parser accepts must mean the same to Netty's. */
 class DifferentialFuzzTest {
-  private static final List<String> REQUESTS = List.of("GET /a?b HTTP/1.1\r\nHost: a\r\nX: y\r\n\r\n", "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi", "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2;a=b\r\nhi\r\n0\r\nX: y\r\n\r\n");
-  private static final List<String> PIECES = List.of("", "\r", "\n", "\r\n", " ", "\t", ":", ",", ";", "0", "1", "a", "+", "\0", "\u000b", "Content-Length: 1\r\n", "Transfer-Encoding: chunked\r\n");
+  private static final List<String> REQUESTS =
+      List.of(
+          "GET /a?b HTTP/1.1\r\nHost: a\r\nX: y\r\n\r\n",
+          "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi",
+          "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2;a=b\r\nhi\r\n0\r\nX: y\r\n\r\n");
+  private static final List<String> PIECES =
+      List.of(
+          "",
+          "\r",
+          "\n",
+          "\r\n",
+          " ",
+          "\t",
+          ":",
+          ",",
+          ";",
+          "0",
+          "1",
+          "a",
+          "+",
+          "\0",
+          "\u000b",
+          "Content-Length: 1\r\n",
+          "Transfer-Encoding: chunked\r\n");
 
   @Test
   void acceptedRequestsMeanTheSameToNetty() {
@@ -38,7 +61,9 @@ class DifferentialFuzzTest {
       String ours = ours(input);
       if (ours != null) {
         accepted++;
-        assertThat(netty(Arrays.copyOf(bytes, input.readerIndex()))).as("seed %d: %s", seed, Json.quoted(text.toString())).isEqualTo(ours);
+        assertThat(netty(Arrays.copyOf(bytes, input.readerIndex())))
+            .as("seed %d: %s", seed, Json.quoted(text.toString()))
+            .isEqualTo(ours);
       }
     }
     assertThat(accepted).isGreaterThan(300);
@@ -54,7 +79,9 @@ class DifferentialFuzzTest {
       byte[] head = new byte[length];
       input.readBytes(head);
       RequestHead request = HeadParser.request(head);
-      StringBuilder text = new StringBuilder(request.method() + " " + request.target() + " " + request.headers().size() + " ");
+      StringBuilder text =
+          new StringBuilder(
+              request.method() + " " + request.target() + " " + request.headers().size() + " ");
       BodyDecoder body = BodyDecoder.ofRequest(request.body());
       for (int part = body.next(input); part > 0; part = body.next(input)) {
         text.append(input.readCharSequence(part, ISO_8859_1));
@@ -75,7 +102,8 @@ class DifferentialFuzzTest {
         text.append(request.method() + " " + request.uri() + " " + request.headers().size() + " ");
       }
       if (part instanceof HttpContent content) {
-        text.append(content.content().toString(ISO_8859_1)).append(part instanceof LastHttpContent ? " end" : "");
+        text.append(content.content().toString(ISO_8859_1))
+            .append(part instanceof LastHttpContent ? " end" : "");
         content.release();
       }
     }

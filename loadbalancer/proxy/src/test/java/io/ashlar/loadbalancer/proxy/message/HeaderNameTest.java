@@ -1,7 +1,5 @@
 package io.ashlar.loadbalancer.proxy.message;
 
-import io.ashlar.loadbalancer.proxy.message.HeaderName;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 

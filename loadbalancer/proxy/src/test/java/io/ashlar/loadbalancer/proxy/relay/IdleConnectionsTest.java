@@ -1,37 +1,29 @@
 package io.ashlar.loadbalancer.proxy.relay;
 
-import java.util.concurrent.atomic.AtomicInteger;
-
-import io.ashlar.loadbalancer.proxy.message.HeadParser;
-import io.ashlar.loadbalancer.proxy.message.MalformedMessageException;
-import io.ashlar.loadbalancer.proxy.message.RequestHead;
-import io.ashlar.loadbalancer.proxy.relay.LoopBuffers;
-import io.ashlar.loadbalancer.proxy.relay.MessageChannel;
-import io.ashlar.loadbalancer.proxy.relay.ServerPool;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.loadbalancer.proxy.message.HeadParser;
+import io.ashlar.loadbalancer.proxy.message.MalformedMessageException;
+import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.net.InetSocketAddress;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Which connection a request gets. The time is virtual. */
 @ExtendWith(NettyLeaks.class)
 class IdleConnectionsTest {
-  
+
   private final EmbeddedChannel first = new EmbeddedChannel();
   private final EmbeddedChannel second = new EmbeddedChannel();
   private final LoopBuffers buffers = new LoopBuffers();
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicInteger total = new AtomicInteger();
-private final IdleConnections pool = new IdleConnections(nanos::get, total);
+  private final IdleConnections pool = new IdleConnections(nanos::get, total);
   private final RequestHead get = request("GET");
   private final RequestHead post = request("POST");
 
@@ -40,8 +32,6 @@ private final IdleConnections pool = new IdleConnections(nanos::get, total);
   private static RequestHead request(String method) throws MalformedMessageException {
     return HeadParser.request((method + " / HTTP/1.1\r\nHost: a\r\n\r\n").getBytes(ISO_8859_1));
   }
-
-  
 
   private Http1ServerConnection add(EmbeddedChannel channel) {
     Http1ServerConnection connection =

@@ -1,13 +1,10 @@
 package io.ashlar.loadbalancer.proxy.relay;
 
-import io.ashlar.loadbalancer.proxy.message.Headers;
-import io.ashlar.loadbalancer.proxy.relay.LoopBuffers;
-import io.ashlar.loadbalancer.proxy.relay.MessageChannel;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;

@@ -1,15 +1,12 @@
 package io.ashlar.loadbalancer.proxy.route;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.loadbalancer.proxy.message.HeadParser;
 import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.ashlar.loadbalancer.proxy.message.MalformedMessageException;
 import io.ashlar.loadbalancer.proxy.message.Sender;
-import io.ashlar.loadbalancer.proxy.route.AddressRange;
-import io.ashlar.loadbalancer.proxy.route.TrustedProxies;
-
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
