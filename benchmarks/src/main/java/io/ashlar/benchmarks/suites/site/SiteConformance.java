@@ -1,7 +1,7 @@
 package io.ashlar.benchmarks.suites.site;
 
 import io.ashlar.benchmarks.harness.fork.Conformance;
-import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Accepts the known proxies. {@link SiteLoad} checks the status of every response and the
@@ -13,6 +13,8 @@ public final class SiteConformance implements Conformance {
 
   @Override
   public void check(String program) {
-    Objects.requireNonNull(SiteProxy.valueOf(program));
+    if (Stream.of(SiteProxy.values()).noneMatch(proxy -> proxy.name().equals(program))) {
+      throw new AssertionError("there is no configuration for " + program);
+    }
   }
 }
