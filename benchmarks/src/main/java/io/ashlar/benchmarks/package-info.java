@@ -1,5 +1,5 @@
 /**
- * Benchmarks of every Ashlar module beside its best peers: one run, interleaved rounds, confidence
+ * Benchmarks of every Ashlar module against its best peers: one run, interleaved rounds, confidence
  * intervals and a report.
  */
 @NullMarked

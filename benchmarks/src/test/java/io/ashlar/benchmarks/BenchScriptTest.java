@@ -108,7 +108,7 @@ class BenchScriptTest {
     assertThat(log()).contains("peers.txt:2: no POM has the property rocksdb.version");
   }
 
-  /** Red when every folder counts: the build makes some itself, and would be stale for ever. */
+  /** Red when every folder counts: the build makes some itself, and would be stale indefinitely. */
   @Test
   void ignoresTheFoldersOfABuild() throws IOException {
     Files.createDirectories(root.resolve("cache/target/classes"));

@@ -50,7 +50,7 @@ public final class BatchingLoader<K, V extends @Nullable Object> implements Asyn
    * Creates a loader without pending keys.
    *
    * @param loader loads the values of a batch; may block a thread of the executor
-   * @param mostKeys the batch size at which the load starts at once, at least 1
+   * @param mostKeys the batch size at which the load starts immediately, at least 1
    * @param longestDelay the longest time a key waits for others, at least 0
    * @param scheduler determines when a key has waited long enough; the loader never blocks its
    *     threads, which may also have a {@link CoarseTicker} to advance. Never shut down by this

@@ -5,7 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A function that loads the values of many keys at once, for sources where one bulk request is
+ * A function that loads the values of many keys in one call, for sources where one bulk request is
  * cheaper than one request per key.
  *
  * @param <K> type of the keys

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code cache.guard.absences}</td><td></td><td>keys cached as absent</td></tr>
  * <tr><td>{@code cache.guard.gets}</td><td>{@code
  * result=fresh|stale|stale-on-error|absent|impossible|waited}</td><td>requests, by how they were
- * answered</td></tr>
+ * served</td></tr>
  * <tr><td>{@code cache.guard.loads}</td><td></td><td>calls of the loader</td></tr>
  * <tr><td>{@code cache.guard.failures}</td><td></td><td>calls that failed</td></tr>
  * </table>
@@ -60,10 +60,10 @@ import org.jspecify.annotations.Nullable;
  * <caption>Meters of a {@link TieredCache}</caption>
  * <tr><th>name</th><th>additional tags</th><th>meaning</th></tr>
  * <tr><td>{@code cache.size}</td><td></td><td>current number of local copies</td></tr>
- * <tr><td>{@code cache.tier.gets}</td><td>{@code level=local, result=hit}</td><td>requests answered
+ * <tr><td>{@code cache.tier.gets}</td><td>{@code level=local, result=hit}</td><td>requests served
  * locally</td></tr>
  * <tr><td>{@code cache.tier.gets}</td><td>{@code level=remote, result=hit|miss}</td><td>requests
- * answered by the remote level</td></tr>
+ * served by the remote level</td></tr>
  * <tr><td>{@code cache.tier.failures}</td><td></td><td>failed reads and writes of the remote
  * level</td></tr>
  * <tr><td>{@code cache.tier.invalidations}</td><td></td><td>keys changed by others</td></tr>

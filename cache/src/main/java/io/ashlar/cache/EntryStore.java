@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Sharding the cache internally, with one lock per shard, would cost every cache something. The
  * bound, {@code size} and {@code invalidateAll} would no longer hold at one instant. One shard
- * could be full while another has room. And each shard would learn from its own requests only: with
+ * could be full while another has space. And each shard would learn from its own requests only: with
  * sixteen shards, the mean hit ratio over sixteen published traces and sizes falls from 61.6 to
  * 58.2 %. (Small caches lose; from 25,000 entries on, shards do as well as the whole.) If your
  * write rate exceeds one lock, shard in your own code: keep several caches and pick one by the
@@ -218,7 +218,7 @@ final class EntryStore<K, V> {
     if (old != null) {
       departures.replace(old, value);
       entry.inheritUses(old);
-      // From here on the old entry can no longer be evicted and does not take up room. It is still
+      // From here on the old entry can no longer be evicted and does not take up space. It is still
       // linked, so that a reader that finds it waits for the lock instead of reporting that the key
       // is absent.
       forget(old);

@@ -61,7 +61,7 @@ sealed interface EvictionOrder<K, V> permits ClockOrder, PolicyOrder {
   /**
    * Chooses the entry to evict and forgets it; null if there is none.
    *
-   * @param newcomer the weight of the new entry that needs the room, or 0
+   * @param newcomer the weight of the new entry that needs the space, or 0
    */
   @Nullable Entry<K, V> evict(long newcomer);
 

@@ -3,10 +3,10 @@ package io.ashlar.cache;
 import java.util.random.RandomGenerator;
 
 /**
- * A hash function with random parameters that are drawn separately for each cache.
+ * A hash function with random parameters that are chosen separately for each cache.
  *
  * <p>{@code h(x) = (a x + b mod 2^64) / 2^32} with a random odd a and a random b is universal: for
- * any two numbers chosen before a and b are drawn, the upper bits of the results are equal hardly
+ * any two numbers chosen before a and b are chosen, the upper bits of the results are equal hardly
  * more often than by chance (Dietzfelbinger, Hagerup, Katajainen and Penttonen 1997, "A reliable
  * randomized algorithm for the closest-pair problem", Journal of Algorithms 25(1)). So for any set
  * of keys the expected length of a chain is short, and an attacker who wants keys to share a chain

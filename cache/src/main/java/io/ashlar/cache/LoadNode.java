@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * runs, and only loaders that wait take it: a thread that waits without running a load cannot be
  * part of a cycle.
  *
- * <p>A loader that does not block ({@link AsyncLoader}) may depend on several loads at once, namely
+ * <p>A loader that does not block ({@link AsyncLoader}) may depend on several loads concurrently, namely
  * those it requested before it returned. Each of these dependencies is also an edge ({@link
  * #needLater}) and is checked when it is added. It is never removed; an edge from or to a completed
  * load is ignored.
@@ -174,7 +174,7 @@ abstract sealed class LoadNode permits Flight {
 
   /**
    * Returns whether edges lead from this load to the other. The search branches only where a loader
-   * depends on several loads at once.
+   * depends on several loads concurrently.
    *
    * @param path receives the keys on the way, including both ends
    * @param seen the loads that were already visited

@@ -2,7 +2,7 @@ package io.ashlar.cache;
 
 /**
  * Thrown when bytes are not a snapshot that this version can read: another format, a newer version,
- * truncated or damaged. Entries restored before the damage was found are valid and stay in the
+ * truncated or corrupted. Entries restored before the corruption was found are valid and stay in the
  * cache.
  */
 public final class SnapshotException extends CacheException {

@@ -13,7 +13,7 @@ class ArchitectureTest extends ModuleArchitecture {
     super("io.ashlar.cache", "org.slf4j..", "io.micrometer.core..", "io.lettuce.core..");
   }
 
-  /** These packages build on the cache. {@code CacheMetrics} shows their figures. */
+  /** These packages build on the cache. {@code CacheMetrics} shows their statistics. */
   @Override
   protected Set<String> cyclesWithRoot() {
     return Set.of("protection", "tier", "update");

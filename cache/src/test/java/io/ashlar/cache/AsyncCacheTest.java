@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Loads that nobody waits in: the test ends each of them when it wants to. */
+/** Loads that no thread waits in: the test ends each of them when it wants to. */
 @Tag("jdk")
 class AsyncCacheTest {
   /** A map whose {@code get} throws, as that of a TreeMap does for a key of another type. */

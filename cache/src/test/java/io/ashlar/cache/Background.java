@@ -75,7 +75,7 @@ final class Background<T> {
     }
   }
 
-  /** Waits for a latch that somebody must open within the limit. */
+  /** Waits for a latch that another thread must open within the limit. */
   static void await(CountDownLatch latch) {
     try {
       if (!latch.await(LIMIT.toSeconds(), TimeUnit.SECONDS)) {

@@ -122,7 +122,7 @@ class BatchingLoaderTest {
 
   /**
    * A busy pool may run the loader in the calling thread. Red when the batch is still open then:
-   * the key that depends on its first answer joins it and gets none.
+   * the key that depends on its first result joins it and gets none.
    */
   @Test
   void aKeyRequestedWhileABatchIsAnsweredJoinsTheNextOne() {

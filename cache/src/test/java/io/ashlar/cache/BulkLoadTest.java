@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many keys with one load, and waiters with a limit. Latches decide who is where. */
+/** Many keys with one load, and waiters with a limit. Latches decide which thread is where. */
 @Tag("jdk")
 class BulkLoadTest {
   private final AtomicLong nanos = new AtomicLong();

@@ -43,8 +43,8 @@ class CacheExampleTest {
     LocalCache<String, Integer> ages = Cache.builder().maximumSize(2).build();
     ages.put("Ann", 30);
     ages.put("Bob", 41);
-    Integer ann = ages.getIfPresent("Ann"); // 30, so Ann was asked for, Bob was not
-    ages.put("Cem", 52); // there is room for two: Bob goes
+    Integer ann = ages.getIfPresent("Ann"); // 30, so Ann was requested, Bob was not
+    ages.put("Cem", 52); // there is space for two: Bob goes
 
     assertThat(ann).isEqualTo(30);
     assertThat(ages.getIfPresent("Ann")).isEqualTo(30);

@@ -142,7 +142,7 @@ class CacheMapTest {
   }
 
   /**
-   * A function may have read the world as it was before. Red when nobody notices that what is not
+   * A function may have read the world as it was before. Red when no thread notices that what is not
    * here is invalidated.
    */
   @Test
@@ -171,7 +171,7 @@ class CacheMapTest {
     }
   }
 
-  /** Red when a function that changes its own key begins again for ever. */
+  /** Red when a function that changes its own key begins again indefinitely. */
   @Test
   void prefersWhatAFunctionDoesToItsKeyToWhatItReturns() {
     Integer computed =

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Random operations, compared with a model that is trivially right: a {@link LinkedHashMap} in
- * access order and a loop. After each operation: same answer, same removals, same counts, sound
+ * access order and a loop. After each operation: same result, same removals, same counts, sound
  * structure. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
  */
 class CacheModelTest {

@@ -165,7 +165,7 @@ class CacheSnapshotTest {
     }
   }
 
-  /** Loads anew what is a minute old. */
+  /** Loads again what is a minute old. */
   private LocalCache<String, String> refreshing(@Nullable Duration life) {
     CacheBuilder<String, String> builder =
         Cache.builder()

@@ -61,7 +61,7 @@ class CoarseTickerTest {
     }
   }
 
-  /** A periodic task ends by throwing: nobody else can cancel it. */
+  /** A periodic task ends by throwing: no other thread can cancel it. */
   @Test
   void endsItsTaskWhenNobodyHoldsTheTicker() {
     WeakReference<CoarseTicker> collected = new WeakReference<>(null);

@@ -80,7 +80,7 @@ class EvictionListenerTest {
 
   /**
    * Another thread is telling the listener: a removal listener's notice would be left to it. Red
-   * when {@code EvictionNotices.tell} returns at once if the lock is taken.
+   * when {@code EvictionNotices.tell} returns immediately if the lock is taken.
    */
   @Test
   void isToldBeforeTheOperationThatEvictedReturns() {
@@ -111,7 +111,7 @@ class EvictionListenerTest {
           return List.copyOf(evicted);
         });
     other.awaitBlockedIn("tell");
-    assertThat(cache.getIfPresent(3)).isEqualTo("c"); // only who evicts waits
+    assertThat(cache.getIfPresent(3)).isEqualTo("c"); // only the thread that evicts waits
     slow.countDown();
 
     assertThat(other.result()).containsExactly("1=a SIZE", "2=b SIZE");

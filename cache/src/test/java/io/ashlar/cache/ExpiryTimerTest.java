@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Entries that leave though nobody comes by. Clock and scheduler are simulated. */
+/** Entries that leave though no thread comes by. Clock and scheduler are simulated. */
 class ExpiryTimerTest {
   private static final Duration LATE = Duration.ofNanos(1L << 27);
 

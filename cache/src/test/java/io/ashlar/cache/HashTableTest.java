@@ -106,7 +106,7 @@ class HashTableTest {
   }
 
   /**
-   * Red when {@code find} believes a walk that found nothing while the table grew: the announcement
+   * Red when {@code find} believes a traversal that found nothing while the table grew: the announcement
    * is not looked at, or made after the first link has changed.
    */
   @Test
@@ -146,7 +146,7 @@ class HashTableTest {
   }
 
   /**
-   * Red when {@code find} believes a walk that began before the newcomer was there and came by
+   * Red when {@code find} believes a traversal that began before the newcomer was there and came by
    * after its predecessor had gone.
    */
   @Test
@@ -160,7 +160,7 @@ class HashTableTest {
         new Entry<>(
             new Object() {
               @Override
-              public boolean equals(Object other) { // the walk stands here when the writer comes
+              public boolean equals(Object other) { // the traversal stands here when the writer comes
                 if (replaced.compareAndSet(false, true)) {
                   replacing.add(after);
                   replacing.remove(before);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Null is refused by name, before anything is counted or changed. */
+/** Null is rejected by name, before anything is counted or changed. */
 class NullTest {
   private final LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
 

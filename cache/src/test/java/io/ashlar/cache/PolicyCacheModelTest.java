@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What must hold whatever the policy chooses: the cache is a map from which only what is reported
- * disappears, nothing disappears for want of room while there is room, and the bound is kept. A
+ * disappears, nothing disappears for want of space while there is space, and the bound is kept. A
  * failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
  */
 class PolicyCacheModelTest {

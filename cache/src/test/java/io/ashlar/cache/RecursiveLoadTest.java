@@ -90,7 +90,7 @@ class RecursiveLoadTest {
     assertThat(cache.getIfPresent("a")).isEqualTo("fallback");
   }
 
-  /** Two threads, each loading what the other needs; the second closes the circle. */
+  /** Two threads, each loading what the other needs; the second closes the cycle. */
   @Test
   void breaksACircleOverTwoThreads() {
     CountDownLatch aBegan = new CountDownLatch(1);
@@ -123,7 +123,7 @@ class RecursiveLoadTest {
     assertThat(first.result()).isEqualTo("a(circle [b, a, b])");
   }
 
-  /** Nobody orders the threads here: whichever closes the circle is told, and no other. */
+  /** Nothing orders the threads here: whichever closes the cycle is told, and no other. */
   @RepeatedTest(20)
   void tellsExactlyOneOfThreeThreadsAndThreeCaches() throws Exception {
     int threads = 3;
@@ -193,7 +193,7 @@ class RecursiveLoadTest {
     assertThat(b.result()).isEqualTo("bacc");
   }
 
-  /** An interrupted waiter's arrow must be gone, or the next one to look sees a false circle. */
+  /** An interrupted waiter's arrow must be gone, or the next one to look sees a false cycle. */
   @Test
   void forgetsTheArrowOfAWaiterThatWasInterrupted() {
     CountDownLatch aBegan = new CountDownLatch(1);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Values loaded anew while the old one is still good. Tasks run when the test says so. */
+/** Values loaded again while the old one is still good. Tasks run when the test says so. */
 class RefreshTest {
   private final AtomicLong nanos = new AtomicLong();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -89,7 +89,7 @@ class RefreshTest {
     assertThat(cache.loadsUnderWay()).isZero();
   }
 
-  /** The trap: a load that takes longer than the interval must land nevertheless. */
+  /** The pitfall: a load that takes longer than the interval must land nevertheless. */
   @Test
   void landsThoughTheLoadTakesLongerThanTheInterval() {
     get();
@@ -172,7 +172,7 @@ class RefreshTest {
     assertThat(cache.stats().loadFailures()).isEqualTo(1);
   }
 
-  /** Red when only exceptions are noticed: nobody would ever refresh the value again. */
+  /** Red when only exceptions are noticed: no thread would ever refresh the value again. */
   @Test
   void triesAgainAfterAnExecutorHadNoThreadForIt() {
     AtomicInteger submissions = new AtomicInteger();
@@ -201,7 +201,7 @@ class RefreshTest {
 
   /**
    * An executor may discard silently what is too much. Red when a refresh that has not begun keeps
-   * others away for ever.
+   * others away indefinitely.
    */
   @Test
   void triesAgainIfTheExecutorHasDroppedTheTask() {
@@ -259,7 +259,7 @@ class RefreshTest {
     assertThat(tasks).hasSize(3);
   }
 
-  /** Red when {@code Lifetimes.date} does not set the time to refresh anew. */
+  /** Red when {@code Lifetimes.date} does not set the time to refresh again. */
   @Test
   void refreshesAheadOfTheEndWhatIsAskedForOften() {
     cache =
@@ -522,7 +522,7 @@ class RefreshTest {
     assertThat(versions.getIfPresent(1)).isEqualTo("v2");
   }
 
-  /** Who misses while a refresh is under way waits for it instead of loading twice. */
+  /** A caller that misses while a refresh is in progress waits for it instead of loading twice. */
   @Test
   void isJoinedByWhoComesAfterTheOldValueHasExpired() {
     cache = build(Cache.builder().expireAfterWrite(Duration.ofNanos(20)));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Loading as several threads see it. Latches decide who is where; nothing depends on time. */
+/** Loading as several threads see it. Latches decide which thread is where; nothing depends on time. */
 @Tag("jdk")
 class SingleFlightTest {
   private final BoundedCache<String, Integer> cache =
@@ -276,7 +276,7 @@ class SingleFlightTest {
     assertThat(cache.getIfPresent("k")).isEqualTo(2);
   }
 
-  /** Red when each load that a waiter has to wait for gives him his whole limit anew. */
+  /** Red when each load that a waiter has to wait for gives it its whole limit again. */
   @Test
   void limitsTogetherAllThatAWaiterWaitsFor() {
     AtomicLong nanos = new AtomicLong();

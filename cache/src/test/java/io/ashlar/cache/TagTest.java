@@ -132,7 +132,7 @@ class TagTest {
     assertThat(cache.stats().misses()).isEqualTo(4);
   }
 
-  /** An invalidation of another tag costs nobody a second load. */
+  /** An invalidation of another tag costs no caller a second load. */
   @Test
   void sharesALoadWhoseTagsWereNotInvalidated() {
     CountDownLatch began = new CountDownLatch(1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys that the cache does not hold. Where a test says so, one is collected at once. */
+/** Keys that the cache does not hold. Where a test says so, one is collected immediately. */
 class WeakKeysTest {
 
   /** Two of a name are equal. */
@@ -52,7 +52,7 @@ class WeakKeysTest {
     return key;
   }
 
-  /** What the garbage collector does first: nobody has the keys any more, the cache is not told. */
+  /** What the garbage collector does first: no caller has the keys any more, the cache is not told. */
   private List<WeakKey> clearKeys() {
     List<WeakKey> keys =
         cache.coldestFirst().stream().map(entry -> (WeakKey) (Object) entry.key).toList();
@@ -101,7 +101,7 @@ class WeakKeysTest {
     assertThat(removed).containsExactly("Key[name=k]=1 REPLACED", "Key[name=k]=2 EXPLICIT");
   }
 
-  /** Red when a walk over the entries does not ask whether there is a key. */
+  /** Red when an iteration over the entries does not ask whether there is a key. */
   @Test
   void showsNoEntryWhoseKeyHasBeenCollected() throws IOException {
     cache.put(key("a"), 1);
@@ -132,7 +132,7 @@ class WeakKeysTest {
     assertThat(cache.stats().evictions()).isZero();
   }
 
-  /** Red when {@code store} does not remove what was collected: nobody would. */
+  /** Red when {@code store} does not remove what was collected: nothing would. */
   @Test
   void removesALittleWithEachWriteAndAllThatIsCounted() {
     cache = build(Cache.builder().maximumSize(10_000));

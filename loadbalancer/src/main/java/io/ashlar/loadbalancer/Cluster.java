@@ -289,7 +289,7 @@ final class Cluster implements Caretaker {
 
   /**
    * Keeps calls away from a member whose circuit is open, until the circuit accepts a probe. The
-   * circuit itself refuses calls that come earlier.
+   * circuit itself rejects calls that come earlier.
    */
   private boolean look(@Nullable CircuitBreaker breaker, Member member) {
     if (breaker == null) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * An instance of a service that answers calls.
+ * An instance of a service that serves calls.
  *
  * <p>The id identifies an endpoint. Its counts, its health and its place on a hash ring depend on
  * the id only, not on the order of the endpoints. Another address with the same id is another

@@ -81,7 +81,7 @@ public interface EndpointSource {
    *     until it has one, so a client may start before its servers
    * @param port the port of all endpoints
    * @param interval above 0
-   * @param scheduler resolves the name and waits for the answer; is not shut down
+   * @param scheduler resolves the name and waits for the response; is not shut down
    * @return the source
    */
   static EndpointSource dns(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The future of an asynchronous call to an endpoint. It reports the outcome when it is known, and
- * closes the lease when the work has ended: an endpoint that never answers must be noticed.
+ * closes the lease when the work has ended: an endpoint that never responds must be noticed.
  *
  * @param <T> the type of the result
  */

@@ -211,8 +211,8 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Serves calls that an open circuit or a member on trial has refused. A key always goes to the
-   * same substitute. If all members refuse, those on trial get more than one call.
+   * Serves calls that an open circuit or a member on trial has rejected. A key always goes to the
+   * same substitute. If all members reject, those on trial get more than one call.
    */
   private Lease beginElsewhere(
       View now, int refused, long startNanos, long hash, Predicate<? super Endpoint> allowed) {
@@ -253,7 +253,7 @@ public final class LoadBalancer implements AutoCloseable {
    * Outcome#of}. If a time limit inside leaves the call behind, its time-out counts immediately,
    * and the call counts as running until it has ended.
    *
-   * <p>Inside a retry or a hedge, further attempts avoid the endpoints that the call has tried, as
+   * <p>Inside a retry or a hedge, retries avoid the endpoints that the call has tried, as
    * long as there are others.
    *
    * @param call makes the call

@@ -206,7 +206,7 @@ public final class LoadBalancerBuilder {
   }
 
   /**
-   * Adds a circuit breaker to each endpoint. Default: none. If a breaker refuses a call, it goes to
+   * Adds a circuit breaker to each endpoint. Default: none. If a breaker rejects a call, it goes to
    * another endpoint. Outcomes are reported with the lease.
    *
    * @param options sets options of a builder that has a name and the balancer's ticker

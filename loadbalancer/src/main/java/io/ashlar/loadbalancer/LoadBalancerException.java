@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of this module's exceptions. Exceptions for invalid arguments and closed objects
- * do not extend it, and neither does {@link NoEndpointException}, which is a refusal.
+ * do not extend it, and neither does {@link NoEndpointException}, which is a rejection.
  */
 public class LoadBalancerException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * may belong to different moments.
  */
 public final class Member {
-  /** The result of {@link #begin} if the call is refused. */
+  /** The result of {@link #begin} if the call is rejected. */
   static final long REFUSED = 0;
 
   /** The permit of a member without a circuit breaker. */
@@ -160,7 +160,7 @@ public final class Member {
    * <p>Without new calls, the value approaches the mean of all members. So a member that was slow
    * is tried again, and a new member does not look faster than all others.
    *
-   * @return nanoseconds; 0 if no member has answered yet
+   * @return nanoseconds; 0 if no member has responded yet
    */
   public double latencyNanos() {
     long measured = latency;
@@ -190,7 +190,7 @@ public final class Member {
    * Stores what the endpoint reports about itself, for policies that use it, such as {@code
    * prequal}. A report is valid for a second.
    *
-   * @param report the answer to a probe, or a part of any answer
+   * @param report the response to a probe, or a part of any response
    */
   public void report(LoadReport report) {
     reported = new Dated(report, inFlight, Fading.tick(fleet.now()));
@@ -353,9 +353,9 @@ public final class Member {
   }
 
   /**
-   * Begins a call. The count is raised last, after everything that may refuse or throw.
+   * Begins a call. The count is raised last, after everything that may reject or throw.
    *
-   * @param urgent whether all other members have refused; a trial is no reason to refuse then
+   * @param urgent whether all other members have rejected; a trial is no reason to reject then
    * @return the permit for {@link #end}, or {@link #REFUSED}
    */
   long begin(long nowNanos, boolean urgent) {

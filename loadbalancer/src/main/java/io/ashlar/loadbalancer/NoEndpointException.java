@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer;
 import io.ashlar.resilience.CallRejectedException;
 
 /**
- * The refusal of a call because there is no endpoint that could take it. Like all refusals, it says
+ * The rejection of a call because there is no endpoint that could take it. Like all rejections, it says
  * nothing about the service: circuit breakers do not count it, and retries do not repeat it.
  */
 public final class NoEndpointException extends CallRejectedException {

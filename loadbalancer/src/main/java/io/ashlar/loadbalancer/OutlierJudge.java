@@ -195,7 +195,7 @@ final class OutlierJudge {
 
   /**
    * One member may always be out, however few there are, but never the last healthy one: a bad
-   * answer is better than none, and there would be no other member to compare with.
+   * response is better than none, and there would be no other member to compare with.
    */
   private boolean mayEjectOneMore(Standing candidate) {
     return (out == 0 || out + 1 <= rules.maxEjectedShare() * standings.size())

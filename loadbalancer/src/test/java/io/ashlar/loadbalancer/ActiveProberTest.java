@@ -22,7 +22,7 @@ class ActiveProberTest {
   private final EndpointFeed feed =
       new EndpointFeed(List.of(Endpoint.of("a", "a", 1), Endpoint.of("b", "b", 1)));
 
-  /** What a says: an answer, or nothing at all. */
+  /** What a says: a response, or nothing at all. */
   private CompletionStage<Boolean> answer = CompletableFuture.completedFuture(true);
 
   private final List<Duration> probesOfA = new ArrayList<>();
@@ -97,7 +97,7 @@ class ActiveProberTest {
   /** Red when a probe is planned before the last one is over. */
   @Test
   void neverHasTwoProbesOfOneEndpointUnderWay() {
-    answer = new CompletableFuture<>(); // never answers
+    answer = new CompletableFuture<>(); // never responds
 
     simulation.runFor(Duration.ofSeconds(10));
 

@@ -61,7 +61,7 @@ class ClusterTest {
     assertThat(IntStream.range(0, 10).map(snapshot::weight)).containsOnly(16);
   }
 
-  /** Red when an exception comes through: then a call fails for it, or is counted for ever. */
+  /** Red when an exception comes through: then a call fails for it, or is counted indefinitely. */
   @Test
   void goesOnWhenAPolicyFails() {
     AtomicBoolean fails = new AtomicBoolean();
@@ -130,7 +130,7 @@ class ClusterTest {
     assertThat(balancer.snapshot().weight(1)).isEqualTo(16);
   }
 
-  /** All instances are replaced at once. Red when a share may become 0. */
+  /** All instances are replaced at the same time. Red when a share may become 0. */
   @Test
   void startsAtOnceWhenAllAreNew() {
     EndpointFeed feed = new EndpointFeed(endpoints(1));

@@ -184,7 +184,7 @@ class EndpointSourceTest {
         .withMessageContaining("interval=PT0S");
   }
 
-  /** Red when it is subscribed first: each balancer that cannot be built then stays for ever. */
+  /** Red when it is subscribed first: each balancer that cannot be built then stays indefinitely. */
   @Test
   void forgetsAListenerThatRefusesTheFirstList() {
     EndpointFeed feed = new EndpointFeed(List.of());

@@ -76,7 +76,7 @@ class LoadBalancerTest {
     assertThat(lease.endpoint()).as("the one that was called").isEqualTo(a);
   }
 
-  /** A name server that did not answer at first. Red if addresses are compared by equals. */
+  /** A name server that did not respond at first. Red if addresses are compared by equals. */
   @Test
   void keepsADrainWhenTheHostNameIsResolved() throws UnknownHostException {
     Endpoint unresolved = Endpoint.of("a", "stock.example", 8080);
@@ -238,7 +238,7 @@ class LoadBalancerTest {
     assertThatThrownBy(balancer::pick).isInstanceOf(NoEndpointException.class);
   }
 
-  /** Red when the exception is no refusal: then breakers count it, and retries repeat it. */
+  /** Red when the exception is no rejection: then breakers count it, and retries repeat it. */
   @Test
   void refusesCallsWithoutEndpointsAndBlamesNoService() {
     LoadBalancer empty =

@@ -39,8 +39,8 @@ class MemberTest {
   }
 
   /**
-   * A server that was slow once. Red when an estimate does not fade: it stays at a second for ever,
-   * and nobody sends it a call that could tell otherwise.
+   * A server that was slow once. Red when an estimate does not fade: it stays at a second indefinitely,
+   * and no caller sends it a call that could tell otherwise.
    */
   @Test
   void forgetsASlowAnswerInTime() {
@@ -59,7 +59,7 @@ class MemberTest {
 
   /**
    * A job that runs once a month, in a process that stays. Red when a date that has wrapped around
-   * is taken for one of now: then the slow answer counts for weeks.
+   * is taken for one of now: then the slow response counts for weeks.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 30, 50})
@@ -73,7 +73,7 @@ class MemberTest {
     assertThat(millis(a)).isEqualTo(10);
   }
 
-  /** Red when it fades to 0: then all calls go to the one who was not called for a while. */
+  /** Red when it fades to 0: then all calls go to the one that was not called for a while. */
   @Test
   void doesNotBecomeFasterThanTheOthersByBeingIdle() {
     call("a", Outcome.SUCCESS, 10);
@@ -92,7 +92,7 @@ class MemberTest {
     assertThat(millis(a)).isEqualTo(10);
   }
 
-  /** Red when a failure of somebody unknown is taken for his latency. */
+  /** Red when a failure of an endpoint unknown is taken for its latency. */
   @Test
   void learnsNoSpeedFromWhoHasOnlyFailed() {
     call("b", Outcome.SUCCESS, 10);

@@ -59,7 +59,7 @@ class OutlierJudgeTest {
   }
 
   /**
-   * Nobody calls anybody while it is out, so its failures are still the latest of all calls. Red
+   * No caller calls anybody while it is out, so its failures are still the latest of all calls. Red
    * when the window is not emptied: then it fails on trial before its first call.
    */
   @Test
@@ -107,7 +107,7 @@ class OutlierJudgeTest {
     assertThat(a.inFlight()).isZero();
   }
 
-  /** Red when a trial wants nothing else under way: then a long stream keeps it out for ever. */
+  /** Red when a trial wants nothing else in flight: then a long stream keeps it out indefinitely. */
   @Test
   void triesWhoStillHasACallFromBefore() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
@@ -163,7 +163,7 @@ class OutlierJudgeTest {
   }
 
   /**
-   * Calls that hung when it was ejected time out one by one. Red when that is held against who is
+   * Calls that hung when it was ejected time out one by one. Red when that is held against an endpoint that is
    * back: then it is ejected again, and for longer.
    */
   @Test
@@ -189,7 +189,7 @@ class OutlierJudgeTest {
     assertThat(a.totals().failed()).as("but it is counted").isEqualTo(35);
   }
 
-  /** Red when a trial refuses calls that have nowhere else to go. */
+  /** Red when a trial rejects calls that have nowhere else to go. */
   @Test
   void takesAllCallsOnTrialWhenNobodyElseCan() {
     LoadBalancer balancer = balancer(2, OutlierRules.ofDefaults());
@@ -251,7 +251,7 @@ class OutlierJudgeTest {
   @Test
   void ejectsNobodyForWhatWasYesterday() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
-    for (int i = 0; i < 20; i++) { // all at once, so nobody looks at them
+    for (int i = 0; i < 20; i++) { // all at the same time, so nothing looks at them
       call(balancer, "a", 1, Outcome.FAILURE);
       call(balancer, "a", 1, Outcome.SUCCESS);
     }
@@ -263,8 +263,8 @@ class OutlierJudgeTest {
   }
 
   /**
-   * An endpoint that is gone for a moment while it is out and has a call under way. Red when its
-   * ejection is forgotten, but not taken back: then it is out for ever. Or when its five failures
+   * An endpoint that is gone for a moment while it is out and has a call in flight. Red when its
+   * ejection is forgotten, but not taken back: then it is out indefinitely. Or when its five failures
    * are not forgotten: then the next look at it ejects it again.
    */
   @Test

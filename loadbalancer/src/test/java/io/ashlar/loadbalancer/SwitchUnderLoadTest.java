@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Policies and endpoints change while calls go on. Red when a new snapshot makes new members: then
- * calls under way are forgotten.
+ * calls in flight are forgotten.
  */
 class SwitchUnderLoadTest {
   private static final int CALLERS = 3;

@@ -4,25 +4,25 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A refusal: the call was not made. It says nothing about the service, so no guard counts it as a
+ * A rejection: the call was not made. It says nothing about the service, so no guard counts it as a
  * failure, and no retry repeats it.
  *
- * <p>It has no stack trace and no suppressed exceptions, because an overloaded process refuses many
- * calls. The name identifies the guard that refused.
+ * <p>It has no stack trace and no suppressed exceptions, because an overloaded process rejects many
+ * calls. The name identifies the guard that rejected.
  */
 public class CallRejectedException extends ResilienceException {
   private static final long serialVersionUID = 1L;
 
-  /** The guard that refused. */
+  /** The guard that rejected. */
   private final String name;
 
   /** {@link Long#MAX_VALUE} for never. */
   private final long retryAfterNanos;
 
   /**
-   * Creates a refusal whose message is built on demand by {@link #getMessage}.
+   * Creates a rejection whose message is built on demand by {@link #getMessage}.
    *
-   * @param name the guard that refused
+   * @param name the guard that rejected
    * @param retryAfterNanos the nanoseconds until another attempt may succeed, not negative; {@link
    *     Long#MAX_VALUE} for never
    */
@@ -31,9 +31,9 @@ public class CallRejectedException extends ResilienceException {
   }
 
   /**
-   * Creates a refusal.
+   * Creates a rejection.
    *
-   * @param name the guard that refused
+   * @param name the guard that rejected
    * @param message the reason
    * @param retryAfterNanos the nanoseconds until another attempt may succeed, not negative; {@link
    *     Long#MAX_VALUE} for never
@@ -45,7 +45,7 @@ public class CallRejectedException extends ResilienceException {
   }
 
   /**
-   * Returns the name of the guard that refused.
+   * Returns the name of the guard that rejected.
    *
    * @return the name given to its builder
    */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Nested deadlines.</b> Inside {@link #call}, the {@linkplain #current current} deadline is
  * the earlier one of this deadline and the one outside. Inner code cannot extend it.
  *
- * <p><b>Effect.</b> After the deadline, time limiters and pipelines with a deadline refuse calls.
+ * <p><b>Effect.</b> After the deadline, time limiters and pipelines with a deadline reject calls.
  * Before it, callers wait no longer than it allows, and retries begin no wait that would end later.
  * Other code can pass {@link #leftNanos} on to another process. A deadline does not interrupt a
  * call by itself.
@@ -124,7 +124,7 @@ public final class Deadline {
   }
 
   /**
-   * Makes a call under this deadline. The deadline neither refuses nor ends the call.
+   * Makes a call under this deadline. The deadline neither rejects nor ends the call.
    *
    * @param call the call
    * @param <T> the type of the result

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy around a call: it may refuse, delay, repeat or abandon the call.
+ * A policy around a call: it may reject, delay, retry or abandon the call.
  *
  * <pre>{@code
  * Guard guard = CircuitBreaker.ofDefaults("stock");
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * The future that {@link #callAsync} returns belongs to the caller. The stage of the call itself is
  * neither completed nor cancelled, because other callers may share it. Completing the future early,
- * for example with {@link CompletableFuture#completeOnTimeout}, stops further attempts and leaves
+ * for example with {@link CompletableFuture#completeOnTimeout}, stops retries and leaves
  * queues. Permits return, and outcomes are recorded, when the work has ended. If cancelling the
  * client's future stops the work, use {@link Call#cancellable}.
  *
@@ -48,7 +48,7 @@ public interface Guard {
   <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X;
 
   /**
-   * Starts a call that returns a stage. Every failure, including a refusal, fails the future.
+   * Starts a call that returns a stage. Every failure, including a rejection, fails the future.
    *
    * @param call starts the call
    * @param <T> the type of the result

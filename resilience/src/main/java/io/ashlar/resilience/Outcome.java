@@ -7,17 +7,17 @@ package io.ashlar.resilience;
  * so no option disables it. {@link FailureKind#register} adapts it to the exceptions of a client.
  */
 public enum Outcome {
-  /** The service answered. */
+  /** The service responded. */
   SUCCESS,
 
   /** The service failed, or the connection to it did. */
   FAILURE,
 
-  /** The service did not answer in time. Counts as a failure, and as a sign of overload. */
+  /** The service did not respond in time. Counts as a failure, and as a sign of overload. */
   TIMEOUT,
 
   /**
-   * Nothing is known about the service: the call was refused, cancelled or interrupted on the
+   * Nothing is known about the service: the call was rejected, cancelled or interrupted on the
    * caller's side.
    */
   NONE;

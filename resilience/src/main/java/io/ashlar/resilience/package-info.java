@@ -2,8 +2,7 @@
  * The types that all guards share.
  *
  * <p>{@link io.ashlar.resilience.Guard} is the interface of every mechanism. Choose the package by
- * what you need: {@code limiter} limits how often calls are made, {@code bulkhead} how many run at
- * once, {@code timeout} how long they take; {@code breaker} stops calls to a failing service,
+ * what you need: {@code limiter} limits how often calls are made, {@code bulkhead} how many run concurrently, {@code timeout} how long they take; {@code breaker} stops calls to a failing service,
  * {@code retry} repeats failed calls, {@code hedge} starts a second attempt at a slow call, {@code
  * shedding} protects a service from overload, {@code fallback} supplies another result, and {@code
  * pipeline} combines several guards. Each of them works alone, without a registry, a scheduler or a

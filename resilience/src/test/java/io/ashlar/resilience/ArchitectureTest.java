@@ -28,7 +28,7 @@ class ArchitectureTest extends ModuleArchitecture {
 
   /**
    * {@code whenComplete} wraps each failure in a new exception with a stack trace for the stage
-   * that it returns. That would be much more expensive than a refusal, and no caller uses this
+   * that it returns. That would be much more expensive than a rejection, and no caller uses this
    * stage.
    */
   @Test

@@ -156,7 +156,7 @@ class OutcomeTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
-  /** Red when the answer that a caller gives itself counts as one of the service. */
+  /** Red when the result that a caller gives itself counts as one of the service. */
   @Test
   void keepsWhatTheCallerCompletesOutOfTheBreaker() {
     CircuitBreaker breaker = CircuitBreaker.builder().probes(1).build();

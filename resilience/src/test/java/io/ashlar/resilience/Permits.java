@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 public final class Permits {
   private Permits() {}
 
-  /** Runs something that takes permits. Returns false if it was refused. */
+  /** Runs something that takes permits. Returns false if it was rejected. */
   public static boolean areTaken(Runnable acquire) {
     try {
       acquire.run();

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.MDC;
 
 /**
- * Work that goes on although its caller has left: who holds its permits, and who gets its result.
+ * Work that goes on although its caller has left: which call holds its permits, and which call gets its result.
  */
 @Tag("jdk")
 class WorkLeftBehindTest {

@@ -3,7 +3,7 @@ package io.ashlar.benchmarks.harness;
 import java.time.Duration;
 
 /**
- * How much time a run spends on each figure.
+ * How much time a run spends on each result.
  *
  * <p>Only the width of the interval decides whether more rounds are run, never the side on which it
  * lies. A run that continued until its result looked good would no longer have 95 % confidence.
@@ -14,7 +14,7 @@ import java.time.Duration;
  *     rounds}
  * @param width the widest acceptable interval, as the ratio of its high to its low end; above 1
  * @param warmUp time that a measurement runs before it counts; a case that needs longer for a
- *     correct figure takes longer
+ *     correct result takes longer
  * @param measuring time that a measurement counts
  */
 public record Effort(

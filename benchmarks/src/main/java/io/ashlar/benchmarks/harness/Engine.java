@@ -17,7 +17,7 @@ import java.util.Random;
  * disturbance of the machine, such as another tenant or a warmer processor, affects all subjects
  * equally, and a drift within a round favours none of them. Rounds continue while the interval of a
  * headline ratio is too wide, up to a fixed maximum. Without other subjects, the interval of our
- * own headline figure decides.
+ * own headline result decides.
  *
  * <p>A case is skipped if this machine lacks something that it needs.
  *

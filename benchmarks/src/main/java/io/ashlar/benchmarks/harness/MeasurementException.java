@@ -2,7 +2,7 @@ package io.ashlar.benchmarks.harness;
 
 /**
  * Thrown when a measurement has no result: the subject failed its conformance check, its process
- * died, or it gave a wrong answer. The case ends, the run continues and exits with 1.
+ * died, or it gave a wrong result. The case ends, the run continues and exits with 1.
  */
 public final class MeasurementException extends RuntimeException {
 

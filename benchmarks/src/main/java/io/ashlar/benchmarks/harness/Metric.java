@@ -1,7 +1,7 @@
 package io.ashlar.benchmarks.harness;
 
 /**
- * A kind of figure: its name, its unit, and whether higher or lower values are better.
+ * A kind of metric: its name, its unit, and whether higher or lower values are better.
  *
  * @param name key in {@link Measurement#values()}, in goals and in the report, for example {@code
  *     p99}

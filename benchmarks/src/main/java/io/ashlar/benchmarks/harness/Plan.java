@@ -22,7 +22,7 @@ public record Plan(List<PlannedCase> cases) {
   }
 
   /**
-   * Returns the plan of a quick run: the headline case of every suite that has quick peers, beside
+   * Returns the plan of a quick run: the headline case of every suite that has quick peers, with
    * these only.
    */
   public static Plan quick(List<Suite> suites) {

@@ -6,7 +6,7 @@ public enum Role {
   OURS,
   /**
    * Our system again under another name. Both must have equal results. If they differ, the machine
-   * was too noisy, and no figure of the run should be quoted.
+   * was too noisy, and no result of the run should be quoted.
    */
   TWIN,
   /** An older version of ours, measured in the same rounds. */

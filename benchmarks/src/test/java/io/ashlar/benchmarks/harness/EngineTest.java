@@ -85,7 +85,7 @@ class EngineTest {
     assertThat(run(ahead, SEVEN, journal()).get(0).rounds()).hasSize(15);
   }
 
-  /** Red when a case without a comparison counts as narrow at once. */
+  /** Red when a case without a comparison counts as narrow immediately. */
   @Test
   void buysThemByOursAloneWhereNobodyIsBesideIt() throws InterruptedException {
     FakeCase wild = new FakeCase("wild", (subject, round) -> round % 2 == 0 ? 17 : 10).alone();
@@ -115,7 +115,7 @@ class EngineTest {
     assertThat(progress.lines).contains("end fake/lacking", "end fake/sound");
   }
 
-  /** Red when a missing program fails the case or leaves a column without figures. */
+  /** Red when a missing program fails the case or leaves a column without results. */
   @Test
   void measuresTheOthersWhereTheProgramOfOneIsMissing() throws InterruptedException {
     FakeCase fake = FakeCase.steady("even", 10, 20).without("peer");

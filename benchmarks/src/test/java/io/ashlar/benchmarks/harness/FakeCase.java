@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.function.ToDoubleBiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A case that is played, not measured: its figures come from a function of subject and round. */
+/** A case that is played, not measured: its results come from a function of subject and round. */
 public final class FakeCase implements Case {
   public static final Subject OURS = Subject.ours("ashlar", "Ashlar", "1.0");
   public static final Subject PEER = Subject.peer("peer", "Peer & Co <fast>", "2.0");

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * threads that count at the same time may count only one use, and a concurrent change by the hand
  * may be lost. One use more or less makes no difference. Hash and uses share an int, so a single
  * read answers both "may this be the key?" and "does this use have to be reported?" ({@link
- * #noticesUse}). A lost update never damages the hash, because every write contains the same one.
+ * #noticesUse}). A lost update never corrupts the hash, because every write contains the same one.
  * It may lose the mark of a watched entry, whose uses are then missing from a sample.
  *
  * <p>A count that has reached its limit is no longer written. So the cache line of an entry that

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * two-bit count in the entry itself, and only if the count is not at its limit yet. (The first
  * clock is Corbato 1968, "A paging experiment with the Multics system"; a count instead of a bit is
  * from Nicola, Dan and Dias 1992, "generalized clock".) The hand evaluates the counts later, when
- * room is needed.
+ * space is needed.
  *
  * <pre>
  *   miss -> [ window ] --oldest--> used since last visit? -> newest end of the window
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * If old keys return (loops, scans), a window of 1 % is best. If new keys are popular for a while,
  * one of 50 or 80 % is best. No fixed size is good everywhere. {@link Shadows} determine which one
  * would have had the most hits recently, and the window moves there in small steps. No entries are
- * moved at that time. If the window is too large, its candidates enter main's free room without a
+ * moved at that time. If the window is too large, its candidates enter main's free space without a
  * contest. If it is too small, it grows, because main gives up victims without a contest.
  *
  * <h2>Cost</h2>
@@ -268,7 +268,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   /**
    * Chooses an entry to evict and removes it.
    *
-   * @param newcomer the weight of the entry that needs the room and will enter the window, or 0
+   * @param newcomer the weight of the entry that needs the space and will enter the window, or 0
    * @return the entry, or null if there is none
    */
   public @Nullable N evict(long newcomer) {
@@ -277,7 +277,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     }
     steps = MOST_STEPS;
     while (window.oldest() != null || main.oldest() != null) {
-      // Includes the newcomer. Otherwise a window with room for only a part of it would count as
+      // Includes the newcomer. Otherwise a window with space for only a part of it would count as
       // too small, and main would give up entries without a contest.
       boolean windowIsFull = window.weight() > windowTarget - Math.max(1, newcomer);
       if (window.oldest() != null && (windowIsFull || main.oldest() == null)) {

@@ -19,7 +19,7 @@ final class Trial {
 
     @Override
     protected boolean isGone() {
-      return false; // entries leave only by eviction, which unlinks them at once
+      return false; // entries leave only by eviction, which unlinks them immediately
     }
   }
 

@@ -85,7 +85,7 @@ public final class Arc implements EvictionPolicy {
     int oldestAgain = lists.oldest(T2);
     long once = lists.weight(T1);
     if (!seenBefore && once >= capacity && b1.weight() == 0) {
-      // T1 fills the cache and B1 has no room, so this entry leaves no ghost (case IV A).
+      // T1 fills the cache and B1 has no space, so this entry leaves no ghost (case IV A).
       lists.remove(oldestOnce);
       return oldestOnce;
     }

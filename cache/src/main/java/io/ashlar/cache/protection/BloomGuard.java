@@ -8,7 +8,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Bloom filter of the existing keys, in about ten bits per key. It allows a cache to answer
+ * A Bloom filter of the existing keys, in about ten bits per key. It allows a cache to serve
  * requests for most nonexistent keys without querying the store.
  *
  * <pre>{@code

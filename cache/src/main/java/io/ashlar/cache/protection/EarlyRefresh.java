@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * <p>The gap is exponentially distributed with mean {@code beta * delta}, so a value that took
  * longer to load is refreshed earlier. Readers need not coordinate, so this also works across
  * processes. Within one process, in-flight refreshes are known, and only one is started. The more
- * readers there are, the earlier one of them draws a sufficient gap: with r reads per second, about
+ * readers there are, the earlier one of them samples a sufficient gap: with r reads per second, about
  * {@code beta * delta * ln(r * beta * delta)} before the end.
  *
  * <p>This implementation makes two additions. With {@code delta = 0} (a value that was put, or a
@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
  * reloaded continuously.
  *
  * @param beta above 1 refreshes earlier, below 1 later; 0 never
- * @param random draws u
+ * @param random samples u
  */
 record EarlyRefresh(double beta, RandomGenerator random) {
   /** The largest value of -ln(u), rounded up: the smallest u is 2^-53, which gives 36.7. */

@@ -5,12 +5,12 @@ package io.ashlar.cache.protection;
  * the first six. The last two also include background loads. Exact once the threads that use the
  * cache have paused.
  *
- * @param fresh answered with a fresh value
- * @param stale answered with a stale value while it is refreshed
- * @param staleOnError answered with a stale value because the load failed
- * @param absent answered with null because the key's absence was cached
- * @param impossible answered with null because the key cannot exist
- * @param waited answered by a load, either their own or one they joined, whatever its outcome
+ * @param fresh served with a fresh value
+ * @param stale served with a stale value while it is refreshed
+ * @param staleOnError served with a stale value because the load failed
+ * @param absent served with null because the key's absence was cached
+ * @param impossible served with null because the key cannot exist
+ * @param waited served by a load, either their own or one they joined, whatever its outcome
  * @param loads loads, including background loads
  * @param failures loads that failed
  */

@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li><b>Breakdown</b> (stampede): a frequently requested value expires, and all callers request
- *       it at once. Only one of them loads it. {@linkplain GuardedCacheBuilder#staleWhileRevalidate
+ *       it at the same time. Only one of them loads it. {@linkplain GuardedCacheBuilder#staleWhileRevalidate
  *       The old value is served meanwhile}, so that no caller waits, or {@linkplain
  *       GuardedCacheBuilder#earlyRefresh the value is refreshed before it expires}.
- *   <li><b>Avalanche</b>: many values expire at once, or the store is down and every request hangs.
+ *   <li><b>Avalanche</b>: many values expire at the same time, or the store is down and every request hangs.
  *       {@linkplain GuardedCacheBuilder#jitter Randomized lifetimes}, {@linkplain
  *       GuardedCacheBuilder#build a concurrency limit or a circuit breaker in the loader}, and
  *       {@linkplain GuardedCacheBuilder#staleIfError old values while the store fails} help.

@@ -32,7 +32,7 @@ final class Kept<V> {
 
   /**
    * The earliest time of the next load after a failed one. Initially the time of writing, so the
-   * first load may start at once.
+   * first load may start immediately.
    */
   private volatile long retryAt;
 

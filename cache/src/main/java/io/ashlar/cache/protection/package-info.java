@@ -11,7 +11,7 @@
  * <tr><td>breakdown: a frequently requested value expires, and all callers wait</td>
  * <td>one load per key; stale-while-revalidate; early refresh</td>
  * <td>none; stale values; a few additional loads</td></tr>
- * <tr><td>avalanche: many values expire at once, or the store is down</td>
+ * <tr><td>avalanche: many values expire at the same time, or the store is down</td>
  * <td>{@linkplain io.ashlar.cache.protection.GuardedCacheBuilder#jitter varying lifetimes}; a
  * limit or a circuit breaker in the loader; stale-if-error</td>
  * <td>varying lifetimes; rejected loads; stale values</td></tr>

@@ -67,7 +67,7 @@ final class RedisLink {
 
   /**
    * The connection that requests wait for. Pending only during the very first attempt, so that
-   * later requests fail at once.
+   * later requests fail immediately.
    */
   private volatile CompletableFuture<StatefulRedisConnection<byte[], byte[]>> ready =
       new CompletableFuture<>();

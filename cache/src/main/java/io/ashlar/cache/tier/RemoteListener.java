@@ -26,7 +26,7 @@ public interface RemoteListener {
 
   /**
    * Reports that changes are noticed again, for all keys read from now on. Values read earlier may
-   * have changed. Called before the new connection answers any read.
+   * have changed. Called before the new connection serves any read.
    */
   void restored();
 }

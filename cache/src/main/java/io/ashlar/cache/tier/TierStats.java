@@ -3,7 +3,7 @@ package io.ashlar.cache.tier;
 /**
  * A snapshot of the statistics of a {@link TieredCache} since it was built. Counts never decrease.
  *
- * @param localHits requests answered by a copy in this process
+ * @param localHits requests served by a copy in this process
  * @param remoteHits requests for which the remote level had a value
  * @param remoteMisses requests for which the remote level had no value
  * @param remoteFailures failed reads and writes of the remote level

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A builder of {@link TieredCache} instances. Every option has a default, and an invalid value is
- * rejected at once. Not thread-safe.
+ * rejected immediately. Not thread-safe.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -66,7 +66,7 @@ public final class TieredCacheBuilder<K, V> {
 
   /**
    * Shortens the local time to live of each value by a random amount. Values that were read
-   * together are then not requested again together, nor by all processes at once. Default: 0.
+   * together are then not requested again together, nor by all processes at the same time. Default: 0.
    *
    * @param share the maximum reduction, as a fraction of the time to live, from 0 to less than 1
    * @return this builder

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A write-behind cache: writes return at once and reach the store a little later, in batches.
+ * A write-behind cache: writes return immediately and reach the store a little later, in batches.
  *
  * <pre>{@code
  * WriteBehindCache<Long, User> users =
@@ -183,12 +183,12 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
   }
 
   /**
-   * Sets the value of a key. Readers see it at once; the store receives it later.
+   * Sets the value of a key. Readers see it immediately; the store receives it later.
    *
    * @param key the key
    * @param value its new value
    * @throws DirtyLimitException if the limit of dirty keys is reached, with {@link
-   *     Overflow#REJECT}; or if the thread was interrupted while it waited for room, with {@link
+   *     Overflow#REJECT}; or if the thread was interrupted while it waited for space, with {@link
    *     Overflow#BLOCK}, in which case its interrupt flag is set. Nothing has changed
    * @throws StoreWriteException if the limit of dirty keys is reached and the store failed, with
    *     {@link Overflow#WRITE_NOW}
@@ -200,7 +200,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
   }
 
   /**
-   * Deletes a key. Readers see the deletion at once; the store receives it later.
+   * Deletes a key. Readers see the deletion immediately; the store receives it later.
    *
    * @param key the key
    * @throws DirtyLimitException as for {@link #put}
@@ -261,7 +261,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     return replaced;
   }
 
-  /** Waits for room, rejects the change, or adds the key for this thread to write itself. */
+  /** Waits for space, rejects the change, or adds the key for this thread to write itself. */
   private @Nullable Dirty<K, V> overflow(Change<K, V> change) {
     return switch (whenFull) {
       case REJECT -> throw new DirtyLimitException(maxDirty, null);
@@ -270,7 +270,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     };
   }
 
-  /** Waits once. The caller then checks again whether there is room. */
+  /** Waits once. The caller then checks again whether there is space. */
   @SuppressWarnings("WaitNotInLoop") // the caller loops
   private @Nullable Dirty<K, V> awaitRoom() {
     try {
@@ -501,7 +501,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
 
   /**
    * Rejects further changes and writes all remaining ones without delay. Failed changes are retried
-   * at once and then after their usual pauses. Does not block, which makes it suitable for
+   * immediately and then after their usual pauses. Does not block, which makes it suitable for
    * simulated time.
    *
    * @return a future that completes when everything is written. It fails with an {@link

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A builder of {@link WriteBehindCache} instances. Every option has a default, and an invalid value
- * is rejected at once. Durations above 146 years count as 146 years. Not thread-safe.
+ * is rejected immediately. Durations above 146 years count as 146 years. Not thread-safe.
  *
  * @param <K> type of the keys
  * @param <V> type of the values

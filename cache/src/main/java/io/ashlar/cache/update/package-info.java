@@ -15,7 +15,7 @@
  * <td>written values are read soon, and must not be lost</td></tr>
  * <tr><td>{@link io.ashlar.cache.update.WriteBehindCache}</td>
  * <td>returns unwritten changes first, then as above</td>
- * <td>a write returns at once; the store receives it later, in a batch</td>
+ * <td>a write returns immediately; the store receives it later, in a batch</td>
  * <td>there are many writes to few keys, and losing the last second in a crash is
  * acceptable</td></tr>
  * </table>

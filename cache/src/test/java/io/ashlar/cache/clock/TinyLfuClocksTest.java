@@ -170,7 +170,7 @@ class TinyLfuClocksTest {
     assertThat(windowShareAfter(i -> i % 1_400)).isLessThan(0.05);
   }
 
-  /** Where each key is asked for twice, the second time after 400 others, and never again. */
+  /** Where each key is requested twice, the second time after 400 others, and never again. */
   @Test
   void findsThatKeysWhichReturnOnceWantALargeWindow() {
     assertThat(windowShareAfter(i -> i % 2 == 0 ? i / 2 : Math.max(0, i / 2 - 400)))

@@ -77,7 +77,7 @@ class AbsentKeysTest {
     assertThat(values.absences()).isZero();
   }
 
-  /** The trap: a flood of absent keys takes its own share of room and pushes out no value. */
+  /** The pitfall: a flood of absent keys takes its own share of space and pushes out no value. */
   @Test
   void givesUpNoValueForAFloodOfAbsentKeys() {
     GuardedCache<String, Integer> values =

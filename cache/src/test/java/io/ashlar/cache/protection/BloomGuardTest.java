@@ -74,7 +74,7 @@ class BloomGuardTest {
   }
 
   /**
-   * The trap: a key that is created while the guard is rebuilt must pass for ever after. Red when
+   * The pitfall: a key that is created while the guard is rebuilt must pass indefinitely after. Red when
    * {@code add} adds to the current filter only.
    */
   @Seeds(200)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class EarlyRefreshTest {
   private static final long LIFE = 1_000_000;
 
-  /** The trap: with delta 0 there is no gap, whatever u is, and no NaN. */
+  /** The pitfall: with delta 0 there is no gap, whatever u is, and no NaN. */
   @Test
   void neverComesEarlyForAValueThatTookNoTimeToLoad() {
     EarlyRefresh smallest = new EarlyRefresh(1, () -> -1L); // u as small as it gets
@@ -21,7 +21,7 @@ class EarlyRefreshTest {
     assertThat(smallest.isDue(0, LIFE, 0)).isFalse();
   }
 
-  /** The trap: a value that takes longer to load than it lives is not loaded all the time. */
+  /** The pitfall: a value that takes longer to load than it lives is not loaded all the time. */
   @Test
   void leavesTheFirstHalfOfALifeAlone() {
     EarlyRefresh smallest = new EarlyRefresh(1, () -> -1L);
@@ -60,7 +60,7 @@ class EarlyRefreshTest {
     assertThat(sum / 100_000).isCloseTo(LIFE, within(1_000.0));
   }
 
-  /** The trap: no jitter makes a life of zero or less. Red without the {@code Math.max}. */
+  /** The pitfall: no jitter makes a life of zero or less. Red without the {@code Math.max}. */
   @Test
   void leavesALifeOfANanosecondAtLeast() {
     Jitter jitter = new Jitter(0.99, SeededRandom.of(5));

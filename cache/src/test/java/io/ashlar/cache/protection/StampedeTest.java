@@ -12,12 +12,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The three accidents at full size, in virtual time: what reaches the store, and who waits. */
+/** The three accidents at full size, in virtual time: what reaches the store, and which thread waits. */
 class StampedeTest {
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
-   * One hot key, asked for each millisecond for an hour; a load takes 200 ms. A background load
+   * One hot key, requested each millisecond for an hour; a load takes 200 ms. A background load
    * begins when it is ordered and ends 200 ms later, when its effect becomes visible. Requests that
    * arrive during a load in the foreground wait for it.
    */

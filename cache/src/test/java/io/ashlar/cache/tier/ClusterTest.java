@@ -118,7 +118,7 @@ class ClusterTest {
     awaitValue(OF_THIRD, "1"); // asked where it is just moving
     cache.put(OF_THIRD, "2");
     assertThat(cache.get(OF_THIRD)).isEqualTo("2");
-    assertThat(cache.localSize()).isZero(); // nobody would watch over it
+    assertThat(cache.localSize()).isZero(); // nothing would watch over it
 
     Commands.to(to).clusterSetSlotNode(slot, Commands.to(to).clusterMyId());
     Commands.to(from).clusterSetSlotNode(slot, Commands.to(to).clusterMyId());

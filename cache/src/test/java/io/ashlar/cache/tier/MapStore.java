@@ -13,11 +13,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A remote level in a map, that answers at once and says what it is told to say. */
+/** A remote level in a map, that responds immediately and says what it is told to say. */
 final class MapStore implements RemoteStore {
   final Map<String, RemoteValue> values = new LinkedHashMap<>();
 
-  /** Everything that was asked for. */
+  /** Everything that was requested. */
   final List<String> requests = new ArrayList<>();
 
   boolean fails;

@@ -75,7 +75,7 @@ class SentinelTest {
       primary.kill();
 
       await().atMost(RedisServer.TIME_LIMIT).until(() -> !cache.staleness().isZero());
-      assertThat(cache.get("a")).isEqualTo("before"); // from here, nobody else is there
+      assertThat(cache.get("a")).isEqualTo("before"); // from here, no other thread is there
       RedisCommands<String, String> promoted = awaitPromotion(replicas);
       promoted.set("a", "after");
       await().atMost(RedisServer.TIME_LIMIT).until(() -> "after".equals(cache.get("a")));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A remote level on a {@link SimulatedRedis}, in which every step has to be made by the test: the
- * server reads a request; a message arrives; an answer that has arrived reaches who waits for it
+ * server reads a request; a message arrives; a response that has arrived reaches a caller that waits for it
  * (later messages may overtake it there, as threads do).
  */
 final class SimulatedStore implements RemoteStore {
@@ -30,7 +30,7 @@ final class SimulatedStore implements RemoteStore {
   /** Arrived, not handed over. */
   private final List<Runnable> answers = new ArrayList<>();
 
-  /** Those who wait, to be failed when the connection is lost. */
+  /** Those that wait, to be failed when the connection is lost. */
   private final List<CompletableFuture<?>> waiting = new ArrayList<>();
 
   SimulatedStore(SimulatedRedis redis, boolean noloop) {

@@ -144,7 +144,7 @@ class TieredCacheTest {
     remote.fails = true;
     remote.listener.lost();
     pass(Duration.ofSeconds(5).minusNanos(1));
-    remote.listener.lost(); // does not begin anew
+    remote.listener.lost(); // does not begin again
 
     assertThat(cache.get("a")).isEqualTo("1");
     assertThat(cache.staleness()).isEqualTo(Duration.ofSeconds(5).minusNanos(1));
@@ -230,8 +230,8 @@ class TieredCacheTest {
   }
 
   /**
-   * Who needs the key while it is loaded meets that load: another thread waits for it, and this one
-   * is told of the circle. Red when the lease we lay down counts as a change of the key.
+   * A caller that needs the key while it is loaded meets that load: another thread waits for it, and this one
+   * is told of the cycle. Red when the lease we lay down counts as a change of the key.
    */
   @Test
   void loadsAKeyOnceAtATime() {
@@ -295,7 +295,7 @@ class TieredCacheTest {
     assertThat(remote.values).isEmpty();
   }
 
-  /** Red when {@code getAll} reads the two levels only, or fails although the loader can answer. */
+  /** Red when {@code getAll} reads the two levels only, or fails although the loader can return. */
   @Test
   void loadsSeveralKeysEvenIfTheRemoteLevelFails() {
     TieredCache<String, String> cache = options.build(key -> key + " loaded");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * What Redis does for those who track keys. The protocol is played against {@link SimulatedRedis};
+ * What Redis does for those that track keys. The protocol is played against {@link SimulatedRedis};
  * here that and a real server have to say the same.
  */
 class TrackingContractTest {
@@ -70,7 +70,7 @@ class TrackingContractTest {
       assertThat(reader.heard()).containsExactly("b");
     }
 
-    /** The trap: a copy of one's own write is watched over by nobody. */
+    /** The pitfall: a copy of one's own write is watched over by nothing. */
     @Test
     void stopsWatchingSilentlyWhenTheReaderItselfWrites() {
       Client reader = connect(true);
@@ -236,7 +236,7 @@ class TrackingContractTest {
 
         @Override
         public List<String> heard() {
-          connection.sync().ping(); // its answer comes after all that was said before
+          connection.sync().ping(); // its response comes after all that was said before
           return drain(told);
         }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Options that are refused, with their value, and pauses at their limits. */
+/** Options that are rejected, with their value, and pauses at their limits. */
 class WriteBehindCacheBuilderTest {
   private final WriteBehindCacheBuilder<String, Integer> builder =
       WriteBehindCache.builder(Cache.builder().maximumSize(1).build(), key -> null, changes -> {});

@@ -122,7 +122,7 @@ class WriteBehindCacheTest {
     assertThat(values.stats().coalesced()).isEqualTo(49);
   }
 
-  /** The trap: put, delete, put must not end as a delete, nor be written as three. */
+  /** The pitfall: put, delete, put must not end as a delete, nor be written as three. */
   @Test
   void coalescesPutDeletePutToTheLastPut() {
     WriteBehindCache<String, Integer> values = builder().build();
@@ -229,7 +229,7 @@ class WriteBehindCacheTest {
   }
 
   /**
-   * The trap: a repeated write must not bring back an older value. Red when {@code DirtyKeys.take}
+   * The pitfall: a repeated write must not bring back an older value. Red when {@code DirtyKeys.take}
    * takes what was being written before instead of the latest change.
    */
   @Test
@@ -332,7 +332,7 @@ class WriteBehindCacheTest {
             .build();
 
     values.put("bad", 1);
-    values.put("heavy", -1); // what the weigher says is refused by the cache
+    values.put("heavy", -1); // what the weigher says is rejected by the cache
     pass(1_000);
 
     assertThat(store.values).containsEntry("heavy", -1);
@@ -459,7 +459,7 @@ class WriteBehindCacheTest {
     assertThat(values.stats()).isEqualTo(new WriteBehindStats(2, 0, 3, 1, 2, 0, 0));
   }
 
-  /** Red when nobody looks at what is due after a write in the caller's thread has succeeded. */
+  /** Red when no thread looks at what is due after a write in the caller's thread has succeeded. */
   @Test
   void writesAlsoWhatChangedWhileTheCallerWroteByItself() {
     List<WriteBehindCache<String, Integer>> self = new ArrayList<>();
@@ -503,7 +503,7 @@ class WriteBehindCacheTest {
     values.close();
   }
 
-  /** The trap: a key that waits for its next attempt when it is closed is written at once. */
+  /** The pitfall: a key that waits for its next attempt when it is closed is written immediately. */
   @Test
   void writesWhatWaitsForItsNextAttemptWhenClosed() {
     WriteBehindCache<String, Integer> values = builder().build();

@@ -150,7 +150,7 @@ class WriteBehindFaultsTest {
       try {
         got = values.get(key);
       } catch (CacheException e) {
-        return; // the store did not answer, or a load asked for itself
+        return; // the store did not respond, or a load asked for itself
       }
       boolean undisturbed =
           known
@@ -195,7 +195,7 @@ class WriteBehindFaultsTest {
       }
     }
 
-    /** What other threads do while a write or a load is under way. */
+    /** What other threads do while a write or a load is in progress. */
     private void meanwhile(int key) {
       if (nested > 1 || random.nextInt(4) != 0) {
         return;

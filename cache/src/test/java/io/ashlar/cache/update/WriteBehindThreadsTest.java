@@ -76,7 +76,7 @@ class WriteBehindThreadsTest {
     values.put("b", 1);
     FutureTask<Void> third = start(() -> values.put("c", 1));
     assertThat(third).isNotDone();
-    values.put("a", 2); // needs no room
+    values.put("a", 2); // needs no space
 
     release.countDown();
     third.get(20, TimeUnit.SECONDS);

@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  * A connection for one probe, to the address of the endpoint and to nothing else.
  *
  * <p>A host name often has several addresses. An HTTP client that is given the name may connect to
- * any of them, and a dead endpoint would be judged by the answer of a living one.
+ * any of them, and a dead endpoint would be judged by the response of a living one.
  */
 final class ProbeConnection {
   private ProbeConnection() {}
 
-  /** Uses a new connection. Completes the answer, which closes the connection. */
+  /** Uses a new connection. Completes the result, which closes the connection. */
   @FunctionalInterface
   interface Exchange {
     void begin(AsynchronousSocketChannel channel, CompletableFuture<Boolean> answer);
   }
 
-  /** Connects and begins an exchange. The answer fails after the time-out. */
+  /** Connects and begins an exchange. The result fails after the time-out. */
   static CompletableFuture<Boolean> open(Endpoint endpoint, Duration timeout, Exchange exchange) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -69,11 +69,11 @@ final class ProbeConnection {
     try {
       channel.close();
     } catch (IOException e) {
-      // The answer is known, so nothing is lost.
+      // The result is known, so nothing is lost.
     }
   }
 
-  /** Continues after one operation. Any failure becomes that of the answer. */
+  /** Continues after one operation. Any failure becomes that of the result. */
   record Step<V extends @Nullable Object>(CompletableFuture<Boolean> answer, Next<V> next)
       implements CompletionHandler<V, @Nullable Void> {
     @FunctionalInterface

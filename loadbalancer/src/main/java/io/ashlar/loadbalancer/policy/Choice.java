@@ -65,7 +65,7 @@ final class Choice {
     return members[place].inFlight() * scales[place] + 1;
   }
 
-  /** Draws the place of a member that is not refused; {@link Picker#NOBODY} if all are. */
+  /** Samples the place of a member that is not rejected; {@link Picker#NOBODY} if all are. */
   int drawOther(Lottery lottery, IntPredicate refused, RandomGenerator random) {
     return Substitutes.draw(
         () -> lottery.draw(random.nextLong()),

@@ -6,7 +6,7 @@ import io.ashlar.loadbalancer.Member;
  * The cost of a further call to a member. Policies compare members by it.
  *
  * <p>Both rules divide by the share of successful calls. A member that fails immediately never has
- * running calls and answers fastest. Without this division, it would look idle and get all calls.
+ * running calls and responds fastest. Without this division, it would look idle and get all calls.
  */
 enum Cost {
   /** The running calls in relation to the weight. */

@@ -5,7 +5,7 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Compares all members and picks the one that is expected to answer first. The expected time is the
+ * Compares all members and picks the one that is expected to respond first. The expected time is the
  * member's latency, multiplied by the number of calls that would share it.
  *
  * <p>This suits a single balancer that sees all calls. Several balancers would all send their calls
@@ -42,7 +42,7 @@ final class LeastTimePolicy implements BalancingPolicy {
       if (size == 0) {
         return NOBODY;
       }
-      // Of members that cost the same, the first one gets the call. So it is drawn by weight.
+      // Of members that cost the same, the first one gets the call. So it is sampled by weight.
       RandomGenerator random = context.random().get();
       int start = lottery.draw(random.nextLong());
       if (refused.test(choice.index(start))) {

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures the load of a server: its running calls, and the expected latency of the next one. A
- * server answers a {@link LoadProbe} with it.
+ * server responds to a {@link LoadProbe} with it.
  *
  * <pre>{@code
  * int before = meter.begin();

@@ -4,7 +4,7 @@ import io.ashlar.loadbalancer.Endpoint;
 import java.util.function.Consumer;
 
 /**
- * Requests the load of a server. The server answers with the report of a {@link LoadMeter}, before
+ * Requests the load of a server. The server responds with the report of a {@link LoadMeter}, before
  * its other requests.
  */
 @FunctionalInterface

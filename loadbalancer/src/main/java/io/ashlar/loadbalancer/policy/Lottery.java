@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer.policy;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws places by weight in constant time.
+ * Samples places by weight in constant time.
  *
  * <p>Each member has an urn of the same size. Members with less than the average weight fill their
  * urns only in part, and the rest belongs to members with more than the average. So a draw chooses
@@ -57,7 +57,7 @@ final class Lottery {
   }
 
   /**
-   * Draws a place.
+   * Samples a place.
    *
    * @param luck 64 random bits
    */
@@ -67,9 +67,9 @@ final class Lottery {
   }
 
   /**
-   * Draws another place than the first, of at least two.
+   * Samples another place than the first, of at least two.
    *
-   * @param luck the bits by which the first was drawn
+   * @param luck the bits by which the first was sampled
    */
   int drawOther(int first, long luck, RandomGenerator random) {
     if (own.length > 0) {
@@ -80,7 +80,7 @@ final class Lottery {
         }
       }
     }
-    // Draws from one place less and skips the first, so both always differ.
+    // Samples from one place less and skips the first, so both always differ.
     int place = below(luck & 0xffff_ffffL, size - 1);
     return place < first ? place : place + 1;
   }

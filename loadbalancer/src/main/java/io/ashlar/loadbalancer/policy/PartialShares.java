@@ -35,7 +35,7 @@ final class PartialShares {
   }
 
   /**
-   * Returns whether a member gets a key that it owns. A member on trial does: it refuses calls
+   * Returns whether a member gets a key that it owns. A member on trial does: it rejects calls
    * itself, and could not prove itself if all callers used keys that it does not get.
    */
   boolean takes(int index, long hash) {

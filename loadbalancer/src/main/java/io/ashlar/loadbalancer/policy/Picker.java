@@ -42,12 +42,12 @@ public interface Picker {
   }
 
   /**
-   * Picks a member that is not refused, usually for a retry on another endpoint. It may take longer
+   * Picks a member that is not rejected, usually for a retry on another endpoint. It may take longer
    * than a first pick.
    *
    * @param hash the key's {@link #hash}
-   * @param refused returns by index whether a member is refused; it must not change its answers
-   * @return its index in the snapshot, or {@link #NOBODY} if all are refused
+   * @param refused returns by index whether a member is rejected; it must not change its answers
+   * @return its index in the snapshot, or {@link #NOBODY} if all are rejected
    */
   int pick(long hash, IntPredicate refused);
 

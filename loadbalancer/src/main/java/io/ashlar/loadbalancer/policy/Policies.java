@@ -134,7 +134,7 @@ public final class Policies {
   }
 
   /**
-   * Endpoints are drawn at random in proportion to their weights.
+   * Endpoints are chosen in proportion to their weights.
    *
    * @return the policy
    */
@@ -152,7 +152,7 @@ public final class Policies {
   }
 
   /**
-   * The endpoint that is expected to answer first gets the call. Suits a balancer that sees all
+   * The endpoint that is expected to respond first gets the call. Suits a balancer that sees all
    * calls.
    *
    * @return the policy
@@ -162,7 +162,7 @@ public final class Policies {
   }
 
   /**
-   * Of two endpoints drawn by weight, the one with fewer running calls gets the call.
+   * Of two endpoints sampled by weight, the one with fewer running calls gets the call.
    *
    * @return the policy
    */
@@ -171,7 +171,7 @@ public final class Policies {
   }
 
   /**
-   * Of two endpoints drawn by weight, the one that is expected to answer first gets the call. This
+   * Of two endpoints sampled by weight, the one that is expected to respond first gets the call. This
    * is the default of all balancers.
    *
    * @return the policy
@@ -181,7 +181,7 @@ public final class Policies {
   }
 
   /**
-   * Asks endpoints for their load, three for each call, and uses the answers for the next calls:
+   * Asks endpoints for their load, three for each call, and uses the responses for the next calls:
    * the fastest endpoint without too many running calls gets the call. The policy named {@code
    * prequal} has no probe and compares the balancer's own counts.
    *

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
  * Probes a few endpoints for their load, and sends the call to one with a low load.
  *
  * <p>A balancer that is one of many only sees a small part of an endpoint's load. So each pick also
- * probes some random members, and their answers serve later picks: no pick waits for an answer. The
- * latest probed members are the pool of candidates, and each answer is used once.
+ * probes some random members, and their responses serve later picks: no pick waits for a response. The
+ * latest probed members are the pool of candidates, and each response is used once.
  *
  * <p><b>Hot and cold.</b> The latency shows how fast an endpoint has been, and the number of
  * running calls how slow it will soon be. A member is hot if it has more running calls than a
@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
  * observation moves it slightly up or down, in the ratio of the quantile (frugal streaming: Ma,
  * Muthukrishnan and Sandler, 2013).
  *
- * <p>If endpoints do not answer probes, the balancer's own counts replace the reports.
+ * <p>If endpoints do not respond to probes, the balancer's own counts replace the reports.
  *
  * <p>Wydrowski, Kleinberg, Rumble and Archer, Load is not what you should balance: Introducing
  * Prequal, NSDI 2024.
@@ -36,7 +36,7 @@ final class PrequalPolicy implements BalancingPolicy {
   private static final int PROBES = 3;
 
   /**
-   * The size of the pool; a power of two. The paper uses 16, but with few calls, an answer from
+   * The size of the pool; a power of two. The paper uses 16, but with few calls, a response from
    * sixteen probes ago is outdated.
    */
   private static final int POOL = 8;
@@ -88,7 +88,7 @@ final class PrequalPolicy implements BalancingPolicy {
     private final AtomicInteger asked = new AtomicInteger();
 
     /**
-     * The receivers of the members' answers, by place. Created once, so that a pick allocates
+     * The receivers of the members' responses, by place. Created once, so that a pick allocates
      * nothing.
      */
     private final List<Consumer<LoadReport>> reports = new ArrayList<>();

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
  * Hands out the turns of a cycle in order, each of them once.
  *
  * <p>As long as the counter is below the length of the cycle, no division is needed. A pick that
- * draws a multiple of the length subtracts one length from the counter, which changes no turn. This
- * happens exactly as often as such a number is drawn. So the counter neither grows without bound
+ * takes a multiple of the length subtracts one length from the counter, which changes no turn. This
+ * happens exactly as often as such a number is taken. So the counter neither grows without bound
  * nor falls below 0, however late the subtraction is.
  */
 final class Rotation implements Picker {
@@ -119,7 +119,7 @@ final class Rotation implements Picker {
     return turns[again];
   }
 
-  /** Returns the member of the next turn. If it is refused, a substitute is drawn by weight. */
+  /** Returns the member of the next turn. If it is rejected, a substitute is chosen by weight. */
   @Override
   public int pick(long hash, IntPredicate refused) {
     int first = pick();

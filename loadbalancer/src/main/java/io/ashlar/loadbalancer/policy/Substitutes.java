@@ -6,10 +6,10 @@ import java.util.function.IntToDoubleFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws a substitute for a member that was refused.
+ * Chooses a substitute for a member that was chooses.
  *
  * <p>The next member in the list would be simpler to find, but it would get the calls of all
- * refused members before it in addition to its own.
+ * rejected members before it in addition to its own.
  */
 final class Substitutes {
   /** After as many refused draws, only few members are accepted, and all are examined once. */
@@ -18,13 +18,13 @@ final class Substitutes {
   private Substitutes() {}
 
   /**
-   * Draws a place that is not refused, in proportion to the weights.
+   * Samples a place that is not rejected, in proportion to the weights.
    *
-   * @param places draws any place by weight
+   * @param places samples any place by weight
    * @param size number of places
    * @param weight returns the weight of a place, above 0
-   * @param refused returns whether a place is refused
-   * @return the place, or {@link Picker#NOBODY} if all are refused
+   * @param refused returns whether a place is rejected
+   * @return the place, or {@link Picker#NOBODY} if all are rejected
    */
   static int draw(
       IntSupplier places,

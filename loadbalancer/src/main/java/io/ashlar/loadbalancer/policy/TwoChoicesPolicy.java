@@ -5,14 +5,14 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws two members by weight and takes the one where a call costs less; if it costs about the
- * same, the one that was drawn first, so that no place in the list is preferred.
+ * Samples two members by weight and takes the one where a call costs less; if it costs about the
+ * same, the one that was sampled first, so that no place in the list is preferred.
  *
  * <p>Comparing two is nearly as good as comparing all (Mitzenmacher, The Power of Two Choices in
  * Randomized Load Balancing, 2001), costs the same however many there are, and does not make many
  * balancers send their calls to the same best member at the same time.
  *
- * <p>By chance both may be members whose calls mostly fail. Then two more are drawn.
+ * <p>By chance both may be members whose calls mostly fail. Then two more are sampled.
  */
 final class TwoChoicesPolicy implements BalancingPolicy {
   private final Cost cost;
@@ -31,7 +31,7 @@ final class TwoChoicesPolicy implements BalancingPolicy {
 
   private record TwoChoicesPicker(Choice choice, Lottery lottery, Cost cost, PolicyContext context)
       implements Picker {
-    /** How often to draw before one is taken whose calls fail. */
+    /** How often to sample before one is taken whose calls fail. */
     private static final int MOST_PAIRS = 3;
 
     @Override

@@ -38,7 +38,7 @@ class BoundedLoadTest {
     assertThat(atHome).isGreaterThan(30_000);
   }
 
-  /** Red when a ring in which all look full answers -1. */
+  /** Red when a ring in which all look full returns -1. */
   @Test
   void stillFindsSomebodyWhenTheTotalIsOutOfDate() {
     BoundedLoad bounded = new BoundedLoad(ring, 1.25);

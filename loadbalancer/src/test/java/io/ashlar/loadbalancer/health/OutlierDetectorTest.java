@@ -33,7 +33,7 @@ class OutlierDetectorTest {
     assertThat(detector.reasons(windows).subList(0, 9)).containsOnlyNulls();
   }
 
-  /** Red without the least gap: among those who hardly ever fail, one failure stands out. */
+  /** Red without the least gap: among those that hardly ever fail, one failure stands out. */
   @Test
   void blamesNobodyForASingleFailure() {
     List<CallTotals> windows = same(9, window(100, 0, 5));

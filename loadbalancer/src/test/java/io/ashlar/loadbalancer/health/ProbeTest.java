@@ -105,7 +105,7 @@ class ProbeTest {
     assertThat(hosts).containsExactly("order_service:" + port, "127.0.0.1:" + port);
   }
 
-  /** The status is the answer. Red if the connection stays open for the body. */
+  /** The status is the result. Red if the connection stays open for the body. */
   @Test
   void hangsUpOnABodyThatNeverEnds() throws Exception {
     assertThat(answerTo("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n")).isTrue();

@@ -32,7 +32,7 @@ class LoadMeterTest {
     assertThat(meter.report().latencyNanos()).isBetween(27 * MILLI, 33 * MILLI);
   }
 
-  /** Red when what was measured never fades: who was slow would starve for ever. */
+  /** Red when what was measured never fades: an endpoint that was slow would starve indefinitely. */
   @Test
   void forgetsThatItWasSlowAndBelievesTheNextCall() {
     serve(20, 100);

@@ -57,7 +57,7 @@ class PlacementPolicyTest {
 
   /**
    * The share of keys that move when the fourth of ten leaves for good. Red when the jump hash's
-   * buckets are numbered anew.
+   * buckets are numbered again.
    */
   @ParameterizedTest
   @CsvSource({
@@ -200,7 +200,7 @@ class PlacementPolicyTest {
     assertThat(called).hasSize(9); // all but once in 10^6 runs
   }
 
-  /** Red when shares of who is out stay free: then all others look full, and keys go anywhere. */
+  /** Red when shares of an endpoint that is out stay free: then all others look full, and keys go anywhere. */
   @Test
   void boundsByTheSharesOfWhoIsThere() {
     EndpointFeed feed = new EndpointFeed(endpoints(4));

@@ -83,7 +83,7 @@ class PolicyOptionsTest {
   }
 
   /**
-   * Two of five endpoints are accepted. Red if the next one in the list replaces a refused one:
+   * Two of five endpoints are accepted. Red if the next one in the list replaces a rejected one:
    * then the first accepted one gets 80 % of the calls.
    */
   @ParameterizedTest

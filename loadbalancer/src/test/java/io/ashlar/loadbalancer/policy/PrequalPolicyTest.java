@@ -35,7 +35,7 @@ class PrequalPolicyTest {
 
     calls.oneByOne(200, Map.of()).forget().oneByOne(1_000, Map.of());
 
-    // Three of five servers are asked for each call, and an answer is good for one.
+    // Three of five servers are asked for each call, and a response is good for one.
     assertThat(calls.share("a")).isBetween(0.5, 0.7);
     assertThat(calls.share("b")).as("a fifth would be its share").isLessThan(0.05);
     assertThat(probes).isEqualTo(3 * 1_200);

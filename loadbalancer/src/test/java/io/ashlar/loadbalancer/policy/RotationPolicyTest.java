@@ -80,7 +80,7 @@ class RotationPolicyTest {
   }
 
   /**
-   * A weight that changes before each pick, by nothing that matters. Red when a cycle begins anew
+   * A weight that changes before each pick, by nothing that matters. Red when a cycle begins again
    * with each snapshot: then a gets everything.
    */
   @Test

@@ -58,7 +58,7 @@ class TwoChoicesPolicyTest {
     assertThat(calls.share("a")).isBetween(0.0001, 0.05);
   }
 
-  /** A server that was slow for a while, and is well again: nobody may starve for ever. */
+  /** A server that was slow for a while, and is well again: no caller may starve indefinitely. */
   @ParameterizedTest
   @ValueSource(strings = {"peak-ewma", "least-response-time"})
   void returnsToWhoWasSlow(String policy) {
@@ -72,7 +72,7 @@ class TwoChoicesPolicyTest {
   }
 
   /**
-   * An endpoint that fails at once never has a call in flight. Red when costs are not divided by
+   * An endpoint that fails immediately never has a call in flight. Red when costs are not divided by
    * the share of calls that succeed: then it gets as many calls as the others, or all of them.
    */
   @ParameterizedTest

@@ -318,7 +318,7 @@ public final class AdaptiveBulkhead implements Guard {
 
   /**
    * Closes the window if it holds enough calls. Otherwise the window is extended, or, if it has
-   * lasted long enough, ends with the call that fills it: answers often come in bursts, such as
+   * lasted long enough, ends with the call that fills it: responses often come in bursts, such as
    * those after a time-out. One thread at a time.
    */
   private int learn(long nowNanos) {

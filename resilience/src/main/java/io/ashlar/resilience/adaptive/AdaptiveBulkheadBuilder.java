@@ -101,7 +101,7 @@ public final class AdaptiveBulkheadBuilder {
    * Sets which exceptions are signs of overload, like time-outs, for example a "too many requests"
    * of the service. Default: none.
    *
-   * <p>Time-outs always lower the limit, and refused or interrupted calls never do, whatever the
+   * <p>Time-outs always lower the limit, and rejected or interrupted calls never do, whatever the
    * predicate returns.
    *
    * @param predicate returns true for signs of overload; its exceptions are logged and count as
@@ -116,8 +116,7 @@ public final class AdaptiveBulkheadBuilder {
   /**
    * Sets a listener of new limits. Default: none.
    *
-   * @param listener called by the thread whose call ended the window, perhaps by two threads at
-   *     once; its exceptions are logged
+   * @param listener called by the thread whose call ended the window, perhaps by two threads concurrently; its exceptions are logged
    * @return this builder
    */
   public AdaptiveBulkheadBuilder onLimitChange(IntConsumer listener) {

@@ -2,7 +2,7 @@ package io.ashlar.resilience.adaptive;
 
 /** The checks that the builders share. */
 final class Bounds {
-  /** A permit has 16 bits for the calls under way. */
+  /** A permit has 16 bits for the calls in flight. */
   static final int HIGHEST_LIMIT = (1 << 16) - 1;
 
   private Bounds() {}

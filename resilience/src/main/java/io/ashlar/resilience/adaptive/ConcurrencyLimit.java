@@ -1,7 +1,7 @@
 package io.ashlar.resilience.adaptive;
 
 /**
- * An algorithm that finds out how many calls a service can process at once.
+ * An algorithm that finds out how many calls a service can process concurrently.
  *
  * <p>Implementations belong to one {@link AdaptiveBulkhead}, which calls them from one thread at a
  * time. They must not block. An exception is logged and leaves the limit as it is.
@@ -28,7 +28,7 @@ public interface ConcurrencyLimit {
    * by a share after a window with time-outs.
    *
    * <p>TCP has shared networks in this way since 1988 (Jacobson, Congestion Avoidance and Control;
-   * Chiu and Jain, 1989, explain why it is fair). It suits services that refuse calls when they are
+   * Chiu and Jain, 1989, explain why it is fair). It suits services that reject calls when they are
    * full. The queue of others grows until calls time out.
    *
    * @return a builder with the defaults of Netflix's concurrency-limits

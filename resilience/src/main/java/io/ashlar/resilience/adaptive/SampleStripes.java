@@ -43,7 +43,7 @@ final class SampleStripes {
   /** The stripes, after one that is left empty for the array's own header. */
   private final long[] cells;
 
-  /** One for each stripe, and one for the total; null if medians are not asked for. */
+  /** One for each stripe, and one for the total; null if medians are not requested. */
   private final Histogram @Nullable [] histograms;
 
   /** Whether a call was dropped since the last window. */

@@ -46,7 +46,7 @@ final class ShortQueueLimit implements ConcurrencyLimit {
   private static final long BETWEEN_DRAINS_NANOS = 30_000_000_000L;
   private static final long BETWEEN_CHANGES_NANOS = 1_000_000_000L;
 
-  /** From this factor on a figure has changed; below, it scatters and is smoothed. */
+  /** From this factor on a value has changed; below, it scatters and is smoothed. */
   private static final double CHANGED = 1.5;
 
   private static final double SMOOTHING = 0.3;

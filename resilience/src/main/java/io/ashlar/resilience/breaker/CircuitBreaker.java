@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A switch in front of a service that may fail. While too many calls fail, it refuses further ones
+ * A switch in front of a service that may fail. While too many calls fail, it rejects further ones
  * immediately: callers do not wait in vain, and the service can recover.
  *
  * <pre>{@code
@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
  * calls or of the last seconds. The circuit opens when the share of failed or of slow calls reaches
  * its threshold, if the window holds enough calls.
  *
- * <p>{@link CircuitState#OPEN}: calls are refused for a while. Each time the circuit opens again
+ * <p>{@link CircuitState#OPEN}: calls are rejected for a while. Each time the circuit opens again
  * before it has been closed for long enough, it stays open longer. The wait is shortened at random,
  * so that many clients do not return at the same moment.
  *
  * <p>{@link CircuitState#HALF_OPEN}: a fixed number of calls pass as probes. As soon as their
  * outcomes suffice, the circuit closes or opens again by the same thresholds. After closing it may
- * admit calls gradually, because a recovered service may not withstand all of them at once.
+ * admit calls gradually, because a recovered service may not withstand all of them at the same time.
  *
  * <p>{@link #transitionTo} sets the state by hand. The pattern is Nygard's (Release It!, 2007,
  * chapter 5). A circuit that opens logs a warning, one that closes an information.
@@ -198,7 +198,7 @@ public final class CircuitBreaker implements Guard {
   /**
    * Takes a permit for a call.
    *
-   * @return a permit, to be returned once by {@link #release}; 0 if the call is refused
+   * @return a permit, to be returned once by {@link #release}; 0 if the call is rejected
    */
   public long tryAcquire() {
     Phase present = phase;
@@ -251,7 +251,7 @@ public final class CircuitBreaker implements Guard {
    * Takes a permit or throws.
    *
    * @return a permit, see {@link #tryAcquire()}
-   * @throws CircuitOpenException if the call is refused
+   * @throws CircuitOpenException if the call is rejected
    */
   public long acquire() {
     long permit = tryAcquire();

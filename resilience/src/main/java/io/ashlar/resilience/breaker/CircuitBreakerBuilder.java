@@ -338,7 +338,7 @@ public final class CircuitBreakerBuilder {
    * Sets which exceptions are failures of the service; others count as successes. Default: all.
    *
    * <p>The predicate is asked only about exceptions with the outcome {@link Outcome#FAILURE}.
-   * Time-outs are always failures, and refused or interrupted calls are never counted.
+   * Time-outs are always failures, and rejected or interrupted calls are never counted.
    *
    * @param predicate returns true for failures; if it throws, the exception counts as a failure
    * @return this builder

@@ -3,15 +3,15 @@ package io.ashlar.resilience.breaker;
 import io.ashlar.resilience.CallRejectedException;
 import java.util.Objects;
 
-/** The refusal of a circuit breaker. */
+/** The rejection of a circuit breaker. */
 public final class CircuitOpenException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
-  /** The state that refused the call. */
+  /** The state that rejected the call. */
   private final CircuitState state;
 
   /**
-   * Creates a refusal.
+   * Creates a rejection.
    *
    * @param name the breaker
    * @param state its state
@@ -24,7 +24,7 @@ public final class CircuitOpenException extends CallRejectedException {
   }
 
   /**
-   * Returns the state that refused the call. It is {@link CircuitState#CLOSED} while a circuit that
+   * Returns the state that rejected the call. It is {@link CircuitState#CLOSED} while a circuit that
    * has just recovered admits only a share of the calls.
    *
    * @return the state

@@ -4,7 +4,7 @@ package io.ashlar.resilience.breaker;
 public enum CircuitState {
   /** Calls pass and are judged; too many failures open the circuit. */
   CLOSED,
-  /** Calls are refused for a while. */
+  /** Calls are rejected for a while. */
   OPEN,
   /**
    * A few calls pass as probes; their outcomes decide between {@link #CLOSED} and {@link #OPEN}.
@@ -12,7 +12,7 @@ public enum CircuitState {
   HALF_OPEN,
   /** Calls pass and are not counted. Left only by hand. */
   DISABLED,
-  /** Calls are refused. Left only by hand. */
+  /** Calls are rejected. Left only by hand. */
   FORCED_OPEN,
   /** Calls pass and are counted, but the circuit never opens. Left only by hand. */
   METRICS_ONLY

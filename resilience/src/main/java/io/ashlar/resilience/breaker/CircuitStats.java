@@ -9,7 +9,7 @@ package io.ashlar.resilience.breaker;
  * @param failed the failed calls in the window
  * @param slow the slow calls in the window, failed or not
  * @param probes the running probes
- * @param rejected the refused calls since the breaker was built
+ * @param rejected the rejected calls since the breaker was built
  * @param ignored the admitted calls that were not counted, because they said nothing about the
  *     service
  * @param stale the outcomes that changed nothing, because the state in which their calls were

@@ -6,7 +6,7 @@ import java.lang.invoke.VarHandle;
 /**
  * The outcomes of exactly the last n calls.
  *
- * <p>A ring of bytes and a cursor. A call draws a number from the cursor, which names its slot,
+ * <p>A ring of bytes and a cursor. A call takes a number from the cursor, which names its slot,
  * exchanges the slot's outcome for its own, and moves the two totals by the difference. So the
  * totals are always the sum of what the exchanges have found and left, in whatever order threads
  * come. A good outcome that takes the place of a good one, the normal case, writes nothing but the

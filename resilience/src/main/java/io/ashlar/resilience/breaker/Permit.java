@@ -11,7 +11,7 @@ package io.ashlar.resilience.breaker;
  * </pre>
  */
 final class Permit {
-  /** The answer of a breaker that refuses. */
+  /** The result of a breaker that rejects. */
   static final long NONE = 0;
 
   private static final int SLOT_SHIFT = 1;

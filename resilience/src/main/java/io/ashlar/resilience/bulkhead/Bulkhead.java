@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit on how many calls run at once, so that one slow service cannot occupy all threads or
+ * A limit on how many calls run concurrently, so that one slow service cannot occupy all threads or
  * connections of its caller (Nygard, Release It!, 2007, chapter 5).
  *
  * <pre>{@code
@@ -259,7 +259,7 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Adds a caller to the queue if there is room. From then on permits are only passed on; one that
+   * Adds a caller to the queue if there is space. From then on permits are only passed on; one that
    * became free just before is passed on here.
    */
   private boolean enqueue(Waiter waiter) {

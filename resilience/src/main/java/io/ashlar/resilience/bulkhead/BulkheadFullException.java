@@ -4,7 +4,7 @@ import io.ashlar.resilience.CallRejectedException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The refusal of a bulkhead without a free permit. */
+/** The rejection of a bulkhead without a free permit. */
 public final class BulkheadFullException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class BulkheadFullException extends CallRejectedException {
   private final @Nullable Duration maxWait;
 
   /**
-   * Creates the refusal of a bulkhead without a queue.
+   * Creates the rejection of a bulkhead without a queue.
    *
    * @param name the bulkhead
    * @param limit the number of permits
@@ -25,7 +25,7 @@ public final class BulkheadFullException extends CallRejectedException {
   }
 
   /**
-   * Creates a refusal.
+   * Creates a rejection.
    *
    * @param name the bulkhead
    * @param limit the number of permits

@@ -264,7 +264,7 @@ public final class PartitionedBulkhead {
    * Returns the guard of a partition.
    *
    * @param partition its name
-   * @return a guard that refuses calls with a {@link BulkheadFullException} if the partition can
+   * @return a guard that rejects calls with a {@link BulkheadFullException} if the partition can
    *     have no permit
    * @throws IllegalArgumentException if there is no such partition
    */

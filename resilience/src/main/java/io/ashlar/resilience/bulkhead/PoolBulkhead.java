@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * caller's context, but not with its transactions and locks.
  *
  * <p><b>Permits.</b> There is one permit for each thread. A call keeps it until the call has ended,
- * even if its caller has left. So a pool full of hanging calls refuses further calls and does not
+ * even if its caller has left. So a pool full of hanging calls rejects further calls and does not
  * grow.
  *
  * <p><b>Leaving.</b> Callers wait until their {@link Deadline} passes, without one as long as the

@@ -1,5 +1,5 @@
 /**
- * Bulkheads limit how many calls run at once.
+ * Bulkheads limit how many calls run concurrently.
  *
  * <p>The name comes from the walls in a ship's hull: a leak fills one compartment, not the ship
  * (Nygard, Release It!, 2007, chapter 5). Without them, one slow service occupies all threads of

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the result
  */
 public abstract class AttemptsFuture<T extends @Nullable Object> extends CallFuture<T> {
-  /** Attempts whose work has not ended, and one more until there is an answer. */
+  /** Attempts whose work has not ended, and one more until there is a result. */
   private final AtomicInteger open = new AtomicInteger(1);
 
   private final AtomicBoolean finished = new AtomicBoolean();
@@ -23,7 +23,7 @@ public abstract class AttemptsFuture<T extends @Nullable Object> extends CallFut
   /** Creates a future without attempts. */
   protected AttemptsFuture() {}
 
-  /** Receives the answer of an attempt, and returns whether a result was used. */
+  /** Receives the result of an attempt, and returns whether a result was used. */
   @FunctionalInterface
   protected interface Taker<T extends @Nullable Object> {
     /** Called once. */
@@ -59,13 +59,13 @@ public abstract class AttemptsFuture<T extends @Nullable Object> extends CallFut
     }
   }
 
-  /** Gives the answer. Returns whether a result has reached a caller. */
+  /** Gives the result. Returns whether a result has reached a caller. */
   protected final boolean finish(@Nullable T result, @Nullable Throwable failure) {
     return finished.compareAndSet(false, true)
         && answer(result, failure, open.decrementAndGet() == 0);
   }
 
-  /** Stops the guards inside, whose answers are unwanted. */
+  /** Stops the guards inside, whose results are unwanted. */
   protected final void leaveAttempts() {
     for (GuardedFuture<T> attempt : attempts) {
       attempt.cancel(false);

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Two events are kept apart that a plain future mixes up:
  *
  * <ul>
- *   <li>the <em>answer</em>: the guard knows the result. The caller gets it, unless it completed
+ *   <li>the <em>result</em>: the guard knows the result. The caller gets it, unless it completed
  *       the future itself before;
  *   <li>the <em>end</em>: all work behind the future has ended. That may be much later, for example
  *       if a time limit has expired and the call runs on.
  * </ul>
  *
- * <p>A guard around this one watches both. It records outcomes at the answer and returns permits at
+ * <p>A guard around this one watches both. It records outcomes at the result and returns permits at
  * the end. Completing or cancelling the future changes neither, because watchers do not look at the
  * future itself.
  *
- * <p>Completing the future early tells the guard that the answer is {@linkplain #onUnwanted
+ * <p>Completing the future early tells the guard that the result is {@linkplain #onUnwanted
  * unwanted}. With several watchers it is unwanted when all of them have left.
  *
  * <p><b>How it works.</b> One field holds an immutable {@link Progress}. Each event replaces it by
@@ -45,17 +45,17 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     }
   }
 
-  /** A guard that waits for the answer and the end. */
+  /** A guard that waits for the result and the end. */
   public interface Watcher<T extends @Nullable Object> {
     /**
-     * Called once with the answer.
+     * Called once with the result.
      *
      * @param ended whether the work has ended, too; {@link #ended} is not called then
      * @return whether a result has reached a caller
      */
     boolean answered(@Nullable T result, @Nullable Throwable failure, boolean ended);
 
-    /** Called once if the work ends after the answer; perhaps while {@link #answered} runs. */
+    /** Called once if the work ends after the result; perhaps while {@link #answered} runs. */
     void ended();
   }
 
@@ -74,18 +74,18 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
   @SuppressWarnings("unchecked") // holds nothing
   private volatile Progress<T> progress = (Progress<T>) Progress.NONE;
 
-  /** Watchers that still want the answer. */
+  /** Watchers that still want the result. */
   @SuppressWarnings("unused") // by its handle
   private volatile int wanted;
 
-  /** Creates a future without an answer. */
+  /** Creates a future without a result. */
   public CallFuture() {}
 
-  /** Called when no caller wants the answer any more; perhaps more than once. */
+  /** Called when no caller wants the result any more; perhaps more than once. */
   protected void onUnwanted() {}
 
   /**
-   * Gives the answer. Only the first one counts.
+   * Gives the result. Only the first one counts.
    *
    * @param ended whether all work has ended, too
    * @return whether a result has reached a caller
@@ -157,7 +157,7 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     }
   }
 
-  /** Called by a watcher that no longer wants the answer. */
+  /** Called by a watcher that no longer wants the result. */
   final void leave() {
     int others = (int) WANTED.getAndAdd(this, -1) - 1;
     if (others <= 0 && (isDone() || getNumberOfDependents() == 0)) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * guard, and neither completes nor cancels it.
  *
  * <p>Subclasses record the outcome in {@link #onResult} and return permits in {@link #onEnd}. Both
- * run before the caller can see the answer.
+ * run before the caller can see the result.
  *
  * @param <T> the type of the result
  */
@@ -26,7 +26,7 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
     }
   }
 
-  /** The future of the next guard, as long as its answer is wanted. */
+  /** The future of the next guard, as long as its result is wanted. */
   private volatile @Nullable CallFuture<?> inner;
 
   private volatile boolean unwanted;
@@ -86,7 +86,7 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
     return claimed;
   }
 
-  /** Passes the answer on. */
+  /** Passes the result on. */
   protected boolean give(@Nullable T result, @Nullable Throwable failure, boolean ended) {
     return answer(result, failure, ended);
   }
@@ -100,7 +100,7 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
     }
   }
 
-  /** Stops the guards inside, whose answer is unwanted. */
+  /** Stops the guards inside, whose result is unwanted. */
   @Override
   protected void onUnwanted() {
     unwanted = true;

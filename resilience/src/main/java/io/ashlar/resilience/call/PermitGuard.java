@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A guard that takes a permit for each call and returns it when the work has ended. */
 public abstract class PermitGuard implements Guard {
-  /** Acquires a permit, or throws a refusal. */
+  /** Acquires a permit, or throws a rejection. */
   protected abstract void acquire();
 
   /** Returns a permit. */

@@ -57,7 +57,7 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
     }
   }
 
-  /** Refuses the call. */
+  /** Rejects the call. */
   public final void refuse(Throwable reason) {
     if (phase.compareAndSet(Phase.WAITING, Phase.LEFT)) {
       stopWaiting();
@@ -71,7 +71,7 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
   }
 
   /**
-   * Refuses the call if it still waits when its time has expired.
+   * Rejects the call if it still waits when its time has expired.
    *
    * @param leftNanos returns the time that the call may still wait
    */

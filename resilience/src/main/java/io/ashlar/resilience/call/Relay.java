@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs tasks of a thread one after the other instead of one within the other.
  *
- * <p>A call that returns its permit admits the next one, which may end at once and return the
+ * <p>A call that returns its permit admits the next one, which may end immediately and return the
  * permit, and so on: without this class, the stack would be as deep as the queue is long.
  */
 public final class Relay {

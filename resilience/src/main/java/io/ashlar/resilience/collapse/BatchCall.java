@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface BatchCall<K, V extends @Nullable Object> {
   /**
-   * Returns the answers for several keys.
+   * Returns the results for several keys.
    *
    * @param keys different keys, in the order in which they were first requested
-   * @return the answers by key; if the stage fails, all requests fail
+   * @return the results by key; if the stage fails, all requests fail
    * @throws Exception if all requests fail
    */
   CompletionStage<Map<K, BatchResult<V>>> answer(List<K> keys) throws Exception;

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer for one key of a batch: a value or an exception.
+ * The result for one key of a batch: a value or an exception.
  *
  * @param <V> the type of the value
  */
@@ -19,22 +19,22 @@ public final class BatchResult<V extends @Nullable Object> {
   }
 
   /**
-   * Returns an answer with a value.
+   * Returns a result with a value.
    *
    * @param value the value
    * @param <V> the type of the value
-   * @return the answer
+   * @return the result
    */
   public static <V extends @Nullable Object> BatchResult<V> value(V value) {
     return new BatchResult<>(value, null);
   }
 
   /**
-   * Returns an answer with an exception for this key alone.
+   * Returns a result with an exception for this key alone.
    *
    * @param failure the exception
    * @param <V> the type of the missing value
-   * @return the answer
+   * @return the response
    */
   @SuppressWarnings("NullAway") // the value is not read
   public static <V extends @Nullable Object> BatchResult<V> failure(Throwable failure) {

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * CompletableFuture<Item> item = items.get(42L);
  * }</pre>
  *
- * <p>Requests for the same key in one batch share its answer. So the key must contain everything
- * that the answer depends on, for example the user if users see different data. For the same
+ * <p>Requests for the same key in one batch share its result. So the key must contain everything
+ * that the result depends on, for example the user if users see different data. For the same
  * reason, the call runs in the context of no caller: without MDC, deadline or registered context.
  *
- * <p>A key can fail alone ({@link BatchResult#failure}). A key without an answer fails with a
+ * <p>A key can fail alone ({@link BatchResult#failure}). A key without a result fails with a
  * {@link io.ashlar.resilience.ResilienceException}. Only if the batch as a whole fails do all of
  * its requests fail.
  *
@@ -87,7 +87,7 @@ public final class Collapser<K, V extends @Nullable Object> {
    * Returns a builder. Without further options, a batch is sent after 2 milliseconds or with 100
    * keys.
    *
-   * @param call answers several keys at once
+   * @param call loads several keys in one call
    * @param scheduler times the windows; never shut down here
    * @param <K> the type of the keys
    * @param <V> the type of the values

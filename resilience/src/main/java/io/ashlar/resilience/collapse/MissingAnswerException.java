@@ -2,7 +2,7 @@ package io.ashlar.resilience.collapse;
 
 import io.ashlar.resilience.ResilienceException;
 
-/** The failure of a request whose key is missing in the answers of its batch. */
+/** The failure of a request whose key is missing in the results of its batch. */
 final class MissingAnswerException extends ResilienceException {
   private static final long serialVersionUID = 1L;
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts a second attempt if a call takes longer than most, and takes the first success. This
- * removes most of the slow tail if a few calls are very slow for reasons of their own (Dean and
+ * removes most of the tail latency if a few calls are very slow for reasons of their own (Dean and
  * Barroso, The Tail at Scale, CACM 2013).
  *
  * <pre>{@code
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Use it only for calls that may be made twice. A failure does not win while another attempt is
- * running; if all fail, the caller gets the first failure. Failures are not repeated: that is the
+ * running; if all fail, the caller gets the first failure. Failures are not retried: that is the
  * task of a {@code Retry}.
  *
  * <p><b>Losing attempts</b> say nothing about the service: guards inside count neither their
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * alone, see {@link Call#cancellable}. Results that come too late go to {@link
  * HedgeBuilder#onUnclaimed}.
  *
- * <p><b>The delay</b> follows the time until calls are answered, by any attempt. If only the
+ * <p><b>The delay</b> follows the time until calls are served, by any attempt. If only the
  * winning attempt were measured, the slow attempts would be missing, the quantile would be too low,
  * and the budget would be spent on calls that are not slow. Calls whose callers leave are measured,
  * too.
@@ -195,7 +195,7 @@ public final class Hedge implements Guard {
     return unclaimed;
   }
 
-  /** Adds the time after which a call was answered, or after which its caller left. */
+  /** Adds the time after which a call was served, or after which its caller left. */
   void observe(long nanosSinceTheFirst) {
     if (latencies != null) {
       latencies.add(nanosSinceTheFirst);
@@ -227,7 +227,7 @@ public final class Hedge implements Guard {
   }
 
   /**
-   * Returns the number of calls that were answered by an extra attempt.
+   * Returns the number of calls that were served by an extra attempt.
    *
    * @return the number since the hedge was built
    */

@@ -29,7 +29,7 @@ final class HedgeFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
   private final ReentrantLock lock = new ReentrantLock();
   private final long begin;
 
-  /** Captured when the first attempt does not succeed at once. */
+  /** Captured when the first attempt does not succeed immediately. */
   private @Nullable Context context;
 
   private final List<Attempt> attempts = new ArrayList<>(2);

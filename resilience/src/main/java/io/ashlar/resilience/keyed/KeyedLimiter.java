@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>No key ever exceeds its limit</b>, {@code burst + rate * W} in any time W, whatever others
- * do. <b>No flood of new keys can fill the table</b>: keys need room only while their buckets are
- * not full, they never displace each other, and new keys that find no room share one bucket. Which
+ * do. <b>No flood of new keys can fill the table</b>: keys need space only while their buckets are
+ * not full, they never displace each other, and new keys that find no space share one bucket. Which
  * keys share depends on a secret seed, so this cannot be targeted. (A map of buckets grows with the
  * number of keys that an attacker can invent.)
  *
@@ -86,7 +86,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns a builder. Without further options, there is room for 100,000 keys.
+   * Returns a builder. Without further options, there is space for 100,000 keys.
    *
    * @param limit a {@link Limit#tokenBucket} for each key
    * @return a builder
@@ -265,7 +265,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns the number of refused requests.
+   * Returns the number of rejected requests.
    *
    * @return the number since the limiter was built
    */
@@ -274,7 +274,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns how many requests of new keys found no room and had to use a shared bucket. If this
+   * Returns how many requests of new keys found no space and had to use a shared bucket. If this
    * number grows, there are more busy keys than the limiter was built for.
    *
    * @return the number since the limiter was built
@@ -332,7 +332,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns the guard of a key. It refuses calls with a {@link RateLimitedException}.
+   * Returns the guard of a key. It rejects calls with a {@link RateLimitedException}.
    *
    * @param key the key; equal texts are the same key
    * @return a new guard
@@ -342,7 +342,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns the guard of a key. It refuses calls with a {@link RateLimitedException}.
+   * Returns the guard of a key. It rejects calls with a {@link RateLimitedException}.
    *
    * @param key the key
    * @return a new guard

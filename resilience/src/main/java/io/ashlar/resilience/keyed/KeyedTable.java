@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Token buckets for many keys in one array of longs that never grows.
  *
- * <h2>Full buckets need no room</h2>
+ * <h2>Full buckets need no space</h2>
  *
  * A bucket is one time, the end of its debt (see the limiter package's {@code Bucket}). A key whose
- * debt lies in the past has a full bucket, like a key that is absent. So a key needs room only
+ * debt lies in the past has a full bucket, like a key that is absent. So a key needs space only
  * while it is in debt; nothing has to be removed, and nothing is lost when another key takes its
  * place.
  *
@@ -344,7 +344,7 @@ final class KeyedTable {
   }
 
   /**
-   * Returns the number of requests that were charged to the last cell of a set, or refused by it.
+   * Returns the number of requests that were charged to the last cell of a set, or rejected by it.
    */
   long crowded() {
     return crowded.sum();

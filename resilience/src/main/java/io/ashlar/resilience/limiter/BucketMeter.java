@@ -1,7 +1,7 @@
 package io.ashlar.resilience.limiter;
 
 /**
- * A token bucket or leaky bucket beside other limits: the arithmetic of {@link Bucket} with a debt
+ * A token bucket or leaky bucket alongside other limits: the arithmetic of {@link Bucket} with a debt
  * that is updated at each visit, so that no silence is too long.
  */
 final class BucketMeter extends Meter {

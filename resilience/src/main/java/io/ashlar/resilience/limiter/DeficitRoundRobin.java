@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
  * pay for its first packet: constant work for each packet, and shares that differ from the exact
  * ones by at most a quantum and a packet. Here there are only the counters: the credit of a share
  * is its deficit counter. It is kept up to the burst of the share while no caller requests permits,
- * where a queue would lose it; so callers can be refused instead of queued. A share whose counter
+ * where a queue would lose it; so callers can be rejected instead of queued. A share whose counter
  * is full corresponds to an empty queue: it is left out of the round, and the others get its part.
  *
  * <p>Not thread-safe: guarded by the lock of the limiter.
@@ -85,7 +85,7 @@ final class DeficitRoundRobin {
   /**
    * Hands out permits.
    *
-   * @return false if there is no room for more
+   * @return false if there is no space for more
    */
   boolean give(long permits) {
     long left = permits;

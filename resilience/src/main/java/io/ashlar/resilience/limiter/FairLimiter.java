@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A share is a limiter like any other. It may have limits of its own and children, which are
  * charged together with it. A reported wait is exact unless another share becomes active.
  *
- * <p>Thread-safe, by one lock. A grant takes constant time on average; a refusal looks at all
+ * <p>Thread-safe, by one lock. A grant takes constant time on average; a rejection looks at all
  * shares that are not full.
  */
 public final class FairLimiter {

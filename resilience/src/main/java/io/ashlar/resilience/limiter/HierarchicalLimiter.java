@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>All limits are checked before permits are taken from any of them, under one lock for the whole
- * tree. So a refusal leaves no trace, and a child that is refused takes nothing from its siblings.
+ * tree. So a rejection leaves no trace, and a child that is rejected takes nothing from its siblings.
  * To divide a parent fairly, use a {@link FairLimiter}. For millions of children, see {@code
  * KeyedLimiterBuilder.within}.
  *
@@ -317,7 +317,7 @@ public final class HierarchicalLimiter extends WaitingLimiter {
     }
   }
 
-  /** Returns whether the line of a leaky bucket has no room for another caller. */
+  /** Returns whether the line of a leaky bucket has no space for another caller. */
   private boolean isFull() {
     for (HierarchicalLimiter level = this; level != null; level = level.parent) {
       for (Meter meter : level.meters) {

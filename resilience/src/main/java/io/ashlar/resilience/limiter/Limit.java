@@ -57,7 +57,7 @@ public final class Limit {
    * services need that do not tolerate bursts. In any time W at most {@code rate * W + 1} callers
    * leave.
    *
-   * <p>A caller that would wait behind more permits than the capacity is refused immediately.
+   * <p>A caller that would wait behind more permits than the capacity is rejected immediately.
    *
    * @param rate how many permits leave in what time
    * @param capacity the number of permits that may be ahead of a waiting caller, at least 0; with 0
@@ -106,7 +106,7 @@ public final class Limit {
 
   /**
    * Returns the limit of a log of all grants: never more than the limit in any period, and no
-   * permit is refused that would keep it. Needs 16 bytes for each grant.
+   * permit is rejected that would keep it. Needs 16 bytes for each grant.
    *
    * @param rate how many permits there are in any period, at most 1,048,576
    * @return the limit

@@ -29,7 +29,7 @@ abstract sealed class Meter permits BucketMeter, FixedWindowMeter, LogMeter, Sli
   /** Changes the number of permits, but none of the counts. */
   abstract void setLimit(long permits);
 
-  /** Returns whether the line of a leaky bucket has no room behind so many permits. */
+  /** Returns whether the line of a leaky bucket has no space behind so many permits. */
   boolean isFull(long ahead, long nowNanos) {
     return false;
   }

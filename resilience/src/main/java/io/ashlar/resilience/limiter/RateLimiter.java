@@ -18,11 +18,11 @@ import java.time.Duration;
  *
  * <p><b>Waiting.</b> With {@link RateLimiterBuilder#maxWait}, callers wait for permits in the order
  * in which they came. While a caller waits, no other caller can take its permits, so requests for
- * many permits do not starve. A wait that would be too long is refused immediately. Callers that
+ * many permits do not starve. A wait that would be too long is rejected immediately. Callers that
  * leave give up their place.
  *
  * <p><b>Permits.</b> Methods with a number of permits take all of them or none. A request for more
- * permits than a limit allows at once is refused with {@link #NEVER}.
+ * permits than a limit allows at once is rejected with {@link #NEVER}.
  *
  * <p><b>Time.</b> If the clock steps back, no permits are granted twice, and new ones arrive when
  * it has caught up.
@@ -121,7 +121,7 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   void setLimits(Limit... limits);
 
   /**
-   * Takes permits, waiting for them if necessary. A wait that would be too long is refused
+   * Takes permits, waiting for them if necessary. A wait that would be too long is rejected
    * immediately.
    *
    * @param permits at least 1

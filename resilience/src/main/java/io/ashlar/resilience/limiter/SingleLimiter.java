@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One token bucket or leaky bucket. While no caller waits, taking a permit is one compare-and-set,
- * and a refusal writes nothing.
+ * and a rejection writes nothing.
  */
 final class SingleLimiter extends WaitingLimiter {
   private final ReentrantLock lock = new ReentrantLock();

@@ -55,7 +55,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
     /** Returns permits that were not used. */
     void refund(long permits);
 
-    /** Returns the refusal of a request. */
+    /** Returns the rejection of a request. */
     RateLimitedException rejection(long permits, long waitNanos);
   }
 

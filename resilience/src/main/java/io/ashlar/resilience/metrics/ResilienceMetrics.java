@@ -63,17 +63,17 @@ import org.jspecify.annotations.Nullable;
  *   from 0 to 1</td></tr>
  *   <tr><td>{@code circuitbreaker.opened}</td><td></td><td>how often the circuit has opened</td></tr>
  *   <tr><td>{@code circuitbreaker.calls}</td><td>{@code outcome=rejected|ignored|stale|expired}</td><td>calls that no window counted</td></tr>
- *   <tr><td>{@code rejected}</td><td>{@code exception}: its class</td><td>calls that a pipeline refused, see {@link #rejections}</td></tr>
+ *   <tr><td>{@code rejected}</td><td>{@code exception}: its class</td><td>calls that a pipeline rejected, see {@link #rejections}</td></tr>
  *   <tr><td>{@code ratelimiter.wait}</td><td></td><td>time until a permit is free</td></tr>
- *   <tr><td>{@code keyedlimiter.rejected}, {@code keyedlimiter.crowded}</td><td></td><td>refused requests, and those that used a shared
+ *   <tr><td>{@code keyedlimiter.rejected}, {@code keyedlimiter.crowded}</td><td></td><td>rejected requests, and those that used a shared
  *   bucket</td></tr>
- *   <tr><td>{@code redislimiter.rejected}, {@code redislimiter.local}</td><td></td><td>refused requests, and those decided without
+ *   <tr><td>{@code redislimiter.rejected}, {@code redislimiter.local}</td><td></td><td>rejected requests, and those decided without
  *   Redis</td></tr>
  *   <tr><td>{@code bulkhead.inflight}, {@code bulkhead.limit}, {@code bulkhead.queue}</td><td></td><td>running calls, permits, waiting callers;
  *   each kind of bulkhead has those that it knows</td></tr>
  *   <tr><td>{@code shedder.inflight}, {@code shedder.limit}, {@code shedder.queue}</td><td></td><td>the same for a load shedder</td></tr>
  *   <tr><td>{@code shedder.overloaded}</td><td></td><td>1 while the newest requests go first, otherwise 0</td></tr>
- *   <tr><td>{@code shedder.shed}</td><td>{@code criticality}, {@code reason}</td><td>refused requests</td></tr>
+ *   <tr><td>{@code shedder.shed}</td><td>{@code criticality}, {@code reason}</td><td>rejected requests</td></tr>
  *   <tr><td>{@code throttle.rejection.probability}</td><td></td><td>share of requests that a client does not send</td></tr>
  *   <tr><td>{@code hedge.attempts}</td><td>{@code outcome=made|won|unaffordable}</td><td>extra attempts, those that were faster, and those that
  *   the budget prevented</td></tr>
@@ -96,7 +96,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
 
   private final List<Consumer<? super MeterRegistry>> bindings = new CopyOnWriteArrayList<>();
 
-  /** By the name of the guard that refused, and by the class of the exception. */
+  /** By the name of the guard that rejected, and by the class of the exception. */
   private final Registry<Registry<Rejections>> rejections =
       Registry.of(
           name -> Registry.of(exception -> new Rejections(name, exception, new LongAdder())));
@@ -235,8 +235,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   }
 
   /**
-   * Returns a listener that counts refused calls. Rate limiters and bulkheads do not count them,
-   * because a refusal should cost next to nothing.
+   * Returns a listener that counts rejected calls. Rate limiters and bulkheads do not count them,
+   * because a rejection should cost next to nothing.
    *
    * <pre>{@code
    * Pipeline.builder().rateLimiter(limiter).onEvent(metrics.rejections()).build();

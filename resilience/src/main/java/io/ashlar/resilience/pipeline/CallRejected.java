@@ -4,9 +4,9 @@ import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.ResilienceEvent;
 
 /**
- * The refusal of a call by a part of a pipeline.
+ * The rejection of a call by a part of a pipeline.
  *
- * @param name the part that refused
+ * @param name the part that rejected
  * @param rejection the exception that the caller gets
  */
 public record CallRejected(String name, CallRejectedException rejection)

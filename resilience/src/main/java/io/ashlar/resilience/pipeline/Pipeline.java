@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>retry: each attempt passes through all other parts;
  *   <li>hedge: so does each extra attempt;
  *   <li>circuit breaker: judges each attempt;
- *   <li>rate limiter: takes no permit for calls that the breaker refuses;
+ *   <li>rate limiter: takes no permit for calls that the breaker rejects;
  *   <li>time limiter: each attempt has its own time;
  *   <li>load shedder: waiting for a permit is a part of that time;
  *   <li>bulkhead, fixed or adaptive: its permits are held until the calls have ended.

@@ -85,7 +85,7 @@ public final class PipelineBuilder {
   /**
    * Adds a circuit breaker.
    *
-   * @param breaker refuses calls to a failing service
+   * @param breaker rejects calls to a failing service
    * @return this builder
    */
   public PipelineBuilder breaker(CircuitBreaker breaker) {
@@ -118,7 +118,7 @@ public final class PipelineBuilder {
   /**
    * Adds a load shedder. Pipelines of different criticality may share one.
    *
-   * @param shedder queues calls above its limit and refuses those that wait too long
+   * @param shedder queues calls above its limit and rejects those that wait too long
    * @param criticality the class of this pipeline's calls
    * @return this builder
    */
@@ -131,7 +131,7 @@ public final class PipelineBuilder {
   /**
    * Adds a bulkhead with a fixed limit. Replaces an adaptive one.
    *
-   * @param bulkhead limits how many calls run at once
+   * @param bulkhead limits how many calls run concurrently
    * @return this builder
    */
   public PipelineBuilder bulkhead(Bulkhead bulkhead) {
@@ -143,7 +143,7 @@ public final class PipelineBuilder {
   /**
    * Adds a bulkhead that finds its limit itself. Replaces one with a fixed limit.
    *
-   * @param bulkhead limits how many calls run at once
+   * @param bulkhead limits how many calls run concurrently
    * @return this builder
    */
   public PipelineBuilder bulkhead(AdaptiveBulkhead bulkhead) {
@@ -165,7 +165,7 @@ public final class PipelineBuilder {
   }
 
   /**
-   * Sets a listener of refused calls and exceeded time limits. Default: none.
+   * Sets a listener of rejected calls and exceeded time limits. Default: none.
    *
    * @param listener called by the calling thread; its exceptions are logged. Put an {@code
    *     EventStream} in front of a slow listener

@@ -68,7 +68,7 @@ sealed interface Stage {
     }
   }
 
-  /** Notifies a listener of refusals and time-outs. */
+  /** Notifies a listener of rejections and time-outs. */
   record Observing(Consumer<? super ResilienceEvent> listener, AtomicLong failures, Stage next)
       implements Stage {
     private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
@@ -147,7 +147,7 @@ sealed interface Stage {
     }
   }
 
-  /** Repeats failed calls. Each attempt passes through the further stages. */
+  /** Retries failed calls. Each attempt passes through the further stages. */
   record Retrying(Retry retry, Stage next) implements Stage {
     @Override
     public <T extends @Nullable Object, X extends Exception> T run(Call<T, X> call) throws X {
@@ -173,7 +173,7 @@ sealed interface Stage {
     }
   }
 
-  /** Refuses calls to a failing service. */
+  /** Rejects calls to a failing service. */
   record Breaking(CircuitBreaker breaker, Stage next) implements Stage {
     @Override
     public <T extends @Nullable Object, X extends Exception> T run(Call<T, X> call) throws X {
@@ -212,7 +212,7 @@ sealed interface Stage {
     }
   }
 
-  /** Limits how many calls run at once. */
+  /** Limits how many calls run concurrently. */
   record Bulkheading(Bulkhead bulkhead, Stage next) implements Stage {
     @Override
     public <T extends @Nullable Object, X extends Exception> T run(Call<T, X> call) throws X {
@@ -236,7 +236,7 @@ sealed interface Stage {
     }
   }
 
-  /** Limits how many calls run at once, by a limit that finds itself. */
+  /** Limits how many calls run concurrently, by a limit that finds itself. */
   record Adapting(AdaptiveBulkhead bulkhead, Stage next) implements Stage {
     @Override
     public <T extends @Nullable Object, X extends Exception> T run(Call<T, X> call) throws X {

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
  * each time, and that it has returned.
  *
  * <p><b>Time</b> is that of the server. If it goes back, as it may after a fail-over, no key gets
- * more than its limit, and no key is refused for longer than a full bucket or window takes.
+ * more than its limit, and no key is rejected for longer than a full bucket or window takes.
  *
- * <p>Thread-safe. Methods block until Redis answers or the {@linkplain RedisLimiterBuilder#maxWait
+ * <p>Thread-safe. Methods block until Redis responds or the {@linkplain RedisLimiterBuilder#maxWait
  * longest wait} ends. After an interrupt, the local limit decides, and the interrupt flag stays
  * set.
  */
@@ -139,7 +139,7 @@ public final class RedisLimiter {
     return decide(key, permits, ask(key, permits));
   }
 
-  /** Returns the answer of Redis, or that of the local limit if it is -1, and counts refusals. */
+  /** Returns the response of Redis, or that of the local limit if it is -1, and counts rejections. */
   private long decide(String key, long permits, long answer) {
     long wait = answer;
     if (wait < 0) {
@@ -155,7 +155,7 @@ public final class RedisLimiter {
     return wait;
   }
 
-  /** Returns the same as {@link #request}, but -1 if Redis has not answered. */
+  /** Returns the same as {@link #request}, but -1 if Redis has not responded. */
   private long ask(String key, long permits) {
     long leave = breaker.tryAcquire();
     if (leave == 0) {
@@ -235,7 +235,7 @@ public final class RedisLimiter {
   }
 
   /**
-   * Returns the number of refused requests.
+   * Returns the number of rejected requests.
    *
    * @return the number since the limiter was built
    */
@@ -244,7 +244,7 @@ public final class RedisLimiter {
   }
 
   /**
-   * Returns the number of requests that the local limit decided because Redis did not answer.
+   * Returns the number of requests that the local limit decided because Redis did not respond.
    *
    * @return the number since the limiter was built
    */
@@ -253,8 +253,8 @@ public final class RedisLimiter {
   }
 
   /**
-   * Returns the guard of a key. It refuses calls with a {@link RateLimitedException}. Its {@code
-   * callAsync} does not block: the call starts in another thread when Redis has answered.
+   * Returns the guard of a key. It rejects calls with a {@link RateLimitedException}. Its {@code
+   * callAsync} does not block: the call starts in another thread when Redis has responded.
    *
    * @param key the key
    * @return a new guard

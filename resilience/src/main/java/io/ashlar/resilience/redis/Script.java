@@ -33,7 +33,7 @@ final class Script {
   /**
    * Creates a script.
    *
-   * @param file its name beside this class
+   * @param file its name next to this class
    */
   Script(RedisScriptingAsyncCommands<String, String> redis, Duration timeout, String file) {
     this.redis = redis;

@@ -2,7 +2,7 @@ package io.ashlar.resilience.retry;
 
 import io.ashlar.resilience.ResilienceException;
 
-/** Explains, as a suppressed exception, why a call was not repeated although attempts were left. */
+/** Explains, as a suppressed exception, why a call was not retried although attempts were left. */
 final class EmptyBudgetException extends ResilienceException {
   private static final long serialVersionUID = 1L;
 

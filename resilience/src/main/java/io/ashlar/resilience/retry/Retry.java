@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats failed calls.
+ * Retries failed calls.
  *
  * <pre>{@code
  * Retry retry = Retry.ofDefaults("stock"); // 3 attempts
@@ -31,12 +31,12 @@ import org.slf4j.LoggerFactory;
  * paid from a {@link RetryBudget}, without which retries keep an overloaded service overloaded.
  * After the last attempt, the caller gets its result or exception as it is.
  *
- * <p><b>Never repeated</b> are calls that say nothing about the service ({@link Outcome#NONE}):
- * interrupted and cancelled ones, and refusals by limiters, breakers and bulkheads, which exist to
- * prevent an immediate repetition. No predicate changes that. To wait for a permit, use the option
- * {@code maxWait} of the guard that refuses.
+ * <p><b>Never retried</b> are calls that say nothing about the service ({@link Outcome#NONE}):
+ * interrupted and cancelled ones, and rejections by limiters, breakers and bulkheads, which exist to
+ * prevent an immediate retry. No predicate changes that. To wait for a permit, use the option
+ * {@code maxWait} of the guard that rejects.
  *
- * <p><b>Not repeated by default</b> are calls whose exception says that this could do harm, such as
+ * <p><b>Not retried by default</b> are calls whose exception says that this could do harm, such as
  * a remote call that timed out and is not idempotent: see {@link io.ashlar.resilience.FailureKind}.
  * A load balancer inside sends each retry to an endpoint that the call has not tried yet.
  *
@@ -45,12 +45,12 @@ import org.slf4j.LoggerFactory;
  * the last attempt, and the interrupt flag stays set.
  *
  * <p><b>Asynchronous calls.</b> All attempts start in the caller's context. When the caller
- * completes the future itself, no further attempt begins.
+ * completes the future itself, no retry begins.
  *
  * <p><b>Nested retries multiply</b>: three within three within three make 27 calls. Such retries
  * are counted, and the first one is logged.
  *
- * <p>A call that succeeds at once costs the predicate for its result, if there is one, and a read
+ * <p>A call that succeeds immediately costs the predicate for its result, if there is one, and a read
  * of the budget. The clock is read only if there is a limit on time. Thread-safe.
  */
 public final class Retry implements Guard {
@@ -67,7 +67,7 @@ public final class Retry implements Guard {
     }
   }
 
-  /** Returned instead of a wait if there is no further attempt. */
+  /** Returned instead of a wait if there is no retry. */
   static final long GIVES_UP = -1;
 
   private final RetryBuilder.Options options;
@@ -161,7 +161,7 @@ public final class Retry implements Guard {
   }
 
   /**
-   * Makes further attempts after a first one that was not {@linkplain #isFinal final}.
+   * Makes retries after a first one that was not {@linkplain #isFinal final}.
    *
    * @param call the call
    * @param startNanos the start of the first attempt, from {@link #startNanos}

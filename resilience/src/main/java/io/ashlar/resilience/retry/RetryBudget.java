@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * A budget that successful calls pay into and that further attempts are paid from.
+ * A budget that successful calls pay into and that retries are paid from.
  *
  * <p><b>Why.</b> Three attempts for each call are harmless while few calls fail. When all fail,
  * they triple the load, just when the service can least bear it. Then an overload keeps itself
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * token buckets and circuit breakers", 2022; requests pay in the SRE book, chapter 21, and in
  * Finagle.)
  *
- * <p>A few retries are granted whatever the balance, so that rare calls can be repeated, too.
+ * <p>A few retries are granted whatever the balance, so that rare calls can be retried, too.
  *
  * <p>Use one budget for all calls to a service, and share it among its {@link Retry}s. Thread-safe;
  * a success costs one read while the budget is full.

@@ -130,7 +130,7 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets the budget that pays for further attempts. Default: a budget of its own with the options
+   * Sets the budget that pays for retries. Default: a budget of its own with the options
    * of {@link RetryBudget#ofDefaults}, large enough for all attempts of one call. Retries to the
    * same service should share one.
    *
@@ -144,7 +144,7 @@ public final class RetryBuilder {
   }
 
   /**
-   * Makes further attempts free. Suitable for a fixed number of callers that wait for each answer;
+   * Makes retries free. Suitable for a fixed number of callers that wait for each response;
    * others would prolong an overload, see {@link RetryBudget}.
    *
    * @return this builder
@@ -157,12 +157,12 @@ public final class RetryBuilder {
   /**
    * Sets which exceptions are worth another attempt. Default: those that are {@linkplain
    * FailureKind#retryable retryable}, which are all except errors and exceptions that know that
-   * their call must not be repeated.
+   * their call must not be retried.
    *
-   * <p>The predicate is not asked about exceptions with the outcome {@link Outcome#NONE}: refused,
-   * cancelled and interrupted calls are never repeated.
+   * <p>The predicate is not asked about exceptions with the outcome {@link Outcome#NONE}: rejected,
+   * cancelled and interrupted calls are never retried.
    *
-   * @param predicate returns true for such exceptions; if it throws, the call is not repeated
+   * @param predicate returns true for such exceptions; if it throws, the call is not retried
    * @return this builder
    */
   public RetryBuilder retryIf(Predicate<? super Throwable> predicate) {
@@ -175,7 +175,7 @@ public final class RetryBuilder {
    * of another attempt go to {@link #onUnclaimed}.
    *
    * @param predicate returns true for such results and accepts null if a call returns it; if it
-   *     throws, the call is not repeated
+   *     throws, the call is not retried
    * @return this builder
    */
   public RetryBuilder retryIfResult(Predicate<? super @Nullable Object> predicate) {
@@ -185,7 +185,7 @@ public final class RetryBuilder {
 
   /**
    * Sets how to find out how long the service wants to be left alone after an exception. The wait
-   * is never shorter than that. Default: the time that a refusal names.
+   * is never shorter than that. Default: the time that a rejection names.
    *
    * @param hint returns a time, or null if the exception has none
    * @return this builder
@@ -209,7 +209,7 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets a listener of further attempts. Default: none.
+   * Sets a listener of retries. Default: none.
    *
    * @param listener called before each wait by the thread that noticed the failure; its exceptions
    *     are logged
@@ -258,7 +258,7 @@ public final class RetryBuilder {
    * Sets the scheduler that times the waits of asynchronous calls. Default: a daemon thread that
    * all retries share. The scheduler is never shut down here.
    *
-   * @param scheduler runs tasks after a delay; further attempts begin in its threads
+   * @param scheduler runs tasks after a delay; retries begin in its threads
    * @return this builder
    */
   public RetryBuilder scheduler(ScheduledExecutorService scheduler) {

@@ -2,18 +2,18 @@ package io.ashlar.resilience.shedding;
 
 import io.ashlar.resilience.CallRejectedException;
 
-/** The refusal of a {@link ClientThrottle}. */
+/** The rejection of a {@link ClientThrottle}. */
 final class CallThrottledException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
-  /** The probability of the refusal. */
+  /** The probability of the rejection. */
   private final double probability;
 
   /**
-   * Creates a refusal.
+   * Creates a rejection.
    *
    * @param name the throttle
-   * @param probability the current probability of a refusal, from 0 to 1
+   * @param probability the current probability of a rejection, from 0 to 1
    */
   CallThrottledException(String name, double probability) {
     super(name, 0);
@@ -21,7 +21,7 @@ final class CallThrottledException extends CallRejectedException {
   }
 
   /**
-   * Returns the probability of the refusal.
+   * Returns the probability of the rejection.
    *
    * @return from 0 to 1
    */

@@ -18,20 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses calls on the client's side that the service would probably refuse.
+ * Rejects calls on the client's side that the service would probably reject.
  *
  * <pre>{@code
  * ClientThrottle throttle = ClientThrottle.ofDefaults("stock");
  * int left = throttle.call(() -> stock.query(item));
  * }</pre>
  *
- * <p><b>Why.</b> A refusal costs a server less than an answer, but not nothing: at many times its
- * capacity, a server only refuses. A circuit breaker would stop all calls, including those that the
- * server could answer. A throttle stops a share of them.
+ * <p><b>Why.</b> A rejection costs a server less than a response, but not nothing: at many times its
+ * capacity, a server only rejects. A circuit breaker would stop all calls, including those that the
+ * server could serve. A throttle stops a share of them.
  *
  * <p><b>How it works</b> (Beyer et al., Site Reliability Engineering, 2016, chapter 21,
  * "Client-Side Throttling"). The client counts its requests over a sliding window, and how many of
- * them the service accepted. A request is refused with the probability
+ * them the service accepted. A request is rejected with the probability
  *
  * <pre>p = max(0, (requests - K * accepts) / (requests + 1))</pre>
  *
@@ -41,14 +41,14 @@ import org.slf4j.LoggerFactory;
  * share that is sent grows about sevenfold in each window; choose a shorter window if that is too
  * slow.
  *
- * <p>A request counts when it begins, and also if it is refused here: a service that hangs answers
- * no request, and a throttle that waited for answers would notice nothing until the time-outs. The
- * window should be longer than the slowest answers. Calls that say nothing about the service
+ * <p>A request counts when it begins, and also if it is rejected here: a service that hangs serves
+ * no request, and a throttle that waited for responses would notice nothing until the time-outs. The
+ * window should be longer than the slowest responses. Calls that say nothing about the service
  * ({@link Outcome#NONE}) are not counted.
  *
- * <p>Unlike in the book, no request is refused before the window holds a minimum of requests.
- * Otherwise a client that starts with a hundred simultaneous calls would refuse most of them before
- * the first answer can arrive.
+ * <p>Unlike in the book, no request is rejected before the window holds a minimum of requests.
+ * Otherwise a client that starts with a hundred simultaneous calls would reject most of them before
+ * the first response can arrive.
  *
  * <p>Thread-safe, without locks and allocations.
  */
@@ -158,7 +158,7 @@ public final class ClientThrottle implements Guard {
   }
 
   /**
-   * Returns the probability that the next request is refused.
+   * Returns the probability that the next request is rejected.
    *
    * @return from 0 to below 1
    */

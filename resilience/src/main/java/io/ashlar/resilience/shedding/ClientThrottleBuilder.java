@@ -56,8 +56,8 @@ public final class ClientThrottleBuilder {
   }
 
   /**
-   * Sets how many requests the window must hold before any is refused. Default: 100. There should
-   * be at least as many as begin before the first answers arrive.
+   * Sets how many requests the window must hold before any is rejected. Default: 100. There should
+   * be at least as many as begin before the first responses arrive.
    *
    * @param requests at least 0
    * @return this builder
@@ -74,7 +74,7 @@ public final class ClientThrottleBuilder {
   /**
    * Sets the length of the window. Default: 2 minutes. It moves in steps of a twelfth.
    *
-   * @param window from 12 milliseconds to one day, and longer than the slowest answers
+   * @param window from 12 milliseconds to one day, and longer than the slowest responses
    * @return this builder
    * @throws IllegalArgumentException if the time is out of range
    */
@@ -92,7 +92,7 @@ public final class ClientThrottleBuilder {
    * Sets which exceptions mean that the service did not accept the request. Default: all. A failure
    * that costs the service as much work as a success ("no such item") is not one.
    *
-   * <p>Time-outs always count, and refused or interrupted calls never do, whatever the predicate
+   * <p>Time-outs always count, and rejected or interrupted calls never do, whatever the predicate
    * returns.
    *
    * @param predicate returns true for such exceptions; its exceptions are logged and count as true

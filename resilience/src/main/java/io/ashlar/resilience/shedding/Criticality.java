@@ -5,7 +5,7 @@ package io.ashlar.resilience.shedding;
  * Engineering, 2016, chapter 21, has four such classes).
  */
 public enum Criticality {
-  /** Can be repeated later or left out: prefetching, batch jobs, statistics. */
+  /** Can be retried later or left out: prefetching, batch jobs, statistics. */
   SHEDDABLE,
 
   /** The usual class: a user would notice. */
@@ -13,7 +13,7 @@ public enum Criticality {
 
   /**
    * Must not be lost as long as all critical requests fit into the capacity: payments, health
-   * checks. Refused only if the caller's own time has expired or the queue is full of critical
+   * checks. Rejected only if the caller's own time has expired or the queue is full of critical
    * requests.
    */
   CRITICAL

@@ -13,7 +13,7 @@ final class Lane {
   private final long targetNanos;
   private final long intervalNanos;
 
-  /** Critical requests are not refused for waiting. */
+  /** Critical requests are not rejected for waiting. */
   private final boolean patient;
 
   private @Nullable Waiter oldest;
@@ -98,7 +98,7 @@ final class Lane {
     return isNewestFirst(nowNanos) ? newest : oldest;
   }
 
-  /** Returns the request that is refused if there is no room: the one that would be served last. */
+  /** Returns the request that is rejected if there is no capacity: the one that would be served last. */
   @Nullable Waiter last(long nowNanos) {
     return isNewestFirst(nowNanos) ? oldest : newest;
   }

@@ -3,7 +3,7 @@ package io.ashlar.resilience.shedding;
 import io.ashlar.resilience.CallRejectedException;
 import java.util.Objects;
 
-/** The refusal of a {@link LoadShedder}. */
+/** The rejection of a {@link LoadShedder}. */
 public final class LoadShedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class LoadShedException extends CallRejectedException {
   private final ShedReason reason;
 
   /**
-   * Creates a refusal.
+   * Creates a rejection.
    *
    * @param name the shedder
    * @param criticality the class of the request

@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  *       critical requests are late themselves.
  *   <li>Within a class, requests are served in the order of arrival. When the queue has not been
  *       empty for an <em>interval</em> (100 ms), the newest go first, and requests that have waited
- *       longer than the <em>target</em> (5 ms) are refused. Otherwise a request may wait for an
+ *       longer than the <em>target</em> (5 ms) are rejected. Otherwise a request may wait for an
  *       interval.
- *   <li>The last waiting request of a class is not refused for waiting long, because the next
+ *   <li>The last waiting request of a class is not rejected for waiting long, because the next
  *       permit would stay unused. Critical requests never are; the newest of them goes first once
  *       the oldest has used half of its time.
  *   <li>If the queue is full, a request of a lower class makes room.
@@ -159,7 +159,7 @@ public final class LoadShedder implements Guard {
   /**
    * Returns a builder.
    *
-   * @param limit the number of requests that the service processes at once, at least 1
+   * @param limit the number of requests that the service processes concurrently, at least 1
    * @return a builder
    * @throws IllegalArgumentException if the limit is below 1
    */
@@ -211,10 +211,10 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Returns the number of refused requests. Takes the lock for a moment.
+   * Returns the number of rejected requests. Takes the lock for a moment.
    *
    * @param criticality the class of the requests
-   * @param reason the reason of the refusals
+   * @param reason the reason of the rejections
    * @return the number since the shedder was built
    */
   public long shed(Criticality criticality, ShedReason reason) {
@@ -273,7 +273,7 @@ public final class LoadShedder implements Guard {
    * returned by {@link #release}, once.
    *
    * @param criticality the class of the request
-   * @throws LoadShedException if the request is refused; no permit is taken then
+   * @throws LoadShedException if the request is rejected; no permit is taken then
    * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; no permit is
    *     taken then
    */

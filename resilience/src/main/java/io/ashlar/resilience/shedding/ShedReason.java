@@ -1,6 +1,6 @@
 package io.ashlar.resilience.shedding;
 
-/** Why a request was refused. */
+/** Why a request was rejected. */
 public enum ShedReason {
   /** The queue was full, or the request had to make room for a more important one. */
   QUEUE_FULL,

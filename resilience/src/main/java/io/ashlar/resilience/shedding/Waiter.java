@@ -22,7 +22,7 @@ abstract class Waiter {
 
   private volatile Fate fate = Fate.WAITING;
 
-  /** Why it was refused. Written before the fate. */
+  /** Why it was rejected. Written before the fate. */
   private @Nullable ShedReason reason;
 
   /** The state of the request. */

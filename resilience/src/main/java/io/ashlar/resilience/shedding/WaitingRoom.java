@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules of the queue, without threads or clocks: which request gets the next permit, and which
- * ones are refused. Guarded by the lock of its {@link LoadShedder}.
+ * ones are rejected. Guarded by the lock of its {@link LoadShedder}.
  *
  * <h2>The next request</h2>
  *
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * its oldest request has waited longer than the target, no other class goes before it. So all
  * critical requests are served as long as they fit into the capacity.
  *
- * <h2>Refused requests</h2>
+ * <h2>Rejected requests</h2>
  *
  * First those whose deadline has passed; then those that are overdue by the rules of their {@link
  * Lane}; and if the queue is full, the last one of a lower class. The only request of a class makes
  * room for critical ones only, or its class would never be served.
  *
- * <p>Adding and taking are O(1), apart from the requests that are refused at the same time.
+ * <p>Adding and taking are O(1), apart from the requests that are rejected at the same time.
  */
 final class WaitingRoom {
   /** How often a class is passed over at most while no critical request is late. */
@@ -79,7 +79,7 @@ final class WaitingRoom {
     return lanes[rank(criticality)];
   }
 
-  /** Adds a request, or refuses it, or refuses another one in its favour. */
+  /** Adds a request, or rejects it, or rejects another one in its favour. */
   void offer(Waiter waiter, long nowNanos) {
     tidy(nowNanos);
     if (waiter.isLate(nowNanos)) {
@@ -159,7 +159,7 @@ final class WaitingRoom {
     return first != null && (first.waited(nowNanos) > targetNanos || first.isPressed(nowNanos));
   }
 
-  /** Refuses the requests that must not wait any longer. */
+  /** Rejects the requests that must not wait any longer. */
   void tidy(long nowNanos) {
     if (size > 0 && nowNanos - nextDeadline >= 0) {
       refuseLate(nowNanos);

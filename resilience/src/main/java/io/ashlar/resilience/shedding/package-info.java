@@ -1,17 +1,17 @@
 /**
- * Load shedding: refuse some requests of an overloaded service, so that the others are served in
+ * Load shedding: reject some requests of an overloaded service, so that the others are served in
  * time.
  *
  * <p>{@link io.ashlar.resilience.shedding.LoadShedder} protects a service: it limits the running
  * requests and keeps the queue in front of them short. {@link
  * io.ashlar.resilience.shedding.ClientThrottle} protects it from the client's side: a client whose
- * requests are mostly refused stops sending most of them.
+ * requests are mostly rejected stops sending most of them.
  *
  * <h2>Why a plain queue does not help</h2>
  *
  * A queue absorbs a burst. During an overload it fills, and from then on every request waits for as
  * long as it takes to serve the whole queue. If callers wait less, the service works at full speed
- * and every answer comes too late: at five times its capacity, a first-in-first-out queue of ten
+ * and every response comes too late: at five times its capacity, a first-in-first-out queue of ten
  * thousand requests delivers <em>nothing</em> in time. Four ideas turn that into the full capacity:
  *
  * <ul>

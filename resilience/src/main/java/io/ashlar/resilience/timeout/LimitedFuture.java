@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of an asynchronous call with a time limit: answered by the call's stage or by a timer.
- * Its timer runs on when the caller leaves, because a service that never answers must still be
+ * The future of an asynchronous call with a time limit: responded by the call's stage or by a timer.
+ * Its timer runs on when the caller leaves, because a service that never responds must still be
  * noticed by the guards outside.
  *
  * @param <T> the type of the result

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * int left = limiter.call(() -> stock.query(item));
  * }</pre>
  *
- * <p><b>The caller gets an answer in time</b>, whatever the call does. {@link #call} makes the call
+ * <p><b>The caller gets a response in time</b>, whatever the call does. {@link #call} makes the call
  * in another thread, with the caller's context, and interrupts it when the limit expires. {@link
  * #callAsync} leaves the call's stage alone, because other callers may wait for it; see {@link
  * Call#cancellable}. A call that does not stop runs on. To limit how many such calls there are, use
@@ -238,7 +238,7 @@ public final class TimeLimiter implements Guard {
       if (interrupter.hasFired() && !(failure instanceof CallRejectedException)) {
         throw interrupter.reason();
       }
-      throw failure; // a refusal inside says more: the call has not begun
+      throw failure; // a rejection inside says more: the call has not begun
     }
     timer.cancel(false);
     if (interrupter.hasFired()) {

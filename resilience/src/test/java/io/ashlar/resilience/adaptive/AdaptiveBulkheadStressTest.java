@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Threads that come and go with all kinds of outcomes while the limit moves: never more inside than
- * the highest limit, one thread at a time in the algorithm, and at rest nobody is left.
+ * the highest limit, one thread at a time in the algorithm, and at rest no thread is left.
  */
 @Tag("jdk")
 class AdaptiveBulkheadStressTest {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Places, windows, and what must cost neither a place nor a result. */
+/** Permits, windows, and what must cost neither a place nor a result. */
 @Tag("jdk")
 class AdaptiveBulkheadTest {
   private static final Duration MILLI = Duration.ofMillis(1);
@@ -182,7 +182,7 @@ class AdaptiveBulkheadTest {
     assertThat(recorder.last().durationNanos()).isEqualTo(30_000_000_000L);
   }
 
-  /** Red when the first answer of a burst opens a window that the others only fill. */
+  /** Red when the first response of a burst opens a window that the others only fill. */
   @Test
   void learnsFromABurstOfTimeouts() {
     long[] permits = {bulkhead.tryAcquire(), bulkhead.tryAcquire(), bulkhead.tryAcquire()};
@@ -367,7 +367,7 @@ class AdaptiveBulkheadTest {
   }
 
   /**
-   * Whatever throws, at any moment: the caller gets what his call gave, and at rest all places are
+   * Whatever throws, at any moment: the caller gets what its call gave, and at rest all permits are
    * free. Red when one of the catches in {@code note}, {@code closeWindow}, {@code tellListener} or
    * {@code onFailure} lets it pass, or {@code permit} has no finally.
    */

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What the algorithms make of a service that changes: workers behind one queue, exponential service
  * times, callers that come at their own pace at twice what can be served; then at 30 % of it. Each
  * phase lasts a minute, all of it virtual. Printed for each phase: calls served, as a share of what
- * could be (in the last phase, of what was asked for), the median latency in milliseconds, and the
+ * could be (in the last phase, of what was requested), the median latency in milliseconds, and the
  * highest limit.
  */
 @Tag("ci")

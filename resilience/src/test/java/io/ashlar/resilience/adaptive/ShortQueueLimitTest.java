@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The algorithm beside a service without chance: so many workers, one time for each call. */
+/** The algorithm against a service without chance: so many workers, one time for each call. */
 class ShortQueueLimitTest {
   private static final long WINDOW = Duration.ofMillis(200).toNanos();
 
   private final ConcurrencyLimit limit = ConcurrencyLimit.shortQueue();
 
-  /** Windows in which callers use as many places as there are, but not more than they want. */
+  /** Windows in which callers use as many permits as there are, but not more than they want. */
   private int play(int windows, int workers, long serviceMillis, int wanted) {
     for (int i = 0; i < windows; i++) {
       int inFlight = Math.min(limit.limit(), wanted);

@@ -61,7 +61,7 @@ class CallWindowTest {
   }
 
   /**
-   * Who has found his slice and is then held up adds to an object that nobody reads any more. Red
+   * The thread that has found its slice and is then held up adds to an object that no thread reads any more. Red
    * when a slice is cleared and used again.
    */
   @Test

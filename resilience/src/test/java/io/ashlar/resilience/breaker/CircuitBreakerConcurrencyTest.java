@@ -100,7 +100,7 @@ class CircuitBreakerConcurrencyTest {
     assertThat(wrong).isEmpty();
   }
 
-  /** Red when a transition is told without asking who won the comparison. */
+  /** Red when a transition is told without asking which thread won the comparison. */
   @Test
   void tellsOneTransitionWhenSeveralThreadsWouldOpenIt() throws Exception {
     Queue<CircuitTransition> opened = new ConcurrentLinkedQueue<>();

@@ -89,7 +89,7 @@ class CircuitBreakerExampleTest {
     // snippet: first breaker
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
 
-    int left = breaker.call(() -> 7); // or a CircuitOpenException, at once
+    int left = breaker.call(() -> 7); // or a CircuitOpenException, immediately
     // end
 
     assertThat(left).isEqualTo(7);

@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /**
  * A thousand plans in which whatever the breaker calls may throw at any time: predicates,
- * listeners, the clock, the random generator, the call. At rest nothing is under way, and once they
+ * listeners, the clock, the random generator, the call. At rest nothing is in progress, and once they
  * have stopped throwing the circuit closes again.
  */
 class CircuitBreakerFaultTest {

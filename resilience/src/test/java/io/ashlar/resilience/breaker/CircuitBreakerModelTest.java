@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Random histories in virtual time, compared with the rules written down as a table and a log of
- * outcomes. Calls stay under way for long, are reported in any order, late, or never; states are
+ * outcomes. Calls stay in flight for long, are reported in any order, late, or never; states are
  * set by hand now and then. After each step: same state, same admissions, same counts.
  */
 class CircuitBreakerModelTest {
@@ -98,7 +98,7 @@ class CircuitBreakerModelTest {
           || state == CircuitState.METRICS_ONLY;
     }
 
-    /** Null if refused; a probe's deadline is below 0 for calls that are none. */
+    /** Null if rejected; a probe's deadline is below 0 for calls that are none. */
     @Nullable Probe acquire(long now) {
       if (passes()) {
         return new Probe(-1, -1);

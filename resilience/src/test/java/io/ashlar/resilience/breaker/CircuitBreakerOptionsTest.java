@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What is out of range is refused where it is said, with its value. */
+/** What is out of range is rejected where it is said, with its value. */
 class CircuitBreakerOptionsTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -63,7 +63,7 @@ class CircuitBreakerTrapTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.HALF_OPEN);
   }
 
-  /** Red when {@code admit} does not look for leases that are over: refused for ever. */
+  /** Red when {@code admit} does not look for leases that are over: rejected indefinitely. */
   @Test
   void isNotHalfOpenForEverWhenCallersDie() {
     CircuitBreaker breaker = builder().build();

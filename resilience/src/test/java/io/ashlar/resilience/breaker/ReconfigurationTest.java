@@ -80,7 +80,7 @@ class ReconfigurationTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
   }
 
-  /** Red when an open circuit closes, or waits anew, because its options change. */
+  /** Red when an open circuit closes, or waits again, because its options change. */
   @Test
   void staysOpenAsLongAsItWasSaid() {
     CircuitBreaker breaker = builder().build();
@@ -95,7 +95,7 @@ class ReconfigurationTest {
     assertThat(breaker.retryAfterNanos()).isEqualTo(9_000_000_000L);
   }
 
-  /** Red when the slots are made anew: more probes than allowed, and their outcomes lost. */
+  /** Red when the slots are made again: more probes than allowed, and their outcomes lost. */
   @Test
   void keepsTheProbesThatAreUnderWay() {
     CircuitBreaker breaker = builder().build();
@@ -118,7 +118,7 @@ class ReconfigurationTest {
     assertThat(breaker.tryAcquire()).isZero();
   }
 
-  /** Red when nobody looks at the probes again by the new thresholds. */
+  /** Red when no thread looks at the probes again by the new thresholds. */
   @Test
   void concludesAProbationThatTheNewThresholdsDecide() {
     CircuitBreaker breaker = builder().probes(4).failureRate(1).build();
@@ -150,7 +150,7 @@ class ReconfigurationTest {
     }
   }
 
-  /** Who began before there was a rule for slow calls has no beginning. Red without the check. */
+  /** A caller that began before there was a rule for slow calls has no beginning. Red without the check. */
   @Test
   void takesNoCallForSlowThatBeganBeforeCallsWereTimed() {
     clock.set(-SECOND.toNanos()); // where any other number would be long ago
@@ -260,7 +260,7 @@ class ReconfigurationTest {
     assertThat(breaker.describe()).isEqualTo(before);
   }
 
-  /** Calls and changes at once: no outcome is lost, for the window fits. */
+  /** Calls and changes concurrently: no outcome is lost, for the window fits. */
   @Test
   void losesNoOutcomeWhileCallsGoOn() throws Exception {
     CircuitBreaker breaker =

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Places, the queue in front of them, and the mistakes that bulkheads are known for. */
+/** Permits, the queue in front of them, and the mistakes that bulkheads are known for. */
 @Tag("jdk")
 class BulkheadTest {
   private static final Duration LONG = Duration.ofHours(1);
@@ -247,7 +247,7 @@ class BulkheadTest {
 
   /**
    * The place is given back a second time while it is being handed over to one whose time is over.
-   * Red when {@code handsOver} does not look at the calls under way: then there are -1.
+   * Red when {@code handsOver} does not look at the calls in flight: then there are -1.
    */
   @Test
   void noticesAPlaceThatIsGivenBackTwiceWhileSomebodyWaits() {

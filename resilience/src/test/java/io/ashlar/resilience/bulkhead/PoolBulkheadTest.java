@@ -142,7 +142,7 @@ class PoolBulkheadTest {
     awaitRunning(pool, 0);
   }
 
-  /** Red when a call that nobody wants is made, or keeps its place. */
+  /** Red when a call that no caller wants is made, or keeps its place. */
   @Test
   void forgetsAWaitingCallThatIsCancelled() {
     occupy(pool);

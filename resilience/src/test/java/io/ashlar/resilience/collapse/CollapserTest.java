@@ -34,7 +34,7 @@ class CollapserTest {
     timer.shutdownNow();
   }
 
-  /** Answers with the square; key 13 fails, and of 99 nothing is said. */
+  /** Responds with the square; key 13 fails, and of 99 nothing is said. */
   private CompletionStage<Map<Integer, BatchResult<Integer>>> squares(List<Integer> keys) {
     batches.add(keys);
     Map<Integer, BatchResult<Integer>> answers = new HashMap<>();
@@ -262,7 +262,7 @@ class CollapserTest {
     assertThat(next.join()).isEqualTo(9);
   }
 
-  /** A scheduler that runs its task at once, in the caller's thread. */
+  /** A scheduler that runs its task immediately, in the caller's thread. */
   @Test
   void sendsABatchWhoseTimerComesAtOnce() {
     ScheduledThreadPoolExecutor hasty =
@@ -318,7 +318,7 @@ class CollapserTest {
     assertThat(good.join()).isEqualTo(2);
   }
 
-  /** Answers that throw when they are asked for key 2. */
+  /** Results that throw when they are queried for key 2. */
   @Test
   void failsTheKeyAloneOfWhichTheAnswersThrow() {
     Collapser<Integer, Integer> picky =
@@ -381,7 +381,7 @@ class CollapserTest {
     assertThatThrownBy(() -> BatchResult.failure(null)).hasMessage("failure");
   }
 
-  /** Red when an error of the map leaves requests without an answer. */
+  /** Red when an error of the map leaves requests without a result. */
   @Test
   void failsTheKeysAtWhichTheMapOfAnswersFails() {
     Map<Integer, BatchResult<Integer>> broken =

@@ -22,7 +22,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nobody waits for a listener, and each listener knows what it missed. */
+/** No caller waits for a listener, and each listener knows what it missed. */
 @Tag("jdk")
 class EventStreamTest {
   private static final Duration BOUND = Duration.ofSeconds(20);
@@ -73,7 +73,7 @@ class EventStreamTest {
     assertThat(events).hasToString("EventStream[accepted=1, listeners=1]");
   }
 
-  /** Red when anything is done, or counted, for nobody. */
+  /** Red when anything is done, or counted, for no caller. */
   @Test
   void doesNothingWhenNobodyListens() {
     EventStream events = EventStream.of(8, tasks::add);
@@ -150,7 +150,7 @@ class EventStreamTest {
     Awaitility.await().atMost(BOUND).until(() -> stuck.delivered() == 4);
   }
 
-  /** Red when what a listener throws ends its task: further events find nobody at work. */
+  /** Red when what a listener throws ends its task: further events find no thread at work. */
   @Test
   void goesOnAfterAListenerThatThrows() {
     EventStream events = EventStream.of(8, tasks::add);
@@ -172,7 +172,7 @@ class EventStreamTest {
     assertThat(broken.delivered()).isEqualTo(3);
   }
 
-  /** Red when an executor's refusal reaches the caller, or nobody is sent for the rest. */
+  /** Red when an executor's rejection reaches the caller, or no thread is sent for the rest. */
   @Test
   void waitsForTheNextEventWhenTheExecutorRefuses() {
     AtomicInteger sent = new AtomicInteger();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
-/** A chain of ever more modest answers. */
+/** A chain of ever more modest responses. */
 @Tag("jdk")
 class FallbackTest {
   private static String down() {

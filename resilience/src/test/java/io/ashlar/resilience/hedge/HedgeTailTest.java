@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A service of which two answers in a hundred take a second instead of about ten milliseconds, in
+ * A service of which two responses in a hundred take a second instead of about ten milliseconds, in
  * virtual time: what a second attempt after the 95th percentile makes of the 99th.
  */
 class HedgeTailTest {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A second attempt against a slow tail. */
+/** A second attempt against tail latency. */
 @Tag("jdk")
 class HedgeTest {
   private static final Duration BOUND = Duration.ofSeconds(20);
@@ -181,7 +181,7 @@ class HedgeTest {
     assertThatThrownBy(answer::join).hasRootCauseMessage("came first");
   }
 
-  /** Red when {@code Race.finished} puts a loser's failure in the place of the answer. */
+  /** Red when {@code Race.finished} puts a loser's failure in the place of the result. */
   @Test
   void hearsNothingOfALateLoser() {
     CompletableFuture<String> stubborn =
@@ -209,7 +209,7 @@ class HedgeTest {
   }
 
   /**
-   * Red when {@code Race.attemptIfAffordable} cancels the answer where it finds the account empty.
+   * Red when {@code Race.attemptIfAffordable} cancels the result where it finds the account empty.
    */
   @Test
   void letsCallsGoOnWhenNoMoreCanBeAfforded() {

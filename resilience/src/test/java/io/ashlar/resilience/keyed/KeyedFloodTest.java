@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Floods of keys that were never seen before: five million a second on a table of a megabyte, in
  * virtual time. Victims ask five times as often as they may: some since before the flood, of whom
- * the time from a second after its beginning on is counted; and some who come in the middle of it,
+ * the time from a second after its beginning on is counted; and some that come in the middle of it,
  * counted from their first request on. Printed is the share of their limit that they get; how the
  * late ones fare is a matter of room, which no rule can make.
  *
@@ -47,7 +47,7 @@ class KeyedFloodTest {
     }
   }
 
-  /** One who wants more than he may have, and what an exact bucket says about what he got. */
+  /** One that wants more than it may have, and what an exact bucket says about what it got. */
   private static final class Victim {
     final long hash;
     final long begin;
@@ -177,7 +177,7 @@ class KeyedFloodTest {
     }
   }
 
-  /** Who comes during the flood gets a cell in time, if he keeps coming. */
+  /** A caller that comes during the flood gets a cell in time, if it keeps coming. */
   @Test
   void servesLatecomersOnceTheFloodIsOver() {
     VirtualTime clock = new VirtualTime();

@@ -91,7 +91,7 @@ class KeyedLimiterTest {
     assertThatThrownBy(() -> limiter.topDebtors(0)).hasMessage("most=0, must be >= 1");
   }
 
-  /** With room for all, each key has the answers of a bucket in a map. */
+  /** With space for all, each key has the results of a bucket in a map. */
   @Seeds(100)
   void agreesWithAMapOfBuckets(SeededRandom random) {
     Rate rate = Rate.of(1 + random.nextInt(100), Duration.ofMillis(1 + random.nextInt(5_000)));
@@ -157,7 +157,7 @@ class KeyedLimiterTest {
   }
 
   /**
-   * Users of a tenant: each has its limit and all have the tenant's, and a refusal by one of the
+   * Users of a tenant: each has its limit and all have the tenant's, and a rejection by one of the
    * two takes nothing from the other. Red when the parent is charged before the key is asked.
    */
   @Test
@@ -241,7 +241,7 @@ class KeyedLimiterTest {
     assertThatThrownBy(() -> limiter.refund(7, 0)).hasMessage("permits=0, must be >= 1");
   }
 
-  /** Red when a key in debt begins anew, or when the burst is that of before. */
+  /** Red when a key in debt begins again, or when the burst is that of before. */
   @Test
   void changesItsLimitAndKeepsWhatWasTaken() {
     KeyedLimiter limiter = limiter(Rate.perSecond(10), 10, 1_000);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * New keys of one set of which six cells are taken, with room for one of them, while time passes:
+ * New keys of one set of which six cells are taken, with space for one of them, while time passes:
  * each gets what is its own in some order of the calls, also when one takes the cell of another
  * whose debt has run out. Red when a key is brought in without the lock, or {@code request} writes
  * a charge without comparing.

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The bounds that the Javadoc states, measured: the most permits granted in <em>any</em> time W,
  * under Poisson arrivals and under adversaries who know the limiter and try to squeeze more out of
- * it. Virtual time, so the figures are exact.
+ * it. Virtual time, so the results are exact.
  */
 class ArrivalPlansTest {
   private static final long WINDOW = Duration.ofSeconds(1).toNanos();
@@ -64,7 +64,7 @@ class ArrivalPlansTest {
     return tally;
   }
 
-  /** One adversary: a mix of pauses, bursts, and waits for exactly the instant he is told. */
+  /** One adversary: a mix of pauses, bursts, and waits for exactly the instant it is told. */
   private static int attack(Function<VirtualTime, RateLimiter> factory, SeededRandom random) {
     VirtualTime clock = new VirtualTime(random.nextLong());
     RateLimiter limiter = factory.apply(clock);

@@ -88,7 +88,7 @@ class FairLimiterTest {
     assertThat(one.estimate(11)).isEqualTo(Duration.ofNanos(RateLimiter.NEVER));
   }
 
-  /** Red when a refusal of its own limit has taken a permit of the share already. */
+  /** Red when a rejection of its own limit has taken a permit of the share already. */
   @Test
   void takesNothingFromAShareWhoseChildRefuses() {
     FairLimiter limiter = limiter(Rate.perSecond(10), 10);
@@ -201,7 +201,7 @@ class FairLimiterTest {
     assertThat(two.tryAcquire(600_000_000)).isTrue();
   }
 
-  /** Permit by permit, as one would explain it: whose turn it is gets up to his weight. */
+  /** Permit by permit, as one would explain it: whose turn it is gets up to its weight. */
   private static final class Model {
     final List<int[]> round = new ArrayList<>(); // share, what is left of its turn
     final int[] credit;

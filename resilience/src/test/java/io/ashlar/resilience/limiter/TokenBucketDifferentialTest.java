@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /**
  * Random histories, compared with Bucket4j: another library, which counts tokens where this one
- * counts time. Both are exact, so they agree in every answer.
+ * counts time. Both are exact, so they agree in every result.
  */
 class TokenBucketDifferentialTest {
   private static final int OPERATIONS = 2_000;

@@ -99,7 +99,7 @@ class WaitingCallersTest {
     return builder.build();
   }
 
-  /** A limit alone, and beside one that is never reached. */
+  /** A limit alone, and alongside one that is never reached. */
   private static Stream<Function<Limit, List<Limit>>> companies() {
     Limit loose = Limit.fixedWindow(Rate.of(1_000_000, HOUR));
     return Stream.of(List::of, limit -> List.of(limit, loose));
@@ -145,7 +145,7 @@ class WaitingCallersTest {
     assertThat(limiter.estimate(1)).isEqualTo(Duration.ofMillis(1));
   }
 
-  /** Red when a leaky bucket beside other limits has a line without end. */
+  /** Red when a leaky bucket alongside other limits has a line without end. */
   @ParameterizedTest
   @MethodSource("companies")
   void refusesCallersWhenTheLineOfALeakyBucketIsFull(Function<Limit, List<Limit>> company) {
@@ -234,7 +234,7 @@ class WaitingCallersTest {
         List.of(Limit.tokenBucket(ten, 10), Limit.fixedWindow(twenty)));
   }
 
-  /** Red when permits are forgotten that were taken, or when some are kept for ever. */
+  /** Red when permits are forgotten that were taken, or when some are kept indefinitely. */
   @ParameterizedTest
   @MethodSource("changes")
   void keepsTakenPermitsWhenALimitChanges(List<Limit> change) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Each window's meter, compared with its definition: a list of all grants, counted anew each time.
+ * Each window's meter, compared with its definition: a list of all grants, counted again each time.
  * And the wait it tells is the shortest: free then, not free one step before.
  */
 class WindowModelTest {

@@ -197,7 +197,7 @@ class ResilienceMetricsTest {
     assertThat(meter("throttle.rejection.probability", "name", "modest").gauge().value()).isZero();
   }
 
-  /** Red when only those are bound that have refused before. */
+  /** Red when only those are bound that have rejected before. */
   @Test
   void countsWhatPipelinesRefuse() {
     ResilienceMetrics metrics = new ResilienceMetrics();

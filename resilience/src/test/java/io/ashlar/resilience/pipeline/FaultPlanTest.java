@@ -45,7 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A pipeline of all parts, in the default or in any other order, around calls that answer, throw,
+ * A pipeline of all parts, in the default or in any other order, around calls that respond, throw,
  * hang or run on when they are cancelled, while each function that the parts were given throws when
  * the plan says so. Whatever happens meanwhile, at rest nothing is in flight and every permit is
  * back. All in virtual time; a failing plan prints its seed.
@@ -134,7 +134,7 @@ class FaultPlanTest {
     task.run();
   }
 
-  /** The simulation's, but for what it refuses. */
+  /** The simulation's, but for what it rejects. */
   private ScheduledExecutorService scheduler() {
     return (ScheduledExecutorService)
         Proxy.newProxyInstance(
@@ -164,7 +164,7 @@ class FaultPlanTest {
         .scheduler(scheduler());
   }
 
-  /** In virtual time no thread can wait: those who block have no patience. */
+  /** In virtual time no thread can wait: those that block have no patience. */
   private Pipeline pipeline(Retry retry, Duration maxWait) {
     EventStream events = EventStream.of(4, Runnable::run);
     events.subscribe(this::listen);
@@ -235,7 +235,7 @@ class FaultPlanTest {
 
   /**
    * Red when {@code Bulkheading.run} releases after what went well only; when {@code held} keeps
-   * the place of a call that did not begin, or {@code heldUntilAnswered} that of one refused
+   * the place of a call that did not begin, or {@code heldUntilAnswered} that of one rejected
    * further in; when {@code Breaking.begin} keeps the permit of what could not begin, or of what
    * was cancelled; when an outer bulkhead is left by each attempt.
    */
@@ -285,7 +285,7 @@ class FaultPlanTest {
     }
     int after = bulkhead.inFlight() + adaptive.inFlight();
     if (somebodyWaits) {
-      // Who comes notices whose patience is over, and in some orders they have held places.
+      // The thread that comes notices whose patience is over, and in some orders they have held permits.
       assertThat(after).isLessThanOrEqualTo(before);
     } else {
       assertThat(after).isEqualTo(before);
@@ -313,7 +313,7 @@ class FaultPlanTest {
     }
   }
 
-  /** Answers now, soon, after its time, or not before it is cancelled; or does not even begin. */
+  /** Responds now, soon, after its time, or not before it is cancelled; or does not even begin. */
   private CompletableFuture<Integer> begin() {
     int kind = random.nextInt(8);
     if (kind == 0) {

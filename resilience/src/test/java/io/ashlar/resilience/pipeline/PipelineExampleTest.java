@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** All parts at once, and those that hold places or make further attempts one by one. */
+/** All parts at once, and those that hold permits or make retries one by one. */
 @Tag("jdk")
 class PipelineExampleTest {
   private static final Duration HOUR = Duration.ofHours(1);

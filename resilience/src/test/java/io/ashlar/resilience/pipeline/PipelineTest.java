@@ -242,7 +242,7 @@ class PipelineTest {
     }
   }
 
-  /** Red when a pipeline refuses calls for which the bulkhead has a queue. */
+  /** Red when a pipeline rejects calls for which the bulkhead has a queue. */
   @Test
   void usesTheQueueOfItsBulkhead() {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(1).build();

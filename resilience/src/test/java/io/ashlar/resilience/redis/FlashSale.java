@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A stock that many want at once: each buyer gets one piece, and no piece is sold twice.
+ * A stock that many want concurrently: each buyer gets one piece, and no piece is sold twice.
  *
  * <pre>{@code
  * FlashSale sale = FlashSale.of(redis.async(), "phone", Duration.ofSeconds(1));
@@ -16,16 +16,16 @@ import java.util.Objects;
  * }
  * }</pre>
  *
- * <p>Looking and selling are one script in Redis. Who has not heard the answer asks again: {@link
+ * <p>Looking and selling are one script in Redis. A caller that has not heard the response asks again: {@link
  * Purchase#ALREADY_BOUGHT} says that the first one was yes. Without Redis nothing is sold; there is
  * no local stock to fall back on.
  *
  * <p><b>What it cannot know:</b> Redis copies to its replicas later. If a replica takes over that
  * has not heard of the last sales, their pieces are sold again. So the order's row in the database
  * has the last word, by a unique key on sale and buyer and a count that cannot be below 0; this
- * class keeps those from it who would get nothing.
+ * class keeps those from it that would get nothing.
  *
- * <p>Thread-safe, also between processes. Its methods block until Redis answers or the time-out is
+ * <p>Thread-safe, also between processes. Its methods block until Redis responds or the time-out is
  * over.
  */
 public final class FlashSale {
@@ -53,7 +53,7 @@ public final class FlashSale {
    *
    * @param redis the commands of a connection to a server or a cluster; not closed here
    * @param name which sale; its key is {@code ashlar:sale:} and the name
-   * @param timeout how long to wait for an answer, from a millisecond to a minute
+   * @param timeout how long to wait for a response, from a millisecond to a minute
    * @return the sale
    * @throws IllegalArgumentException if the time-out is out of range
    */
@@ -71,7 +71,7 @@ public final class FlashSale {
    * @param duration until it ends and all of it is forgotten, from a millisecond to 366 days
    * @return whether it was opened; false if it was open
    * @throws IllegalArgumentException if an argument is out of range
-   * @throws RedisUnavailableException if there is no answer
+   * @throws RedisUnavailableException if there is no response
    */
   public boolean open(int pieces, Duration duration) {
     if (pieces < 1 || pieces > 1_000_000_000) {
@@ -87,9 +87,9 @@ public final class FlashSale {
   /**
    * Buys a piece.
    *
-   * @param buyer who wants one; equal texts are one buyer
+   * @param buyer the buyer that wants one; equal texts are one buyer
    * @return what became of it
-   * @throws RedisUnavailableException if there is no answer: it may have been sold. To ask again is
+   * @throws RedisUnavailableException if there is no response: it may have been sold. To ask again is
    *     safe
    */
   public Purchase buy(String buyer) {
@@ -99,9 +99,9 @@ public final class FlashSale {
   /**
    * Gives a piece back that was bought and not paid for: another one can have it.
    *
-   * @param buyer who had bought it
+   * @param buyer the buyer that had bought it
    * @return whether there was something to give back
-   * @throws RedisUnavailableException if there is no answer. To ask again is safe
+   * @throws RedisUnavailableException if there is no response. To ask again is safe
    */
   public boolean giveBack(String buyer) {
     return ask(giveBack, Objects.requireNonNull(buyer, "buyer")) == 1;
@@ -111,7 +111,7 @@ public final class FlashSale {
    * How many pieces are left.
    *
    * @return the number; 0 if the sale is not open
-   * @throws RedisUnavailableException if there is no answer
+   * @throws RedisUnavailableException if there is no response
    */
   public int left() {
     return (int) Math.max(ask(left), 0);

@@ -236,7 +236,7 @@ class RedisLimiterTest {
         .withCauseInstanceOf(RateLimitedException.class);
   }
 
-  /** Red when an asynchronous call fails while Redis does not answer, or has forgotten a script. */
+  /** Red when an asynchronous call fails while Redis does not respond, or has forgotten a script. */
   @Test
   void startsAsynchronousCallsByTheLocalLimitWhileRedisIsGone() {
     try (RedisServer mortal = RedisServer.startOrSkip();
@@ -278,7 +278,7 @@ class RedisLimiterTest {
 
   /**
    * Red when {@code RedisLimiter.ask} throws what the script's run throws; when the breaker is not
-   * told of answers, it stays open.
+   * told of responses, it stays open.
    */
   @Test
   void goesOnWithALocalLimitWhileRedisIsGoneAndBackToIt() throws Exception {
@@ -338,7 +338,7 @@ class RedisLimiterTest {
         .isZero();
   }
 
-  /** A cluster refuses a script that touches keys of different slots. */
+  /** A cluster rejects a script that touches keys of different slots. */
   @Test
   @Tag("ci")
   void worksOnACluster() throws Exception {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The limiters' scripts as Redis runs them, but in virtual time, against the limiters that live in
- * this process: each answer is the same, to the microsecond.
+ * this process: each result is the same, to the microsecond.
  */
 class ScriptModelTest {
   private static final int OPERATIONS = 400;
@@ -130,7 +130,7 @@ class ScriptModelTest {
 
   /**
    * Red when {@code Charge} lets sums grow beyond what a double holds exactly, to 2<sup>62</sup>:
-   * then the second half of the odd bucket is refused; or when {@code token-bucket.lua} writes its
+   * then the second half of the odd bucket is rejected; or when {@code token-bucket.lua} writes its
    * time by {@code ..}.
    */
   @Test

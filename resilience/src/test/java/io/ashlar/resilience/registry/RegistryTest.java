@@ -75,7 +75,7 @@ class RegistryTest {
     assertThat(made).hasValue(200);
   }
 
-  /** Red when who has waited for another's making makes one too. */
+  /** Red when the thread that has waited for another's making makes one too. */
   @Test
   void givesWhoWaitedWhatTheOtherMade() throws Exception {
     CountDownLatch making = new CountDownLatch(1);

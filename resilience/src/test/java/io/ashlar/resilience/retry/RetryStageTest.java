@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
-/** Retries of calls that answer by a stage. */
+/** Retries of calls that respond by a stage. */
 @Tag("jdk")
 class RetryStageTest {
   private static final Duration LONG = Duration.ofHours(1);
@@ -112,7 +112,7 @@ class RetryStageTest {
         .hasCauseInstanceOf(NullPointerException.class);
   }
 
-  /** Red when a cancellation does not look at the attempt under way. */
+  /** Red when a cancellation does not look at the attempt in progress. */
   @Test
   void cancelsTheAttemptUnderWay() {
     CompletableFuture<String> answer = builder().build().callAsync(Call.cancellable(this::begin));
@@ -124,7 +124,7 @@ class RetryStageTest {
     assertThatThrownBy(answer::join).isInstanceOf(CancellationException.class);
   }
 
-  /** Red when a cancellation leaves the timer: another attempt is made for nobody. */
+  /** Red when a cancellation leaves the timer: another attempt is made for no caller. */
   @Test
   void cancelsTheWait() {
     timer.setRemoveOnCancelPolicy(true);

@@ -241,7 +241,7 @@ class RetryTest {
     assertThat(calls).hasValue(500);
   }
 
-  /** Three times three times three. Red when nobody looks whether another retry repeats. */
+  /** Three times three times three. Red when no thread looks whether another retry repeats. */
   @Test
   void noticesThatNestedRetriesMultiply() {
     Retry inner = builder().build();
@@ -326,7 +326,7 @@ class RetryTest {
   }
 
   /**
-   * Red when a time that no long can hold is an error, after which the call is repeated at once.
+   * Red when a time that no long can hold is an error, after which the call is retried immediately.
    */
   @Test
   void leavesAServiceAloneThatAsksForLongerThanThereIsTime() {

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Places, who waits for them with and without a thread, and what must not get lost. */
+/** Permits, permits waits for them with and without a thread, and what must not get lost. */
 @Tag("jdk")
 class LoadShedderTest {
   private static final Duration LONG = Duration.ofHours(1);
@@ -230,7 +230,7 @@ class LoadShedderTest {
     shedder.tryAcquire();
     CompletableFuture<Void> first = Admissions.admit(shedder, NORMAL, LONG, clock);
     CompletableFuture<Void> second = Admissions.admit(shedder, NORMAL, LONG, clock);
-    // Both are settled before either is told: the first one's answer cancels the second.
+    // Both are settled before either is told: the first one's result cancels the second.
     CompletableFuture<Boolean> hook = first.thenApply(nothing -> second.cancel(false));
 
     shedder.setLimit(3);
@@ -434,8 +434,8 @@ class LoadShedderTest {
   }
 
   /**
-   * Random histories in virtual time; at rest nothing is taken and nobody waits, and everybody has
-   * got exactly one answer.
+   * Random histories in virtual time; at rest nothing is taken and no caller waits, and everybody has
+   * got exactly one result.
    */
   @Seeds(300)
   void losesNobody(SeededRandom random) {
@@ -505,7 +505,7 @@ class LoadShedderTest {
     assertThat(shedder.name()).isEqualTo("door");
   }
 
-  /** Red when {@code handsOver} does not look at the calls under way: then there are -1. */
+  /** Red when {@code handsOver} does not look at the calls in flight: then there are -1. */
   @Test
   void noticesAPlaceThatIsGivenBackTwiceWhileSomebodyWaits() {
     AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
@@ -565,7 +565,7 @@ class LoadShedderTest {
     }
   }
 
-  /** Red when the answer is left out because the place was given back by somebody else. */
+  /** Red when the result is left out because the place was given back by another caller. */
   @Test
   void answersAlsoWhenThePlaceWasGivenBackTwice() {
     CompletableFuture<String> inner = new CompletableFuture<>();

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A service at five times its capacity: ten workers, exponential service times of ten milliseconds,
- * callers that wait half a second. How much of its capacity ends as answers that are in time? All
- * of it in virtual time, so the figures are exact for a seed.
+ * callers that wait half a second. How much of its capacity ends as responses that are in time? All
+ * of it in virtual time, so the results are exact for a seed.
  */
 class OverloadTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -250,7 +250,7 @@ class OverloadTest {
   }
 
   /**
-   * Red when a class has no turn - then nothing is served of the lowest - or who is overdue stays.
+   * Red when a class has no turn - then nothing is served of the lowest - or a caller that is overdue stays.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})

@@ -91,7 +91,7 @@ class WaitingRoomTest {
     assertThat(room.shed(NORMAL, ShedReason.QUEUED_TOO_LONG)).isZero();
   }
 
-  /** Red when {@code overdue} finds nobody. */
+  /** Red when {@code overdue} finds no caller. */
   @Test
   void shedsWhoHasWaitedLongerThanTheTargetInAStandingQueue() {
     Waiter old = come(NORMAL, 0);
@@ -105,7 +105,7 @@ class WaitingRoomTest {
     assertThat(room.shed(NORMAL, ShedReason.QUEUED_TOO_LONG)).isEqualTo(1);
   }
 
-  /** CoDel with one waiter. Red when {@code overdue} does not ask whether he is the only one. */
+  /** CoDel with one waiter. Red when {@code overdue} does not ask whether it is the only one. */
   @Test
   void neverShedsTheOnlyOneForWaiting() {
     Waiter only = come(NORMAL, 0);

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A point in time that all heed who work for the same caller. */
+/** A point in time that all heed that work for the same caller. */
 @Tag("jdk")
 class DeadlineTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -129,7 +129,7 @@ class DeadlineTest {
     assertThat(limiter.exceeded()).as("its own limit").isZero();
   }
 
-  /** Red when a call is begun whose answer nobody waits for. */
+  /** Red when a call is begun whose result no caller waits for. */
   @Test
   void letsNoTimeLimiterBeginWhenItIsOver() {
     TimeLimiter limiter = TimeLimiter.builder(SECOND).name("stock").build();

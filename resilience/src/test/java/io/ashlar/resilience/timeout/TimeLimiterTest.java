@@ -139,7 +139,7 @@ class TimeLimiterTest {
                     flagged.set(Thread.interrupted());
                     return null;
                   }));
-              // The time begins when the call has: otherwise nobody may be there to interrupt.
+              // The time begins when the call has: otherwise no thread may be there to interrupt.
               Awaitility.await().atMost(BOUND).until(() -> inside.getCount() == 0);
             })
             .build();

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * a log that has lost its last files would look complete.
  *
  * <p>A release must work on a full disk, so the file is overwritten in place. It has two copies of
- * its content, in different sectors. The first is forced before the second is written, so a power
+ * its content, in different sectors. The first is fsynced before the second is written, so a power
  * loss tears at most one, and either is correct until the release deletes a segment.
  *
  * <p>Thread-safe.
@@ -126,7 +126,7 @@ final class ControlFile implements AutoCloseable {
         store(released, segment, false);
       }
     } catch (StorageException e) {
-      // The records are durable all the same, and the next force tries again.
+      // The records are durable all the same, and the next fsync tries again.
     } finally {
       writing.unlock();
     }

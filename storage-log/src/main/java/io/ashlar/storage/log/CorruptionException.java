@@ -13,7 +13,7 @@ public final class CorruptionException extends StorageException {
   /**
    * Creates an exception.
    *
-   * @param message what is damaged, with the file, the offset, and the expected and actual values
+   * @param message what is corrupted, with the file, the offset, and the expected and actual values
    */
   public CorruptionException(String message) {
     super(message, null);
@@ -22,8 +22,8 @@ public final class CorruptionException extends StorageException {
   /**
    * Creates an exception with a cause.
    *
-   * @param message what is damaged, with the file, the offset, and the expected and actual values
-   * @param cause the exception that revealed the damage, or null
+   * @param message what is corrupted, with the file, the offset, and the expected and actual values
+   * @param cause the exception that revealed the corruption, or null
    */
   public CorruptionException(String message, @Nullable Throwable cause) {
     super(message, cause);

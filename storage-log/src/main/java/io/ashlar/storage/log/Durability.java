@@ -19,6 +19,6 @@ public enum Durability {
    */
   OS_BUFFERED,
 
-  /** Survives a power loss: the disk has confirmed the write and all writes before it. */
+  /** Survives a power loss: the disk has acknowledged the write and all writes before it. */
   SYNC
 }

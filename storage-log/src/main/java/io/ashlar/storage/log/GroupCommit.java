@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
  * Shares one {@code force} among all threads that wait for the log to become durable (group commit:
  * DeWitt et al., "Implementation Techniques for Main Memory Database Systems", 1984).
  *
- * <p>A thread that finds no force in progress becomes the leader and forces everything written so
- * far. The other threads wait. If a waiter's record was written too late for that force, one of
- * these waiters leads the next one. No thread depends on another's success: after a force, whether
+ * <p>A thread that finds no fsync in progress becomes the leader and fsyncs everything written so
+ * far. The other threads wait. If a waiter's record was written too late for that fsync, one of
+ * these waiters leads the next one. No thread depends on another's success: after an fsync, whether
  * it succeeded or failed, the leader wakes every waiter whose outcome is decided and one of the
- * remaining ones. A woken thread checks for itself whether it is done or has to force.
+ * remaining ones. A woken thread checks for itself whether it is done or has to fsync.
  *
  * <p>No wake-up is lost. A waiter enqueues itself <em>before</em> its last attempt to take the
  * lock. If that attempt fails, the lock's holder has yet to release the lock, and it scans the
  * queue after doing so.
  *
- * <p>If each force began immediately, busy threads would form two groups that take turns, and each
- * call would wait for two forces. A call therefore begins with a {@link YieldingWait}, until the
- * threads that the last force released have called again. A single thread expects no other one, and
- * so forces immediately. A yielding thread holds no lock and is not in the queue, so it delays no
+ * <p>If each fsync began immediately, busy threads would form two groups that take turns, and each
+ * call would wait for two fsyncs. A call therefore begins with a {@link YieldingWait}, until the
+ * threads that the last fsync released have called again. A single thread expects no other one, and
+ * so fsyncs immediately. A yielding thread holds no lock and is not in the queue, so it delays no
  * other thread if it loses its processor.
  *
  * <p>Thread-safe.
@@ -37,12 +37,12 @@ final class GroupCommit {
   private final LongSupplier force;
   private final YieldingWait yieldingWait;
 
-  /** Held while a force runs, and by {@link #exclusively}. */
+  /** Held while an fsync runs, and by {@link #exclusively}. */
   private final ReentrantLock forcing = new ReentrantLock();
 
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
-  /** The number of calls that have begun to wait. It affects only when a force begins. */
+  /** The number of calls that have begun to wait. It affects only when an fsync begins. */
   private final AtomicLong calls = new AtomicLong();
 
   /** Written by the holder of {@link #forcing}, like the fields below. */
@@ -51,10 +51,10 @@ final class GroupCommit {
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
 
-  /** The value of {@link #calls} when the last force began. */
+  /** The value of {@link #calls} when the last fsync began. */
   private long servedCalls;
 
-  /** An estimate of {@link #calls} once each thread of the last force has called again. */
+  /** An estimate of {@link #calls} once each thread of the last fsync has called again. */
   private volatile long expectedCalls;
 
   /**
@@ -63,7 +63,7 @@ final class GroupCommit {
    * @param synced the position up to which the log is durable
    * @param force makes everything written so far durable and returns the position up to which it
    *     did. It is called by one thread at a time, and never again once it has thrown
-   * @param yieldingWait how threads wait before they force or park
+   * @param yieldingWait how threads wait before they fsync or park
    */
   GroupCommit(long synced, LongSupplier force, YieldingWait yieldingWait) {
     this.synced = synced;
@@ -79,7 +79,7 @@ final class GroupCommit {
   /**
    * Waits until the log is durable up to a position that has been written.
    *
-   * @throws StorageException if a force failed before that
+   * @throws StorageException if an fsync failed before that
    * @throws IllegalStateException if the log was closed before that
    */
   void await(long position) {
@@ -172,7 +172,7 @@ final class GroupCommit {
     }
   }
 
-  /** Runs an action while no force is in progress. */
+  /** Runs an action while no fsync is in progress. */
   void exclusively(Runnable action) {
     forcing.lock();
     try {
@@ -183,7 +183,7 @@ final class GroupCommit {
     }
   }
 
-  /** Waits for the force in progress, if any, and prevents new ones. Idempotent. */
+  /** Waits for the fsync in progress, if any, and prevents new ones. Idempotent. */
   void close() {
     exclusively(() -> closed = true);
   }

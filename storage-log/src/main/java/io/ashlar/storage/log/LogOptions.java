@@ -4,11 +4,11 @@ package io.ashlar.storage.log;
  * How a log writes its segments.
  *
  * @param mapped whether to write through mapped memory. An append then takes a twentieth of the
- *     time of a system call, but the next force is slow. Choose it if most records need to survive
- *     only a kill of the process. A segment switches to system calls when it is forced for the
+ *     time of a system call, but the next fsync is slow. Choose it if most records need to survive
+ *     only a kill of the process. A segment switches to system calls when it is fsynced for the
  *     first time
  * @param stepBytes the number of bytes by which a full segment grows, at least 512. They are filled
- *     with zeros, so that most forces have no change of size to store
+ *     with zeros, so that most fsyncs have no change of size to store
  * @param spares the maximum number of obsolete segments kept for reuse, at least 0
  * @param segmentBytes the size at which the log rolls to the next segment, from 512 bytes to 2 GiB,
  *     or {@link #NO_ROLLING}. A larger record gets a segment of its own

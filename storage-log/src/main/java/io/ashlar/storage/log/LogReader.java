@@ -61,7 +61,7 @@ public final class LogReader implements AutoCloseable {
    *
    * @return false if there is none yet
    * @throws StorageException if the record was released, or cannot be read
-   * @throws CorruptionException if the record is damaged
+   * @throws CorruptionException if the record is corrupted
    * @throws IllegalStateException if the reader or the log is closed
    */
   public boolean next() {
@@ -88,7 +88,7 @@ public final class LogReader implements AutoCloseable {
    * @return false if no record was appended in that time
    * @throws InterruptedException if the thread is interrupted while it waits
    * @throws StorageException if the record was released, or cannot be read
-   * @throws CorruptionException if the record is damaged
+   * @throws CorruptionException if the record is corrupted
    * @throws IllegalStateException if the reader or the log is closed, also while the thread waits
    */
   public boolean next(Duration maxWait) throws InterruptedException {

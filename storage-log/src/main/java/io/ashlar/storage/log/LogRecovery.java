@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Segments are read in order, each up to the first invalid place. The next segment counts if its
  * header says that it continues from exactly that place. Where this chain ends, recovery examines
  * everything after it. A fragment there may have been written when the invalid place was already
- * durable. If so, no crash can have caused the damage, and acknowledged records are corrupt.
+ * durable. If so, no crash can have caused the corruption, and acknowledged records are corrupt.
  * Otherwise it is a torn tail. {@link RecoveryMode} decides how each case is handled.
  *
  * <p>The caller acts on the recovered records. But after a mere kill of the process they may have
@@ -83,11 +83,11 @@ public final class LogRecovery {
    * @param oldest the first segment still needed: the last argument of {@link
    *     WriteAheadLog#release}
    * @param durable the position up to which the log is known to have been durable, or 0 if unknown
-   * @param mode how to handle damage
+   * @param mode how to handle corruption
    * @param consumer receives the records. If it throws, the recovery ends with that exception
    * @return what was found
-   * @throws CorruptionException if the log has damage that the mode does not tolerate. By then the
-   *     consumer has received the records before the damage
+   * @throws CorruptionException if the log has corruption that the mode does not tolerate. By then the
+   *     consumer has received the records before the corruption
    * @throws StorageException if a file cannot be read or was written by a newer version
    */
   public static Result replay(

@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * first window is small, because memory stays mapped until a garbage collection, and many logs stay
  * small. Each further one doubles what is mapped, until the windows have their full size.
  *
- * <p>One thread adds windows, and another one may force them meanwhile.
+ * <p>One thread adds windows, and another one may fsync them meanwhile.
  */
 final class MappedWindows {
   /** The binary logarithm of the first window's size, two blocks, unless all are smaller. */
@@ -67,7 +67,7 @@ final class MappedWindows {
   }
 
   /**
-   * Forces the windows that a range touches. Its end may lie outside every window.
+   * Fsyncs the windows that a range touches. Its end may lie outside every window.
    *
    * @throws UncheckedIOException if the range may not be durable
    */

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * One file of the log. It grows in steps by writing zeros, never by mapping memory beyond its end:
  * if the disk is full, a store into such memory kills the JVM.
  *
- * <p>Until the file is forced for the first time, records are written through mapped memory. From
+ * <p>Until the file is fsynced for the first time, records are written through mapped memory. From
  * then on they go through a buffer, with one system call each. An append through mapped memory
- * takes a twentieth of the time, but forcing it takes about ten times as long.
+ * takes a twentieth of the time, but syncing it takes about ten times as long.
  *
- * <p>Two threads use a segment at a time: one appends, one forces. The log's volatile position
- * publishes the appending thread's writes to the forcing thread.
+ * <p>Two threads use a segment at a time: one appends, one fsyncs. The log's volatile position
+ * publishes the appending thread's writes to the syncing thread.
  */
 final class Segment implements AutoCloseable {
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(1 << 16).asReadOnlyBuffer();
@@ -46,32 +46,32 @@ final class Segment implements AutoCloseable {
   private long windowStart;
   private long windowEnd;
 
-  // Shared by the appending and the forcing thread
+  // Shared by the appending and the syncing thread
 
-  /** Set by the forcing thread to stop the appending thread from using mapped memory. */
+  /** Set by the syncing thread to stop the appending thread from using mapped memory. */
   private volatile boolean forced;
 
   /** The offset at which the appending thread stopped using mapped memory. */
   private volatile long mappedEnd = Long.MAX_VALUE;
 
   /**
-   * Set by the appending thread after the file has grown, cleared by the forcing thread before it
-   * forces.
+   * Set by the appending thread after the file has grown, cleared by the syncing thread before it
+   * fsyncs.
    */
   private volatile boolean grown = true;
 
   /**
-   * Set by the appending thread after it has erased a failed record, cleared by the forcing thread
-   * before it forces.
+   * Set by the appending thread after it has erased a failed record, cleared by the syncing thread
+   * before it fsyncs.
    */
   private volatile boolean erased;
 
-  // Owned by the forcing thread
+  // Owned by the syncing thread
 
   private long mappedForced;
   private boolean nameForced;
 
-  /** Set by the forcing thread, or by another one after the last force of this segment. */
+  /** Set by the syncing thread, or by another one after the last fsync of this segment. */
   private volatile boolean closed;
 
   /**
@@ -247,9 +247,9 @@ final class Segment implements AutoCloseable {
     grown = true;
   }
 
-  // Forcing
+  // Syncing
 
-  /** Returns whether a failed record was erased since the last force. */
+  /** Returns whether a failed record was erased since the last fsync. */
   boolean isErased() {
     return erased;
   }
@@ -258,7 +258,7 @@ final class Segment implements AutoCloseable {
    * Makes the segment and its name durable.
    *
    * @param upTo the end of the last record that must become durable, which has been appended
-   * @throws StorageException if the segment may not be durable. The force must not be repeated then
+   * @throws StorageException if the segment may not be durable. The fsync must not be repeated then
    */
   void force(long upTo) {
     forced = true;
@@ -308,7 +308,7 @@ final class Segment implements AutoCloseable {
     }
   }
 
-  /** Closes the file without forcing it. Idempotent. */
+  /** Closes the file without syncing it. Idempotent. */
   @Override
   public void close() {
     if (!closed) {

@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Implementation</h2>
  *
- * Forcing a file is fast if only its content has changed, not its size or its location on the disk.
+ * Syncing a file is fast if only its content has changed, not its size or its location on the disk.
  * Therefore segments are filled with zeros before records are written, and obsolete segments are
  * reused. The old content of a reused file remains after the new records. To tell them apart, each
  * fragment names its segment, and each append ends with a terminator that the next append
  * overwrites.
  *
- * <p>Each segment begins with a header that records the end of the previous one. A sync forces all
+ * <p>Each segment begins with a header that records the end of the previous one. A sync fsyncs all
  * segments with new records, oldest first, and later records state how far the log was durable.
  * Recovery can therefore detect a gap in the chain, and whether a crash can have caused it.
  *
@@ -62,12 +62,12 @@ public final class WriteAheadLog implements AutoCloseable {
   private final GroupCommit commits;
 
   /**
-   * Ascending. {@link #roll} adds segments, {@link #release} removes them while no force is in
+   * Ascending. {@link #roll} adds segments, {@link #release} removes them while no fsync is in
    * progress.
    */
   private final Deque<Segment> segments = new ConcurrentLinkedDeque<>();
 
-  /** Segments of earlier runs, ascending. Accessed only while no force is in progress. */
+  /** Segments of earlier runs, ascending. Accessed only while no fsync is in progress. */
   private final Deque<Long> inherited;
 
   /** Owned by the appending thread, like the buffer that its segments share. */
@@ -86,7 +86,7 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   private @Nullable Segment prepared;
 
-  /** The end of the last record. Publishes the record's bytes to the thread that forces them. */
+  /** The end of the last record. Publishes the record's bytes to the thread that fsyncs them. */
   private volatile long written;
 
   private volatile boolean closed;
@@ -94,7 +94,7 @@ public final class WriteAheadLog implements AutoCloseable {
   /** The end of the last record of each segment before the current one, if it has a record. */
   private final NavigableMap<Long, Long> lastRecords = new ConcurrentSkipListMap<>();
 
-  /** Written while no force is in progress, before the segments are removed. */
+  /** Written while no fsync is in progress, before the segments are removed. */
   private volatile Released released;
 
   /** Set after a failed write. The next release then frees its files instead of keeping spares. */
@@ -158,7 +158,7 @@ public final class WriteAheadLog implements AutoCloseable {
    * @param recovered receives the records that have not been released. If it throws, opening fails
    *     with that exception
    * @return the log, open for appending
-   * @throws CorruptionException if the log has damage that no crash can have caused
+   * @throws CorruptionException if the log has corruption that no crash can have caused
    * @throws StorageException if another log has locked the directory, or a file cannot be read or
    *     written
    */
@@ -183,12 +183,12 @@ public final class WriteAheadLog implements AutoCloseable {
    *     the log is closed
    * @param options how to write
    * @param from a position of this log, or 0 to begin with the oldest record
-   * @param mode how to handle damage
+   * @param mode how to handle corruption
    * @param recovered receives the records after the position. If it throws, opening fails with that
    *     exception
    * @return the log, open for appending
    * @throws IllegalArgumentException if the log has no such position
-   * @throws CorruptionException if the log has damage that the mode does not tolerate
+   * @throws CorruptionException if the log has corruption that the mode does not tolerate
    * @throws StorageException if a record after the position was released, another log has locked
    *     the directory, or a file cannot be read or written
    */
@@ -353,7 +353,7 @@ public final class WriteAheadLog implements AutoCloseable {
    * @param offset the index of the first byte
    * @param length the number of bytes, at least 0
    * @return the position after the record, for {@link #sync}. It increases with each record
-   * @throws StorageException if the record cannot be written, or an earlier force failed. In the
+   * @throws StorageException if the record cannot be written, or an earlier fsync failed. In the
    *     first case recovery may still find the record if the process is killed before the next
    *     append overwrites it, or {@link #roll} erases it
    * @throws IllegalStateException if the log is closed
@@ -458,12 +458,12 @@ public final class WriteAheadLog implements AutoCloseable {
 
   /**
    * Waits until all records up to a position survive a power loss. Concurrent callers share one
-   * force of the file.
+   * fsync of the file.
    *
    * @param position a position returned by {@link #append}
-   * @throws StorageException if the records may not be durable because a force failed. From then on
+   * @throws StorageException if the records may not be durable because an fsync failed. From then on
    *     no record can become durable or be appended: the content of the disk is unknown, and a
-   *     second force would only appear to succeed
+   *     second fsync would only appear to succeed
    * @throws IllegalArgumentException if the position is beyond the last record
    * @throws IllegalStateException if the log is closed
    */
@@ -609,7 +609,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
   /**
    * Closes the log without making further records durable. It first writes a note of what is
-   * durable. Damage to the last records is then not mistaken for a torn tail. Disk space that the
+   * durable. Corruption to the last records is then not mistaken for a torn tail. Disk space that the
    * records do not need is freed. Idempotent.
    */
   @Override

@@ -8,12 +8,12 @@ import java.util.function.LongSupplier;
 /**
  * A brief wait that yields the processor instead of parking the thread.
  *
- * <p>On a fast disk, parking and waking a dozen threads takes as long as a force. A thread that
+ * <p>On a fast disk, parking and waking a dozen threads takes as long as an fsync. A thread that
  * yields needs no wake-up. The number of yields is limited, so that a wait on an idle processor
  * wastes only some tens of microseconds.
  *
  * <p>Yielding is harmful if other work keeps the processors busy: each yield then gives away a
- * whole time slice, and a forced write takes more than ten times as long. If slow waits follow each
+ * whole time slice, and a synced write takes more than ten times as long. If slow waits follow each
  * other closely, all waits therefore return immediately for a while, and their callers park. This
  * pause doubles as long as the machine stays busy. RocksDB's writers adapt in a similar way ({@code
  * enable_write_thread_adaptive_yield}).

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What threads that wait for a force do to each other; time limits only end what hangs. */
+/** What threads that wait for an fsync do to each other; time limits only end what hangs. */
 @Timeout(30)
 class GroupCommitTest {
   private final AtomicLong written = new AtomicLong();
@@ -73,7 +73,7 @@ class GroupCommitTest {
     }
   }
 
-  /** One force that is held until told, then any number of quick ones. */
+  /** One fsync that is held until told, then any number of quick ones. */
   private GroupCommit heldAtFirst(CountDownLatch release) {
     return commits(
         0,
@@ -180,7 +180,7 @@ class GroupCommitTest {
     assertThat(yields).hasValue(YieldingWait.MOST_YIELDS);
   }
 
-  /** Red if {@code lead} wakes the others only after a force that succeeded. */
+  /** Red if {@code lead} wakes the others only after an fsync that succeeded. */
   @Test
   void groupLeaderFailingFailsAllWhoWaitAndLeavesNobodyHanging() throws InterruptedException {
     CountDownLatch release = new CountDownLatch(1);
@@ -255,7 +255,7 @@ class GroupCommitTest {
   }
 
   /**
-   * Red, by its time limit, if a waiter queues up after it has tried the lock, and parks at once.
+   * Red, by its time limit, if a waiter queues up after it has tried the lock, and parks immediately.
    */
   @ParameterizedTest(name = "yielding: {0}")
   @ValueSource(booleans = {false, true})

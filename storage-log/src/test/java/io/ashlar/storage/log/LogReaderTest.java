@@ -207,7 +207,7 @@ class LogReaderTest {
 
   /**
    * A record is appended during each operation of the reader in turn. Red when the reader looks for
-   * the end of the log first, and takes a record beyond that end for damage.
+   * the end of the log first, and takes a record beyond that end for corruption.
    */
   @Test
   void findsARecordThatIsAppendedWhileItLooksForOne() {
@@ -239,7 +239,7 @@ class LogReaderTest {
 
   /**
    * The reader has read the place of the record when the record is appended. Red when the reader
-   * then continues in the new segment, and takes the record for damage.
+   * then continues in the new segment, and takes the record for corruption.
    */
   @Test
   void findsARecordThatANewSegmentFollowsWhileItLooksForOne() {
@@ -277,7 +277,7 @@ class LogReaderTest {
     }
   }
 
-  /** The file of a released segment is truncated if it is not reused. Red when that is damage. */
+  /** The file of a released segment is truncated if it is not reused. Red when that is corruption. */
   @Test
   void refusesARecordThatIsReleasedWhileItReadsTheSegment() {
     try (WriteAheadLog log = open(new LogOptions(false, 512, 0));

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What each {@link RecoveryMode} makes of the same damages. The log has the records {@code a} to
+ * What each {@link RecoveryMode} makes of the same corruptions. The log has the records {@code a} to
  * {@code f}, two in each of the segments 1, 2 and 3; where a test says so, all up to {@code d} was
  * durable when {@code e} was written.
  */
@@ -67,7 +67,7 @@ class LogRecoveryTest {
     }
   }
 
-  /** Damages the one byte of a record. */
+  /** Corrupts the one byte of a record. */
   private void corruption(char record) {
     long end = ends[record - 'a'];
     flip(LogPosition.segment(end), LogPosition.offset(end) - 1);
@@ -272,7 +272,7 @@ class LogRecoveryTest {
     assertThat(look(RecoveryMode.SKIP_CORRUPT)).isEqualTo("ab");
   }
 
-  /** Somebody has tidied up: they look like any other {@code *.log}. */
+  /** A user has tidied up: they look like any other {@code *.log}. */
   @Test
   void tellsOfALogThatIsGone() {
     try (StoreDirectory directory = StoreDirectory.lock(path, false)) {

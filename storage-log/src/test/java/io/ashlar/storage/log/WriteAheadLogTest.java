@@ -33,7 +33,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What the log promises beyond the contract of all logs, and the traps on the way there. */
+/** What the log promises beyond the contract of all logs, and the pitfalls on the way there. */
 @Isolated("counts the mapped buffers of the whole JVM")
 class WriteAheadLogTest {
   private static final LogOptions SMALL = new LogOptions(false, 512, 2);
@@ -59,7 +59,7 @@ class WriteAheadLogTest {
 
   // Positions and sizes
 
-  /** Red when the position is not checked: the caller then forces the disk in an endless loop. */
+  /** Red when the position is not checked: the caller then fsyncs in an endless loop. */
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void refusesToSyncBeyondTheLastRecord() {
@@ -305,7 +305,7 @@ class WriteAheadLogTest {
   }
 
   /**
-   * Red without the call of {@code terminator}: the end is then not explicit, and ABSOLUTE refuses.
+   * Red without the call of {@code terminator}: the end is then not explicit, and ABSOLUTE rejects.
    */
   @Test
   void recycledTailIsNotReplayedAndTheEndIsExplicit() {
@@ -393,7 +393,7 @@ class WriteAheadLogTest {
   // Holes
 
   /**
-   * Segment 1 loses what was not forced, segment 2 keeps all: nothing of it may come back. Red if
+   * Segment 1 loses what was not fsynced, segment 2 keeps all: nothing of it may come back. Red if
    * {@code follows} does not compare where the one before has ended.
    */
   @Test
@@ -412,7 +412,7 @@ class WriteAheadLogTest {
     assertThat(Logs.look(path)).containsExactly("kept");
   }
 
-  /** Red if {@code force} forces only the newest segment. */
+  /** Red if {@code force} fsyncs only the newest segment. */
   @Test
   void syncOfTheNewestSegmentIsOneOfAllBefore() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
@@ -448,8 +448,7 @@ class WriteAheadLogTest {
   // Mapped memory
 
   /**
-   * Nothing is reserved to be filled later: whatever has been acknowledged can be read by others at
-   * once, without a gap before it. Red if {@code append} does not copy the record before it
+   * Nothing is reserved to be filled later: whatever has been acknowledged can be read by others immediately, without a gap before it. Red if {@code append} does not copy the record before it
    * returns.
    */
   @Test
@@ -504,7 +503,7 @@ class WriteAheadLogTest {
 
   /**
    * The whole record reaches the disk, although its append fails. Red when {@code roll} leaves it
-   * there, or when no force follows: recovery would take the new segment for one with a gap before.
+   * there, or when no fsync follows: recovery would take the new segment for one with a gap before.
    */
   @Test
   void rollAfterAnAppendThatFailedLosesNothing() {
@@ -556,7 +555,7 @@ class WriteAheadLogTest {
   }
 
   /**
-   * Red if {@code lead} forgets the failure: the next force would succeed, and acknowledge a loss.
+   * Red if {@code lead} forgets the failure: the next fsync would succeed, and acknowledge a loss.
    */
   @Test
   void fsyncErrorIsNeverRetriedAndEndsTheLog() {

@@ -178,7 +178,7 @@ final class CommitPipeline {
     return true;
   }
 
-  /** Refuses all but deletions while the disk is full. */
+  /** Rejects all but deletions while the disk is full. */
   private void requireSpace(WriteBatch batch) {
     if (!batch.onlyDeletes() && !reserve.hold()) {
       throw new StorageException("the disk is full, so only deletions are accepted", null);
@@ -235,7 +235,7 @@ final class CommitPipeline {
 
   /**
    * Makes the write fail before it is in the log if there is too little memory for the memtable's
-   * copy. The memory is allocated and given up at once: the copy takes its place.
+   * copy. The memory is allocated and given up immediately: the copy takes its place.
    */
   @SuppressWarnings("ReachabilityFenceUsage") // It only keeps the compiler from removing this.
   private static void requireMemory(WriteBatch batch) {

@@ -239,7 +239,7 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets how much disk space the store keeps for deletions. On a full disk it refuses other writes
+   * Sets how much disk space the store keeps for deletions. On a full disk it rejects other writes
    * in time, so that data can still be deleted, and {@link LsmStore#compactMajor} or {@link
    * LsmStore#compactRange} can free its space.
    *
@@ -252,7 +252,7 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets how many table files the store keeps open at once. Each needs a file descriptor. The
+   * Sets how many table files the store keeps open at the same time. Each needs a file descriptor. The
    * others are opened again when they are read, which takes a few microseconds. In addition the
    * store needs about twenty descriptors for other files.
    *
@@ -302,7 +302,7 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets how opening the store handles a damaged log.
+   * Sets how opening the store handles a corrupted log.
    *
    * @param mode default: {@link RecoveryMode#POINT_IN_TIME}
    * @return this builder

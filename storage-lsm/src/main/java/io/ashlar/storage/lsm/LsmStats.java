@@ -11,7 +11,7 @@ import java.util.List;
  * @param indexBytes the memory used by the filters and indexes of tables
  * @param iteratorBytes the memory used by open iterators: data read ahead, and outdated data
  *     retained for them, such as flushed memtables
- * @param cacheBytes the memory used by cached blocks. Like all figures about the cache, it covers
+ * @param cacheBytes the memory used by cached blocks. Like all statistics about the cache, it covers
  *     all stores that share a {@link MemoryBudget}
  * @param cacheCapacityBytes the maximum memory for cached blocks
  * @param cacheHits the number of blocks found in the cache
@@ -28,7 +28,7 @@ import java.util.List;
  * @param delayedWrites the number of writes that had to wait for flushes and compactions
  * @param delayedNanos the total time that they waited
  * @param snapshots the number of open snapshots
- * @param corruption a description of each damaged table found by a compaction. Compactions leave
+ * @param corruption a description of each corrupted table found by a compaction. Compactions leave
  *     such tables alone. The command-line tool's {@code repair} recovers their intact entries
  * @param isWritable false if the store is read-only, because it was opened that way or has failed
  */

@@ -77,23 +77,23 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @return the store, which must be closed
    * @throws io.ashlar.storage.log.StorageException if the store is already open, was created with
    *     another comparator or merge operator, or cannot be read
-   * @throws io.ashlar.storage.log.CorruptionException if the store is damaged
+   * @throws io.ashlar.storage.log.CorruptionException if the store is corrupted
    */
   public static LsmStore open(Path directory, LsmOptions options) {
     return new LsmStore(new Engine(directory, options), options.writeOptions);
   }
 
   /**
-   * Saves the readable data of a damaged store into a new one. The damaged store is not changed.
+   * Saves the readable data of a corrupted store into a new one. The corrupted store is not changed.
    * Neither its manifest nor its indexes are needed.
    *
    * <p>If a crash has left an obsolete table behind, deleted keys can reappear. Opening a healthy
    * store deletes such tables.
    *
-   * @param from the directory of the damaged store, which must not be open
+   * @param from the directory of the corrupted store, which must not be open
    * @param to a directory without a store
    * @param options the options with which the store was used
-   * @return a description of each damage. Empty if everything could be read
+   * @return a description of each corruption. Empty if everything could be read
    * @throws io.ashlar.storage.log.StorageException if there is nothing to save, or the new store
    *     cannot be written
    */
@@ -386,7 +386,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *
    * @param from the first key, inclusive
    * @param to the last key, inclusive. If it is less than {@code from}, the method does nothing
-   * @throws io.ashlar.storage.log.CorruptionException if a table in the range is damaged. The table
+   * @throws io.ashlar.storage.log.CorruptionException if a table in the range is corrupted. The table
    *     is left as it is, and the store remains usable
    */
   public void compactRange(byte[] from, byte[] to) {
@@ -404,7 +404,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Compacts the whole store into the last level, and waits until that is done. Temporarily needs
    * as much additional disk space as the store takes.
    *
-   * @throws io.ashlar.storage.log.CorruptionException if a table is damaged. The table is left as
+   * @throws io.ashlar.storage.log.CorruptionException if a table is corrupted. The table is left as
    *     it is, and the store remains usable
    */
   public void compactMajor() {
@@ -426,7 +426,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /**
    * Reads all tables and verifies their checksums.
    *
-   * @throws io.ashlar.storage.log.CorruptionException at the first damage
+   * @throws io.ashlar.storage.log.CorruptionException at the first corruption
    */
   public void verifyChecksums() {
     TableSet tables = engine.tree.retainTables();
@@ -465,7 +465,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /**
    * Returns statistics about the store.
    *
-   * @return the figures, each consistent only in itself. Collecting them costs more than a read
+   * @return the statistics, each consistent only in itself. Collecting them costs more than a read
    */
   public LsmStats stats() {
     return engine.stats();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The read operations of an {@link LsmStore}, on its current state or on that of a {@link
  * Snapshot}. All methods are thread-safe and take no lock. They throw {@link IllegalStateException}
  * once the view or its store is closed, and {@link io.ashlar.storage.log.CorruptionException} if
- * they would otherwise return damaged data.
+ * they would otherwise return corrupted data.
  */
 public interface LsmView {
   /**

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Recovers the readable data of a damaged store into a new one. The damaged store is not changed.
+ * Recovers the readable data of a corrupted store into a new one. The corrupted store is not changed.
  *
  * <p>Neither the manifest nor any index is needed. All tables in the directory and all readable
  * records of the log are merged by sequence number, as in a compaction. If a crash has left an
@@ -50,7 +50,7 @@ final class Repair {
   /**
    * Creates a repair.
    *
-   * @param report receives a description of each damage
+   * @param report receives a description of each corruption
    */
   Repair(Path damaged, LsmOptions options, Consumer<String> report) {
     this.damaged = damaged;
@@ -127,7 +127,7 @@ final class Repair {
     deletions.addAll(table.rangeTombstones());
   }
 
-  /** Reports damaged data or an I/O error. Any other exception ends the repair. */
+  /** Reports corrupted data or an I/O error. Any other exception ends the repair. */
   private void report(StorageException e) {
     if (!(e instanceof CorruptionException || e.getCause() instanceof IOException)) {
       throw e;

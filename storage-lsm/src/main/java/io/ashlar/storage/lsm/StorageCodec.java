@@ -61,7 +61,7 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * Returns a codec for text in UTF-8, which is sorted by code points. It refuses text with an
+   * Returns a codec for text in UTF-8, which is sorted by code points. It rejects text with an
    * unpaired surrogate, which UTF-8 cannot represent, with an {@link IllegalArgumentException}.
    *
    * @return the codec
@@ -83,7 +83,7 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * Returns a codec for whole numbers in eight bytes. It refuses to decode bytes of another length,
+   * Returns a codec for whole numbers in eight bytes. It rejects to decode bytes of another length,
    * which another codec has written, with an {@link IllegalArgumentException}.
    *
    * @return the codec
@@ -96,7 +96,7 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * Returns a codec for whole numbers in four bytes. It refuses to decode bytes of another length,
+   * Returns a codec for whole numbers in four bytes. It rejects to decode bytes of another length,
    * as {@link #longs} does.
    *
    * @return the codec

@@ -338,7 +338,7 @@ final class WriteSide implements AutoCloseable {
     request.requireSuccess();
   }
 
-  /** The figures that the write side contributes to {@link LsmStats}. */
+  /** The statistics that the write side contributes to {@link LsmStats}. */
   record Counts(
       long writtenBytes,
       long tableBytesWritten,

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Each byte of each file of a small store is changed, one at a time. The store then reads as it
- * did, or says that it is damaged; it never gives a wrong answer.
+ * did, or says that it is corrupted; it never gives a wrong answer.
  */
 class ByteFlipTest {
   /** Every how many bytes one is changed; 1 for all of them. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Long runs of deleted keys, which iterators jump over once one of them has walked: none may jump
+ * Long runs of deleted keys, which iterators jump over once one of them has scanned: none may jump
  * over a value.
  */
 class DeadRunTest {
@@ -43,7 +43,7 @@ class DeadRunTest {
 
   /**
    * Red when writers do not say what they write, when a reader does not look in the memtable for
-   * what is newer than his snapshot, or when an older one may use a note.
+   * what is newer than its snapshot, or when an older one may use a note.
    */
   @Seeds(value = 12, quick = 2)
   void readsLikeASortedMapThatIsMostlyEmptied(SeededRandom random) {
@@ -153,7 +153,7 @@ class DeadRunTest {
     return order.comparisons();
   }
 
-  /** Whoever reads while another one notes that nothing is there must see what he has written. */
+  /** A caller that reads while another one notes that nothing is there must see what it has written. */
   @Test
   void aValueIsSeenByWhoeverComesAfterIt(@TempDir Path directory) throws Exception {
     LsmOptions options = small().memTableBytes(200 << 10).build();

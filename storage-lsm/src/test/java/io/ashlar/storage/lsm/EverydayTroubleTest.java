@@ -180,7 +180,7 @@ class EverydayTroubleTest {
 
   /**
    * No file can be opened for a while, which begins at each file that is opened. Red when the
-   * second descriptor for a force is opened only by the force.
+   * second descriptor for an fsync is opened only by the fsync.
    */
   @Test
   void writingGoesOnAfterAShortageOfFileDescriptors() {
@@ -227,7 +227,7 @@ class EverydayTroubleTest {
     return refused;
   }
 
-  /** Counts the files that are opened, and refuses some of them. */
+  /** Counts the files that are opened, and rejects some of them. */
   private static final class Shortage {
     private static final Set<OperationKind> OPENING =
         EnumSet.of(OperationKind.OPEN, OperationKind.CREATE, OperationKind.LIST);

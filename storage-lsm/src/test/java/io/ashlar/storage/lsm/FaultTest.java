@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Each operation on the file system fails once, in each way it can. Whatever the store does then,
- * it answers reads rightly, and opened again after a power loss it has all that it acknowledged as
+ * it serves reads correctly, and opened again after a power loss it has all that it acknowledged as
  * synced.
  */
 class FaultTest {

@@ -200,7 +200,7 @@ class FullDiskTest {
     }
   }
 
-  /** Red when the log is forced only if there is room for what is not in it. */
+  /** Red when the log is fsynced only if there is space for what is not in it. */
   @Test
   void closingMakesTheLogDurableThoughTheRestFindsNoSpace() {
     LsmStore store = LsmStore.open(disk.getPath("/db"), options(SeededRandom.of(1)));

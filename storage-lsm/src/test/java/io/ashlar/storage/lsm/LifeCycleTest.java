@@ -161,7 +161,7 @@ class LifeCycleTest {
   }
 
   /**
-   * Red when a writer's time begins anew whenever others have taken the room that a flush has made.
+   * Red when a writer's time begins again whenever others have taken the space that a flush has made.
    * All happens while a small write holds the lock of the log: the flush, and then the others queue
    * up for the lock before the writer does.
    */
@@ -311,7 +311,7 @@ class LifeCycleTest {
   }
 
   /**
-   * They look like any other {@code *.log}: a backup leaves them out, somebody tidies up. Red when
+   * They look like any other {@code *.log}: a backup leaves them out, a user tidies up. Red when
    * the manifest does not say how much of a log a closed store has.
    */
   @Test

@@ -66,7 +66,7 @@ class LsmOptionsTest {
         .isThrownBy(() -> StallPolicy.maxWait(Duration.ofMillis(-1)));
   }
 
-  /** Red when a store is made with an order whose name nobody can give again. */
+  /** Red when a store is made with an order whose name no caller can give again. */
   @Test
   void refusesWhatHasNoName() {
     assertThatIllegalArgumentException()

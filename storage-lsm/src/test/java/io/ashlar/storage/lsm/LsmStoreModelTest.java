@@ -93,7 +93,7 @@ class LsmStoreModelTest {
   private static final KeyComparator BYTEWISE = KeyComparator.bytewise();
   private static final CompressionCodec LZ4 = Compression.lz4();
 
-  /** Chosen so that each thing that can be set is at its ends, and beside each style once. */
+  /** Chosen so that each thing that can be set is at its ends, and with each style once. */
   private static final List<Setup> CHOSEN =
       List.of(
           new Setup(CompactionStyle.LEVELED, LZ4, BYTEWISE, 4096, 4096, 256, 10),
@@ -420,7 +420,7 @@ class LsmStoreModelTest {
               : iterator.isValid()
                   && Arrays.equals(iterator.key(), expected.getKey())
                   && Arrays.equals(iterator.value(), expected.getValue());
-      if (!isThere) { // Told only then: the texts cost more than the walk.
+      if (!isThere) { // Told only then: the texts cost more than the scan.
         String found = iterator.isValid() ? text(iterator.key(), iterator.value()) : "nowhere";
         String wanted = expected == null ? "nowhere" : text(expected.getKey(), expected.getValue());
         assertThat(found).isEqualTo(wanted);

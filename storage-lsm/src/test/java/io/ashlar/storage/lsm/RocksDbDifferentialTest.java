@@ -25,7 +25,7 @@ import org.rocksdb.StringAppendOperator;
 /**
  * The same histories read the same in RocksDB: what is written, deleted, merged, seen by snapshots
  * and by iterators in both directions with and without bounds, and found again after the store was
- * opened anew.
+ * opened again.
  */
 class RocksDbDifferentialTest {
   private static final int HISTORIES = 100;

@@ -86,7 +86,7 @@ class UserCodeTest {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
-  /** Red when a key is not compared before it is in the log: nobody can open the store again. */
+  /** Red when a key is not compared before it is in the log: no caller can open the store again. */
   @Test
   void aKeyThatTheOrderCannotCompareIsRefused() {
     LsmOptions options = small().comparator(new ByNumber()).build();

@@ -25,7 +25,7 @@ import javax.tools.ToolProvider;
 /**
  * A mistake made on purpose: one place of a module's source, and what stands there instead.
  *
- * <p>The changed class is compiled in memory and loaded beside the correct one, so that production
+ * <p>The changed class is compiled in memory and loaded alongside the correct one, so that production
  * code needs no switches for its tests.
  *
  * @param root the root package of the module

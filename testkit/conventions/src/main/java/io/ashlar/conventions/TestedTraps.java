@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * The assertion that every row of a Markdown file's tables names tests that exist.
  *
- * <p>For a page that lists what can go wrong beside the tests that keep it from happening. A test
+ * <p>For a page that lists what can go wrong next to the tests that keep it from happening. A test
  * is named by its class, which ends in {@code Test}, and its method: {@code
  * `QueueTest.keepsOrder`}.
  *

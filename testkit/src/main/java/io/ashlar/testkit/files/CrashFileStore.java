@@ -6,7 +6,7 @@ import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
 import org.jspecify.annotations.Nullable;
 
-/** The one volume of a {@link CrashFileSystem}; it has as much room as the heap. */
+/** The one volume of a {@link CrashFileSystem}; it has as much space as the heap. */
 final class CrashFileStore extends FileStore {
 
   @Override

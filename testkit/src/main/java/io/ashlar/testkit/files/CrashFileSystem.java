@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * A file system in memory that knows what a power loss would leave of it.
  *
  * <p>It is a full {@code java.nio.file} file system: code that takes a {@link Path} and opens
- * {@link FileChannel}s runs on it unchanged. Beside what the running program sees, it holds what
+ * {@link FileChannel}s runs on it unchanged. Besides what the running program sees, it holds what
  * has been made durable by {@link FileChannel#force} - for the bytes of a file on any channel of
  * that file, for the names in a directory on a channel of that directory, opened for reading.
  * {@link #crash} gives the file system as it would be found after a crash at this moment, as a file
@@ -67,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>an image costs O(unsynced bytes), and memory only for what is written after it.
  * </ul>
  *
- * <p>Data that are never synced stay on the lists: a program that writes much and never forces
+ * <p>Data that are never synced stay on the lists: a program that writes much and never fsyncs
  * should call {@link #sync()} now and then, as a kernel would by itself. The class {@code
  * PowerLoss} and {@code docs/files.md} describe what each policy spares, and which papers the model
  * follows.
@@ -223,7 +223,7 @@ public final class CrashFileSystem extends FileSystem {
   /**
    * Makes the disk decay: one stored bit is wrong from now on.
    *
-   * <p>The bit is drawn from all bytes of all files, each with the same chance. Reads and images
+   * <p>The bit is sampled from all bytes of all files, each with the same chance. Reads and images
    * show it. Where an unsynced write covers the byte, reads show the written byte, and a {@code
    * force} stores that one. Not an operation. {@link FileFault#bitFlip} makes a single read return
    * a wrong bit.

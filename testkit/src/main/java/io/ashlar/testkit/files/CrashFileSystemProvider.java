@@ -140,7 +140,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     return new Place(path, directory, names.get(last));
   }
 
-  /** Refuses names that no common file system takes. */
+  /** Rejects names that no common file system takes. */
   private static void requireShort(CrashPath path) throws FileSystemException {
     for (String name : path.absoluteNames()) {
       if (name.length() > LONGEST_NAME / 4

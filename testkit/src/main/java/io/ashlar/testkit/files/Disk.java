@@ -303,7 +303,7 @@ final class Disk {
   /** A {@code force} that fails: what it should have made durable never will be by itself. */
   void failForce(Inode inode) {
     if (inode instanceof Inode.OfFile file) {
-      // The pages are lost. A cut is not among them: were it lost, the next force would bring back
+      // The pages are lost. A cut is not among them: were it lost, the next fsync would bring back
       // bytes behind an end that programs had already seen.
       file.diverged |= file.unsynced.removeIf(Change.Write.class::isInstance);
       review(file.number);
@@ -432,7 +432,7 @@ final class Disk {
   /**
    * The disk after the process was killed now: the page cache lives on, with all that is unsynced.
    *
-   * @param torn the write that was under way, or null
+   * @param torn the write that was in progress, or null
    */
   Disk processKill(@Nullable WriteInFlight torn, Chance chance, Instant now) {
     Disk copy = new Disk(platter.copy(), lastInode);

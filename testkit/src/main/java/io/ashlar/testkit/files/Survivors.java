@@ -8,7 +8,7 @@ import java.util.Set;
  * One draw of which unsynced changes a power loss spares.
  *
  * <p>The same policy, changes and random numbers give the same draw on every JVM: changes are asked
- * in the order they were made, and the sets here are only ever asked for membership.
+ * in the order they were made, and the sets here are only ever queried for membership.
  */
 final class Survivors {
   private final CrashPolicy policy;

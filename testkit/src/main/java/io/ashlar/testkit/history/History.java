@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The operations of concurrent clients and their answers, in the order of invocation.
+ * The operations of concurrent clients and their responses, in the order of invocation.
  *
  * <p>Immutable. Usually created by a {@link HistoryRecorder}, or from a file if the operations were
  * recorded elsewhere.

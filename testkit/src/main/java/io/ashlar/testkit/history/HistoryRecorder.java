@@ -14,19 +14,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recorder of the operations of concurrent clients and their answers.
+ * A recorder of the operations of concurrent clients and their responses.
  *
  * <p>Call {@link #invoke} before an operation starts, and {@link Call#ok}, {@link Call#fail} or
- * {@link Call#unknown} after it has ended. Each draws a number from one counter, so the recorder
+ * {@link Call#unknown} after it has ended. Each takes a number from one counter, so the recorder
  * orders two operations only if one really ended before the other began: a thread that is slow to
  * record makes operations look concurrent that were not, which can hide a violation but never
  * invents one. A call that is still open when the {@link #history()} is taken counts as unknown.
  *
  * <p><b>Failed or unknown?</b> {@code fail} promises that the operation has no effect, now or
- * later: a request refused before it was sent, a transaction aborted. A time-out, a lost connection
+ * later: a request rejected before it was sent, a transaction aborted. A time-out, a lost connection
  * or a crash of the other side promises nothing, so it is {@code unknown}; recording it as failed
- * makes a correct system look broken. An operation that took place and answered "no", such as a
- * compare-and-set that found another value, is {@code ok} with that answer: it has seen the state.
+ * makes a correct system look broken. An operation that took place and returned "no", such as a
+ * compare-and-set that found another value, is {@code ok} with that result: it has seen the state.
  *
  * <p>Thread-safe and lock-free; as useful from a single-threaded simulation. An operation costs two
  * increments of a shared counter and about 100 bytes.
@@ -101,7 +101,7 @@ public final class HistoryRecorder<I, O> {
    * Records that an operation is about to start.
    *
    * @param process the logical client; a process whose operation ended unknown should not be used
-   *     again, as its operation may still be under way
+   *     again, as its operation may still be in progress
    * @param input what it asks for
    * @return the open call, to be completed once
    */

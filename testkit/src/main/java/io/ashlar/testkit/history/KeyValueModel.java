@@ -7,7 +7,7 @@ import java.util.function.Function;
 /**
  * The specification of a map of strings with get, put, append, delete and compare-and-set,
  * partitioned by key. Every key begins as the empty string, which also stands for no value. A get
- * replies with the value, a compare-and-set is done or refused, the others are done.
+ * replies with the value, a compare-and-set is done or rejected, the others are done.
  *
  * <p>Appends make histories that are easy to judge, because a value shows which appends came before
  * it and in which order; the checker uses that. A value grows with each append, though, and the
@@ -23,7 +23,7 @@ public final class KeyValueModel implements Model<String, KeyValueModel.Input, R
   /**
    * Returns the specification of the same map with operations on several keys, such as a write
    * batch or a transaction. An operation is a list of inputs that take effect together, one after
-   * the other; if a compare-and-set among them is refused, none has an effect. It is answered with
+   * the other; if a compare-and-set among them is rejected, none has an effect. The response is
    * the list of their replies.
    *
    * @param group returns the group of a key, a value with {@code equals}; keys that one operation

@@ -36,15 +36,15 @@ import org.jspecify.annotations.Nullable;
  * of theirs, this search makes use of the model being deterministic:
  *
  * <ul>
- *   <li><b>A read that fits is taken at once.</b> A {@linkplain Model#isRead read} that may come
+ *   <li><b>A read that fits is taken immediately.</b> A {@linkplain Model#isRead read} that may come
  *       next and fits can be moved to this place in any order that has it later. There is no
  *       decision in it, so it is not tried both ways.
  *   <li><b>Operations of unknown outcome</b> may come anywhere after their invocation and need not
- *       come at all; a search is done when all operations with an answer are explained. They are
+ *       come at all; a search is done when all operations with a response are explained. They are
  *       tried last, in chains, the shortest first; of several with equal inputs only the first is;
  *       and a configuration is skipped if the same place has been reached with fewer of them. Each
  *       such operation doubles what is possible, and these rules keep most of that away.
- *   <li><b>A state that contradicts a later answer</b> ends an order at once, if the model knows it
+ *   <li><b>A state that contradicts a later response</b> ends an order immediately, if the model knows it
  *       ({@link Model#mayLeadTo}). An outage leaves many appends of unknown outcome, and the next
  *       read says which of them took effect.
  *   <li><b>Memory follows concurrency, not length</b>: a configuration is stored as the few
@@ -186,9 +186,9 @@ public final class LinearizabilityChecker<S, I, O> {
   /**
    * Asserts that a history is linearizable, and that it shows anything.
    *
-   * <p>If no operation was answered, some order always explains the history: a test whose server is
+   * <p>If no operation was completed, some order always explains the history: a test whose server is
    * down would pass. So that is a failure, too. In a scenario of a {@code SimulationCheck} only an
-   * empty history is, because faults may leave a single run without answers; there the sweep fails
+   * empty history is, because faults may leave a single run without responses; there the sweep fails
    * if no run has any.
    *
    * @param history the history

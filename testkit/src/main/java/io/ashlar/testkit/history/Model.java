@@ -51,7 +51,7 @@ public interface Model<S, I, O> {
   /**
    * Returns whether an operation that was answered so is a mere read: in every state in which it
    * can take place and be answered so, it leaves the state as it is. A read is, and so is a
-   * compare-and-set that was refused. A write is not, even where it happens to write the value that
+   * compare-and-set that was rejected. A write is not, even where it happens to write the value that
    * is there.
    *
    * <p>This saves the checker decisions; the default, false, is always right.
@@ -68,14 +68,14 @@ public interface Model<S, I, O> {
    * Returns whether an operation may still be answered so, if only operations that {@linkplain
    * #buildsOnState build on the state} come before it.
    *
-   * <p>This lets the checker abandon an order as soon as its state contradicts a later answer. Ten
+   * <p>This lets the checker abandon an order as soon as its state contradicts a later response. Ten
    * appends of unknown outcome can be ordered in millions of ways, but a value that was read shows
    * which of them took effect, and in which order: a state that is no beginning of it cannot lead
    * to it. The default, true, is always right.
    *
    * @param state a state
-   * @param output the answer of a later {@linkplain #isRead read}
-   * @return false if no such operations lead from the state to the answer
+   * @param output the response of a later {@linkplain #isRead read}
+   * @return false if no such operations lead from the state to the response
    */
   default boolean mayLeadTo(S state, O output) {
     return true;
@@ -83,7 +83,7 @@ public interface Model<S, I, O> {
 
   /**
    * Returns whether the state after an operation still shows the state before, as after an append
-   * or a read. A write that replaces the state does not build on it: every answer is possible after
+   * or a read. A write that replaces the state does not build on it: every response is possible after
    * it.
    *
    * @param input an operation

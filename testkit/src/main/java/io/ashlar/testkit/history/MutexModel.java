@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
  * The specification of one non-reentrant lock with named owners.
  *
  * <p>A lock takes place only while the lock is free, because its caller waits until then; a
- * try-lock is done or refused immediately; an unlock is done if its owner holds the lock, else
- * refused. The state is the holder, or {@link #FREE}. This is no model of a lock that expires: only
+ * try-lock is done or rejected immediately; an unlock is done if its owner holds the lock, else
+ * rejected. The state is the holder, or {@link #FREE}. This is no model of a lock that expires: only
  * its fencing tokens distinguish that from a broken one.
  */
 public final class MutexModel implements Model<String, MutexModel.Input, Reply<String>> {
@@ -66,13 +66,13 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
   /**
    * Takes the lock, waiting for it.
    *
-   * @param owner who asks
+   * @param owner the client that asks
    */
   public record Lock(String owner) implements Input {
     /**
      * Checks the name.
      *
-     * @param owner who asks
+     * @param owner the client that asks
      * @throws IllegalArgumentException if the name is empty
      */
     public Lock {
@@ -98,13 +98,13 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
   /**
    * Acquires the lock if it is free.
    *
-   * @param owner who asks
+   * @param owner the client that asks
    */
   public record TryLock(String owner) implements Input {
     /**
      * Checks the name.
      *
-     * @param owner who asks
+     * @param owner the client that asks
      * @throws IllegalArgumentException if the name is empty
      */
     public TryLock {
@@ -130,13 +130,13 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
   /**
    * Gives the lock back.
    *
-   * @param owner who asks
+   * @param owner the client that asks
    */
   public record Unlock(String owner) implements Input {
     /**
      * Checks the name.
      *
-     * @param owner who asks
+     * @param owner the client that asks
      * @throws IllegalArgumentException if the name is empty
      */
     public Unlock {

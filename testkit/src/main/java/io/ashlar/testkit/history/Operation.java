@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param process the logical client, which has one operation at a time; chooses the lane in a
  *     picture and has no other meaning
- * @param input what was asked for
+ * @param input what was requested
  * @param outcome what came of it
  * @param output what the caller was told; null unless the outcome is {@link Outcome#OK}
  * @param invoked when it began
@@ -41,7 +41,7 @@ public record Operation<I, O>(
    * Checks that the outcome, the output and the times agree.
    *
    * @param process the logical client
-   * @param input what was asked for
+   * @param input what was requested
    * @param outcome what came of it
    * @param output what the caller was told
    * @param invoked when it began
@@ -68,7 +68,7 @@ public record Operation<I, O>(
    * Returns an operation that took effect.
    *
    * @param process the logical client
-   * @param input what was asked for
+   * @param input what was requested
    * @param output what the caller was told
    * @param invoked when it began
    * @param returned when it ended
@@ -85,7 +85,7 @@ public record Operation<I, O>(
    * Returns an operation that certainly never took effect.
    *
    * @param process the logical client
-   * @param input what was asked for
+   * @param input what was requested
    * @param invoked when it began
    * @param returned when it ended
    * @param <I> what a caller asks for
@@ -100,7 +100,7 @@ public record Operation<I, O>(
    * Returns an operation that may have taken effect, may do so later, or never will.
    *
    * @param process the logical client
-   * @param input what was asked for
+   * @param input what was requested
    * @param invoked when it began
    * @param <I> what a caller asks for
    * @param <O> what a caller is told

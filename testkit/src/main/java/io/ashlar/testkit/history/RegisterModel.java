@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * The specification of one register with read, write and compare-and-set; without the last, of a
  * plain register. A read replies with the value, a write is done, a compare-and-set is done or
- * refused.
+ * rejected.
  *
  * @param <V> the type of value, compared by {@code equals}; absence is a value of the user's choice
  */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Operations with an answer ("answered") and operations of unknown outcome ("unknown") are
  * numbered apart, each by time of invocation. A move, one operation taking effect, is written as
- * the number of an answered operation or the complement of an unknown one's.
+ * the number of a completed operation or the complement of an unknown one's.
  */
 final class Search<S, I, O> {
   /** How a search ended. */
@@ -76,13 +76,13 @@ final class Search<S, I, O> {
   private int bestExplained = NONE;
   private int sharedWithBest;
 
-  /** Whether the model can contradict a later answer; false if every operation replaces state. */
+  /** Whether the model can contradict a later response; false if every operation replaces state. */
   private final boolean prunes;
 
-  /** For each answered operation, the next one at or after it that does not build on the state. */
+  /** For each completed operation, the next one at or after it that does not build on the state. */
   private final int[] nextReplacing;
 
-  /** For each answered operation, the next one at or after it that is a read. */
+  /** For each completed operation, the next one at or after it that is a read. */
   private final int[] nextRead;
 
   /** The unknown operations that do not build on the state, by time of invocation. */
@@ -106,7 +106,7 @@ final class Search<S, I, O> {
   /**
    * Prepares a search.
    *
-   * @param mayPrune whether to abandon an order whose state contradicts a later answer. Without it
+   * @param mayPrune whether to abandon an order whose state contradicts a later response. Without it
    *     the search takes longer and explains as much as it can before it gives up
    */
   Search(
@@ -179,7 +179,7 @@ final class Search<S, I, O> {
   }
 
   /**
-   * Whether a state contradicts the answer of a read that is still to come. Only operations that
+   * Whether a state contradicts the response of a read that is still to come. Only operations that
    * build on the state may come before that read.
    */
   private boolean contradictsAnswer(int reached, int[] missing, int missingCount, long[] used) {
@@ -397,7 +397,7 @@ final class Search<S, I, O> {
   }
 
   /**
-   * The number of the state an answered operation leads to, or {@link #NONE} if it does not fit.
+   * The number of the state a completed operation leads to, or {@link #NONE} if it does not fit.
    */
   @SuppressWarnings("ReferenceEquality") // a shortcut: numberOf compares by value
   private int stateAfter(int stateBefore, int index) {
@@ -554,7 +554,7 @@ final class Search<S, I, O> {
     }
 
     /**
-     * Makes the moves of the next chain after which an answered operation fits, if there is one.
+     * Makes the moves of the next chain after which a completed operation fits, if there is one.
      */
     boolean makeNext() {
       while (looked < chains.size() && !isExhausted()) {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A picture of a violation: one self-contained HTML page, light or dark as its reader prefers,
  * without scripts.
  *
- * <p>A lane for each process shows when its operations were under way. Numbered points say where
+ * <p>A lane for each process shows when its operations were in progress. Numbered points say where
  * each operation of the longest explicable prefix took effect; the line that joins them only runs
- * forward in time. It ends where no operation may come next, and a table beside says what each
+ * forward in time. It ends where no operation may come next, and a table next to it says what each
  * candidate returned and what it should have. Of a long history the part around that place is
  * shown.
  */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A broker can be killed and started again on the same port, by one thread at a time.
  */
 public final class KafkaServer implements AutoCloseable {
-  /** The longest wait for a broker to answer, or to end. */
+  /** The longest wait for a broker to respond, or to end. */
   public static final Duration TIME_LIMIT = Duration.ofMinutes(3);
 
   /** Short tests end before the optimizing compiler pays off. */
@@ -103,7 +103,7 @@ public final class KafkaServer implements AutoCloseable {
    *
    * @param settings such as {@code "num.partitions=1"}; they override the defaults
    * @return the running broker
-   * @throws ChildProcessException if the broker ends or does not answer within {@link #TIME_LIMIT}
+   * @throws ChildProcessException if the broker ends or does not respond within {@link #TIME_LIMIT}
    */
   public static KafkaServer start(String... settings) {
     return start(QUICK_START, settings);
@@ -174,7 +174,7 @@ public final class KafkaServer implements AutoCloseable {
   }
 
   /**
-   * Starts this broker again after {@link #kill}, and waits until it answers.
+   * Starts this broker again after {@link #kill}, and waits until it responds.
    *
    * @throws IllegalStateException if it is running or closed
    * @throws ChildProcessException as {@link #start(String...)}

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * methods are thread-safe.
  */
 public final class PostgresServer implements AutoCloseable {
-  /** The longest wait for a server to answer, or to end. */
+  /** The longest wait for a server to respond, or to end. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(90);
 
   private static final String NOBODY = "65534";
@@ -89,12 +89,12 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server and waits until it answers.
+   * Starts a server and waits until it responds.
    *
    * @param settings such as {@code "max_connections=20"}; they override the defaults
    * @return the running server
    * @throws IllegalStateException if no server can run on this machine: see {@link #missing}
-   * @throws ChildProcessException if the server ends or does not answer within {@link #TIME_LIMIT}
+   * @throws ChildProcessException if the server ends or does not respond within {@link #TIME_LIMIT}
    */
   public static PostgresServer start(String... settings) {
     return start(PostgresServer::initdb, List.of(settings));

@@ -40,7 +40,7 @@ public final class ChildJvm implements AutoCloseable {
   /** The exit code of a killed process: of signal 9 on Unix, of TerminateProcess on Windows. */
   private static final int KILLED = File.separatorChar == '/' ? 128 + 9 : 1;
 
-  /** Children under way, to be killed when this JVM shuts down. */
+  /** Children running, to be killed when this JVM shuts down. */
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
   static {

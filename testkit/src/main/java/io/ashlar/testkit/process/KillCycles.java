@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>The child is a main class that opens its store (recovering it), and then writes without end,
  * printing one line for each write <em>after</em> that is durable by the store's own promise. After
- * how many acknowledgements it is killed is drawn for each cycle; at what point within a write is
+ * how many acknowledgements it is killed is chosen for each cycle; at what point within a write is
  * left to the machine.
  *
  * <p>Immutable; a run blocks the calling thread.

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * is quadratic, hence the bound on runs.
  *
  * <p>Two small departures: the empty list is tried first (a test that fails without any operation
- * or fault says so at once), and the chunks by themselves are tried only while there are two of
+ * or fault says so immediately), and the chunks by themselves are tried only while there are two of
  * them, where they are the complements anyway; at finer cuts they almost never fail and cost as
  * many runs as the complements.
  *

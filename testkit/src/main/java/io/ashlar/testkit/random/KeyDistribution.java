@@ -11,12 +11,12 @@ import java.util.random.RandomGenerator;
  *
  * <p>Only {@link RandomGenerator#nextLong()} is called on the generator and all arithmetic is
  * {@link StrictMath} or exact, so a seed gives the same keys on every JDK. Unless said otherwise a
- * distribution is immutable, may be shared, and draws in constant expected time without allocating.
+ * distribution is immutable, may be shared, and samples in constant expected time without allocating.
  */
 @FunctionalInterface
 public interface KeyDistribution {
   /**
-   * Draws the next key.
+   * Samples the next key.
    *
    * @param random the source of chance
    * @return a key, at least 0
@@ -49,7 +49,7 @@ public interface KeyDistribution {
   /**
    * The popularities of {@link #zipf}, dealt to the keys by a fixed permutation, so that popular
    * keys are not neighbours. No two ranks share a key (YCSB hashes, which merges some and leaves
-   * more than a third of the keys never drawn).
+   * more than a third of the keys never sampled).
    *
    * @param keys how many keys there are, 1 to 2<sup>52</sup>
    * @param exponent the skew, 0 to 100

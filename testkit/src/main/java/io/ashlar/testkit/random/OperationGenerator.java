@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A source of random operation sequences for model-based tests, which reduces a sequence that
  * fails.
  *
- * <p>Each operation is drawn by weight among the alternatives given. An operation should be a value
+ * <p>Each operation is sampled by weight among the alternatives given. An operation should be a value
  * that prints well (a record): the reduced sequence is shown to a human. The test must start from
  * an empty system each time it is called, because it is called again for every reduction step.
  *
@@ -40,7 +40,7 @@ public final class OperationGenerator<T> {
   }
 
   /**
-   * Draws a sequence.
+   * Generates a sequence.
    *
    * @param random the source of chance
    * @param length how many operations, at least 0
@@ -55,7 +55,7 @@ public final class OperationGenerator<T> {
   }
 
   /**
-   * Draws a sequence, runs the test on it, and if the test throws, reduces the sequence to one that
+   * Generates a sequence, runs the test on it, and if the test throws, reduces the sequence to one that
    * still throws an exception of the same class and fails with that.
    *
    * @param random the source of chance
@@ -137,8 +137,8 @@ public final class OperationGenerator<T> {
     /**
      * Adds an alternative.
      *
-     * @param weight how often it is drawn in relation to the others, at least 1
-     * @param draw makes an operation, with arguments drawn from the given source
+     * @param weight how often it is sampled in relation to the others, at least 1
+     * @param draw makes an operation, with arguments sampled from the given source
      * @return this builder
      */
     public Builder<T> with(int weight, Function<? super RandomGenerator, ? extends T> draw) {

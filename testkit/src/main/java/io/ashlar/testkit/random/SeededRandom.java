@@ -3,7 +3,7 @@ package io.ashlar.testkit.random;
 import java.util.random.RandomGenerator;
 
 /**
- * A random generator whose every answer is specified here, so that a seed means the same on each
+ * A random generator whose every response is specified here, so that a seed means the same on each
  * JDK.
  *
  * <p><b>Why our own.</b> The JDK's generators fix the bits of {@code nextLong()}, but the methods

@@ -50,7 +50,7 @@ public @interface Seeds {
   int quick() default 20;
 
   /**
-   * Seeds that once failed; they run first, beside the derived ones.
+   * Seeds that once failed; they run first, alongside the derived ones.
    *
    * @return the seeds, none by default
    */

@@ -166,7 +166,7 @@ public abstract class DurableStoreContract {
           recover(disk, CrashPolicy.LOSE_UNSYNCED, log, SeededRandom.of(nth));
         }
       } catch (IOException | RuntimeException refused) {
-        // A store may refuse all that follows; it must not acknowledge it.
+        // A store may reject all that follows; it must not acknowledge it.
         recover(disk, CrashPolicy.LOSE_UNSYNCED, log, SeededRandom.of(nth));
       }
     }

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** A disk with the directory of a log, and the damages that are done to copies of it. */
+/** A disk with the directory of a log, and the corruptions that are done to copies of it. */
 final class LogDisk {
   private static final String DIRECTORY = "/log";
   private static final int SECTOR_BYTES = 512;
 
   private LogDisk() {}
 
-  /** What is to be seen on a damaged copy. */
+  /** What is to be seen on a corrupted copy. */
   interface Check {
     void accept(CrashFileSystem damaged, String damage) throws IOException;
   }

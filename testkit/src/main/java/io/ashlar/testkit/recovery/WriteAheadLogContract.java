@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Test;
  *
  * <p>In one sentence: recovery returns a <em>prefix</em> of the records that were appended, which
  * holds every acknowledged one, whatever of the log's files a crash has left; and if a file was
- * damaged otherwise, it returns a prefix or says that the log is corrupt. It never returns a record
+ * corrupted otherwise, it returns a prefix or says that the log is corrupt. It never returns a record
  * that was not appended, a record behind a missing one, or one that had become obsolete.
  *
  * <p>A prefix is demanded because a record may depend on those before it. A subclass implements
  * {@link #open} and {@link #corruption()}; {@link RecoverableLog} is the adapter to the log. The
  * log should be opened with small segments, so that the records here fill several.
  *
- * <p>What damages are tried, and where each comes from:
+ * <p>What corruptions are tried, and where each comes from:
  *
  * <ul>
  *   <li><b>cut</b>: the last file ends at any byte, the torn tail a killed process leaves;
@@ -44,16 +44,16 @@ import org.junit.jupiter.api.Test;
  *   <li><b>hole</b>: any 512-byte sector is zero although later ones were written (reordered
  *       writes), or a whole file is missing;
  *   <li><b>stale record</b>: a file used again still holds valid records of its earlier life behind
- *       the end of the new ones, or comes back whole when the new life is damaged;
- *   <li><b>append after damage</b>: the log goes on after a torn tail or a hole, and is opened
- *       again: neither may what is appended be lost behind the damage, nor what lay behind the
- *       damage come back;
+ *       the end of the new ones, or comes back whole when the new life is corrupted;
+ *   <li><b>append after corruption</b>: the log goes on after a torn tail or a hole, and is opened
+ *       again: neither may what is appended be lost behind the corruption, nor what lay behind the
+ *       corruption come back;
  *   <li><b>power loss</b> at every file operation of writing, recycling and recovering, under every
  *       {@link CrashPolicy};
- *   <li><b>short writes</b>, and a <b>failed force</b>, after which nothing may be acknowledged.
+ *   <li><b>short writes</b>, and a <b>failed fsync</b>, after which nothing may be acknowledged.
  * </ul>
  *
- * <p>No damage makes recovery allocate more than {@link #maximumRecoveryAllocation()}.
+ * <p>No corruption makes recovery allocate more than {@link #maximumRecoveryAllocation()}.
  *
  * <p>Two of the rules are often forgotten. Programs act upon the records that recovery
  * <em>returns</em>, so these must be durable when the log is open, even if they were never
@@ -64,7 +64,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The survey behind the list: Pillai et al., "All File Systems Are Not Created Equal", OSDI
  * 2014; on telling a torn tail from corruption: Alagappan et al., "Protocol-Aware Recovery for
- * Consensus-Based Storage", FAST 2018; on failed forces: Rebello et al., "Can Applications Recover
+ * Consensus-Based Storage", FAST 2018; on failed fsyncs: Rebello et al., "Can Applications Recover
  * from fsync Failures?", ATC 2020.
  */
 public abstract class WriteAheadLogContract {
@@ -124,7 +124,7 @@ public abstract class WriteAheadLogContract {
 
   /**
    * Returns the most memory that a recovery may allocate in the thread that calls it. A log that
-   * believes a damaged length asks for gigabytes, and whether that ends in an {@link
+   * believes a corrupted length asks for gigabytes, and whether that ends in an {@link
    * OutOfMemoryError} depends on the heap of the day; so it is measured.
    *
    * @return a number of bytes on the heap, 64 MiB unless overridden
@@ -133,7 +133,7 @@ public abstract class WriteAheadLogContract {
     return 64L << 20;
   }
 
-  // Without damage
+  // Without corruption
 
   /**
    * Acknowledged records are recovered, in order, over many lives of the log.
@@ -173,7 +173,7 @@ public abstract class WriteAheadLogContract {
     assertRecovers(SampleRecords.first(records()), disk, "after short reads and writes");
   }
 
-  // Damaged files
+  // Corrupted files
 
   /**
    * A log whose last file is cut at any byte recovers a prefix, the longer the later the cut.
@@ -286,7 +286,7 @@ public abstract class WriteAheadLogContract {
   }
 
   /**
-   * A log that is damaged after it was recycled does not fall back to its earlier life.
+   * A log that is corrupted after it was recycled does not fall back to its earlier life.
    *
    * @throws IOException if the log fails where it must not
    */
@@ -399,7 +399,7 @@ public abstract class WriteAheadLogContract {
   // Errors
 
   /**
-   * After a force has failed nothing is acknowledged, or what is acknowledged is kept.
+   * After an fsync has failed nothing is acknowledged, or what is acknowledged is kept.
    *
    * @throws IOException if the log fails where it must not
    */

@@ -1,5 +1,5 @@
 /**
- * The contract that every write-ahead log must keep when its files are damaged or its machine
+ * The contract that every write-ahead log must keep when its files are corrupted or its machine
  * fails.
  *
  * <p>A module with a log subclasses {@link io.ashlar.testkit.recovery.WriteAheadLogContract} in its

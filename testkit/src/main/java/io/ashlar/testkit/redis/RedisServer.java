@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Assumptions;
  * <p>A server can be killed and started again on the same port. Used by one thread at a time.
  */
 public final class RedisServer implements AutoCloseable {
-  /** The longest wait for a server to answer, or to end. */
+  /** The longest wait for a server to respond, or to end. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(30);
 
   /** Servers of a cluster talk to each other on the port this far above their own. */
@@ -57,13 +57,13 @@ public final class RedisServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server and waits until it answers.
+   * Starts a server and waits until it responds.
    *
    * @param options as on the command line of {@code redis-server}, such as {@code
    *     "--cluster-enabled", "yes"}; they override the defaults
    * @return the running server
    * @throws IllegalStateException if no server can run on this machine: see {@link #missing}
-   * @throws ChildProcessException if the server ends or does not answer within {@link #TIME_LIMIT}
+   * @throws ChildProcessException if the server ends or does not respond within {@link #TIME_LIMIT}
    */
   public static RedisServer start(String... options) {
     return start((port, folder) -> {
@@ -91,7 +91,7 @@ public final class RedisServer implements AutoCloseable {
 
   /**
    * Starts a sentinel that watches over a primary under the name {@code main}: two sentinels must
-   * agree that it is down, after half a second without an answer.
+   * agree that it is down, after half a second without a response.
    *
    * @param primary the server to watch
    * @return the running sentinel
@@ -146,7 +146,7 @@ public final class RedisServer implements AutoCloseable {
   }
 
   /**
-   * Starts this server again after {@link #kill}, on the same port, and waits until it answers.
+   * Starts this server again after {@link #kill}, on the same port, and waits until it responds.
    *
    * @throws IllegalStateException if it is running or closed
    * @throws ChildProcessException as {@link #start}

@@ -12,7 +12,7 @@ public interface ConnectionHandler {
     RESET,
     /** No program listens on this port. */
     REFUSED,
-    /** No answer came in time, at opening or to something written. */
+    /** No response came in time, at opening or to something written. */
     TIMED_OUT
   }
 

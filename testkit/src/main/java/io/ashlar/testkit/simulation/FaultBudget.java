@@ -60,7 +60,7 @@ public record FaultBudget(
    *
    * <p>A majority of intact copies, not one: a reader asks some majority, and only two majorities
    * are sure to meet. A record that just a majority holds cannot lose a copy therefore; the budget
-   * has room when more do, which the {@link RecordLedger} must be told ({@link
+   * has capacity when more do, which the {@link RecordLedger} must be told ({@link
    * RecordLedger#copied}).
    *
    * @param nodes how many nodes form the quorum system, at least 1

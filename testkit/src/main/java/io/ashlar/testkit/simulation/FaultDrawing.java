@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The drawing of single faults of a {@link Swarm}: their nodes, lengths and amounts. */
 final class FaultDrawing {
-  /** A crash at an operation is drawn among the next 1, 2, 4, ... or 64 of them. */
+  /** A crash at an operation is sampled among the next 1, 2, 4, ... or 64 of them. */
   private static final int OPERATION_RANGES = 7;
 
   /** A fault that lasts until the next one of its kind leaves a system no time to do anything. */
@@ -35,7 +35,7 @@ final class FaultDrawing {
     this.roles = roles;
   }
 
-  /** Draws a fault; null if there are too few nodes for its kind. */
+  /** Samples a fault; null if there are too few nodes for its kind. */
   @Nullable PlannedFault draw(FaultKind kind, long time, long mean, SeededRandom random) {
     List<String> struck = struck(kind, random);
     if (struck.isEmpty()) {
@@ -81,7 +81,7 @@ final class FaultDrawing {
     return random.nextBoolean() ? List.of(role, other) : List.of(other, role);
   }
 
-  /** Draws a link with a target at one end: clients do not talk to each other. */
+  /** Samples a link with a target at one end: clients do not talk to each other. */
   private List<String> ends(SeededRandom random) {
     List<String> targets = new ArrayList<>(nodes);
     targets.retainAll(links);
@@ -100,7 +100,7 @@ final class FaultDrawing {
       case CONNECTION_RESET, HALF_OPEN, CLOCK_JUMP, CORRUPTION -> 0;
       case CLOCK_SUSPEND -> {
         long longest = budget.maxClockSuspension().toNanos();
-        // Without a budget for it, any length: it will be refused, and counted as refused.
+        // Without a budget for it, any length: it will be rejected, and counted as rejected.
         yield 1 + (longest == 0 ? mean : random.nextLong(longest));
       }
       default -> 1 + (long) (mean * random.nextExponential() / LENGTHS_PER_INTERVAL);

@@ -69,7 +69,7 @@ public final class FaultInjector {
   }
 
   /**
-   * Restricts the drawn faults of nodes to some of them: to the servers, for example, so that the
+   * Restricts the random faults of nodes to some of them: to the servers, for example, so that the
    * test's clients never crash. Only these count when the budget limits how many nodes are down.
    * Without this, all nodes are targets.
    *
@@ -85,7 +85,7 @@ public final class FaultInjector {
   }
 
   /**
-   * Restricts the drawn faults of links to those between some nodes. Without this, any link with a
+   * Restricts the random faults of links to those between some nodes. Without this, any link with a
    * target at one end may fail, and a partition may separate any nodes.
    *
    * @param names the names of nodes; their order does not matter
@@ -97,7 +97,7 @@ public final class FaultInjector {
   }
 
   /**
-   * Names a role whose node matters more than the others, such as the leader. Every second drawn
+   * Names a role whose node matters more than the others, such as the leader. Every second random
    * fault of a node or a link aims at a role; random ones would rarely hit three leaders in a row.
    * {@link #plan} takes roles as well: {@code PROCESS_KILL} of {@code "leader"}.
    *
@@ -165,7 +165,7 @@ public final class FaultInjector {
   /**
    * Plans one fault. It is subject to the budget when its time comes, and part of the list.
    *
-   * <p>A test that plans a fault relies on it. So the run fails if the budget refuses it or if
+   * <p>A test that plans a fault relies on it. So the run fails if the budget rejects it or if
    * there is nothing to strike, such as a role without a node or a node that is down already, and
    * {@link SimulationCheck} fails a run that ends before it has struck.
    *
@@ -184,7 +184,7 @@ public final class FaultInjector {
     plan(strike);
   }
 
-  /** Plans a fault as {@link #unleash} does: the budget may refuse it. */
+  /** Plans a fault as {@link #unleash} does: the budget may reject it. */
   void propose(PlannedFault fault) {
     plan(new Strike(fault, false));
   }
@@ -273,13 +273,13 @@ public final class FaultInjector {
    * strike (a node already down, no connection to reset, a disk that cannot be corrupted, too few
    * nodes). The trace distinguishes the two.
    *
-   * @return the kinds that were refused at all; unmodifiable
+   * @return the kinds that were rejected at all; unmodifiable
    */
   public Map<FaultKind, Integer> rejections() {
     return Collections.unmodifiableMap(rejections);
   }
 
-  /** Records a message fault that was drawn, unless this run is to go without it. */
+  /** Records a message fault that was sampled, unless this run is to go without it. */
   boolean strike(MessageFault fault) {
     if (allowed != null && !allowed.contains(fault)) {
       return false;

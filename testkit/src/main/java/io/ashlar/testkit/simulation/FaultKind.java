@@ -34,7 +34,7 @@ public enum FaultKind {
   CLOCK_SUSPEND(Target.NODE),
   /** A node loses power and its disk, and comes back empty. */
   DISK_LOSS(Target.NODE),
-  /** A bit on a node's disk is damaged. */
+  /** A bit on a node's disk is corrupted. */
   CORRUPTION(Target.NODE),
   /**
    * A node's process is killed at its {@code amount}-th disk operation from the given time on, and

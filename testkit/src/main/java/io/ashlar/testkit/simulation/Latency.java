@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 @FunctionalInterface
 public interface Latency {
   /**
-   * Draws a delay.
+   * Samples a delay.
    *
    * @param random the source of chance, a {@link SeededRandom}
    * @return nanoseconds, at least 0

@@ -8,7 +8,7 @@ import java.time.Duration;
  * <p>Loss, duplication and reordering are about messages. A connection hides them, as TCP does: a
  * loss shows as a delay, and only {@link #splitting} and the delays remain.
  *
- * @param latency how long a message is under way; messages overtake each other as drawn
+ * @param latency how long a message is in flight; messages overtake each other as sampled
  * @param loss the share of messages that vanish, 0 to 1
  * @param duplication the share of messages that arrive twice, 0 to 1
  * @param reordering the share of messages that are held back, 0 to 1
@@ -59,7 +59,7 @@ public record LinkConditions(
 
   /**
    * Returns a local network on a good day: 0.2 to 1 ms, nothing lost, doubled or held back (up to
-   * 100 ms once asked for), unlimited width, every second arrival on a connection split or joined.
+   * 100 ms once requested), unlimited width, every second arrival on a connection split or joined.
    *
    * @return the conditions
    */
@@ -70,7 +70,7 @@ public record LinkConditions(
   /**
    * Returns these conditions with another latency.
    *
-   * @param newLatency how long a message is under way
+   * @param newLatency how long a message is in flight
    * @return the changed conditions
    */
   public LinkConditions withLatency(Latency newLatency) {

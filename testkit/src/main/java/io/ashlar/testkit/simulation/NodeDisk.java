@@ -30,7 +30,7 @@ public interface NodeDisk {
    * Returns what the node finds after a crash that leaves its disk in place.
    *
    * <p>By default, of a {@link CrashFileSystem} this is an image: after a {@code PROCESS_KILL} by
-   * the {@link CrashPolicy} of that name, after a {@code POWER_LOSS} by one of the others, drawn
+   * the {@link CrashPolicy} of that name, after a {@code POWER_LOSS} by one of the others, sampled
    * with even chance. Any other file system keeps all when a process is killed.
    *
    * @param before the file system as the dead process left it
@@ -67,15 +67,15 @@ public interface NodeDisk {
   }
 
   /**
-   * Damages what lies on the disk.
+   * Corrupts what lies on the disk.
    *
    * <p>By default, a {@link CrashFileSystem} {@linkplain CrashFileSystem#decay decays} by one bit,
-   * and no other file system is damaged: a planned corruption is refused then, as {@link
+   * and no other file system is corrupted: a planned corruption is rejected then, as {@link
    * FaultInjector#rejections} and the trace tell.
    *
    * @param fileSystem the file system of a node, which may be running
    * @param random the source of chance
-   * @return whether anything was damaged
+   * @return whether anything was corrupted
    */
   default boolean corrupt(FileSystem fileSystem, RandomGenerator random) {
     return fileSystem instanceof CrashFileSystem disk && disk.decay(random);

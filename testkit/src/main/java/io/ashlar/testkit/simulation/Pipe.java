@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The order is kept by construction: there is one event for the whole queue, due when its head
  * arrives. A head that meets a partition or a machine without power is sent again after a time-out
  * that doubles, and those behind it wait; after {@link #MOST_RETRIES} the sender gives up, as TCP
- * does. A head that does not fit into the receiver's window stays until there is room.
+ * does. A head that does not fit into the receiver's window stays until there is capacity.
  */
 final class Pipe extends Event {
   private static final long FIRST_RETRY_NANOS = 200_000_000;
@@ -19,7 +19,7 @@ final class Pipe extends Event {
   private static final int MOST_RETRIES = 9;
   private static final byte[] NONE = {};
 
-  /** How long a client waits for an answer: as long as a request and its retries take. */
+  /** How long a client waits for a response: as long as a request and its retries take. */
   static final long CONNECT_PATIENCE_NANOS = FIRST_RETRY_NANOS * ((2L << MOST_CONNECT_RETRIES) - 1);
 
   enum Kind {
@@ -55,7 +55,7 @@ final class Pipe extends Event {
   private boolean scheduled;
   private long unsent;
 
-  /** Whether the head waits for room at the receiver. */
+  /** Whether the head waits for capacity at the receiver. */
   private boolean stalled;
 
   /** Whether the sending machine has lost power: nothing is sent again. */
@@ -113,7 +113,7 @@ final class Pipe extends Event {
     unplugged = false;
   }
 
-  /** The receiver has room again. */
+  /** The receiver has capacity again. */
   void resume() {
     if (stalled) {
       stalled = false;

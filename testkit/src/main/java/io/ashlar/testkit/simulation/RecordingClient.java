@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client of simulated servers that records every operation and its outcome.
  *
- * <p>It sends one request at a time. A server that refuses without any effect, because it is not
- * the leader, is followed by the next one in turn, with the same operation. If no answer arrives in
+ * <p>It sends one request at a time. A server that rejects without any effect, because it is not
+ * the leader, is followed by the next one in turn, with the same operation. If no response arrives in
  * time, the outcome is recorded as unknown: the operation may still take effect. The client then
  * continues with another server and as a new process of the history, because a process has only one
  * operation at a time.
  *
- * <p>It counts requests and answers as situations ({@link Simulation#reached()}). A sweep in which
+ * <p>It counts requests and responses as situations ({@link Simulation#reached()}). A sweep in which
  * no client was ever answered fails, because it has shown nothing.
  *
  * <p>A program for {@link Simulation#addNode}; one object serves one node. If the network
@@ -73,7 +73,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
    * The response of a server.
    *
    * @param number the number of the request
-   * @param output the answer; null if the server refused and the operation certainly has no effect
+   * @param output the response; null if the server rejected and the operation certainly has no effect
    * @param <O> an output of the object
    */
   public record Response<O>(int number, @Nullable O output) {}
@@ -94,13 +94,13 @@ public final class RecordingClient<I, O> implements NodeProgram {
   }
 
   /**
-   * Returns a client that waits half a second for an answer and pauses for 10 ms on average between
+   * Returns a client that waits half a second for a response and pauses for 10 ms on average between
    * two operations.
    *
    * @param recorder records the operations; several clients may share it
    * @param servers the names of the servers, at least one
    * @param protocol encodes and decodes the messages
-   * @param operations draws the next operation
+   * @param operations generates the next operation
    * @param <I> an input of the object
    * @param <O> an output of the object
    * @return the client
@@ -125,7 +125,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
   /**
    * Returns this client with another time-out.
    *
-   * @param limit how long it waits for an answer, over all servers that it tries
+   * @param limit how long it waits for a response, over all servers that it tries
    * @return the changed client
    */
   public RecordingClient<I, O> withTimeout(Duration limit) {
@@ -162,7 +162,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
     Life(SimulatedNode node) {
       this.node = node;
       this.server = node.random().nextInt(servers.size());
-      // A late answer to an earlier life must not be taken for one to this life.
+      // A late response to an earlier life must not be taken for one to this life.
       this.number = (node.incarnations() - 1) * REQUESTS_OF_A_LIFE;
     }
 

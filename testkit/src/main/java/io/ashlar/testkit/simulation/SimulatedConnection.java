@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * a writer that ignores {@link #unsent} fills its memory, as a real one would. {@link
  * ConnectionHandler#onWritable} tells it when to continue.
  *
- * <p>Opening times out after 3 seconds without an answer. A writer times out when its bytes cannot
+ * <p>Opening times out after 3 seconds without a response. A writer times out when its bytes cannot
  * reach the other side for some 20 seconds. Acknowledgements are not modelled: if only the way back
  * is cut, bytes arrive and their writer sees no time-out.
  */
@@ -101,7 +101,7 @@ public final class SimulatedConnection {
   /**
    * Writes bytes. They arrive after all bytes written before.
    *
-   * @param bytes copied at once
+   * @param bytes copied immediately
    * @throws IllegalStateException if the connection was closed or has ended
    */
   public void send(byte[] bytes) {
@@ -131,7 +131,7 @@ public final class SimulatedConnection {
    * {@linkplain #unsent unsent}, until no more than 32 KiB are; then the handler's {@link
    * ConnectionHandler#onWritable} is called.
    *
-   * @return whether there is room, or false if the connection has ended
+   * @return whether there is capacity, or false if the connection has ended
    */
   public boolean isWritable() {
     return writable && !ended;
@@ -168,7 +168,7 @@ public final class SimulatedConnection {
     }
   }
 
-  /** Ends the connection at once; the other side sees a reset and may miss bytes. */
+  /** Ends the connection immediately; the other side sees a reset and may miss bytes. */
   public void reset() {
     simulation.requireOwner();
     if (!ended) {
@@ -228,7 +228,7 @@ public final class SimulatedConnection {
     return peer;
   }
 
-  /** Answers a segment for a connection this side does not know any more. */
+  /** Responds to a segment for a connection this side does not know any more. */
   void rejectSegment() {
     out.plugIn();
     simulation.network().register(this);
@@ -301,7 +301,7 @@ public final class SimulatedConnection {
     roomForPeer();
   }
 
-  /** Resumes the other side's machine if this one has room again. */
+  /** Resumes the other side's machine if this one has capacity again. */
   private void roomForPeer() {
     if (peer != null && (!readingPaused || ended)) {
       peer.out.resume();
@@ -355,7 +355,7 @@ public final class SimulatedConnection {
     return Objects.requireNonNull(handler);
   }
 
-  /** The end of the wait for an answer to the request to connect. */
+  /** The end of the wait for a response to the request to connect. */
   private final class Patience extends Event {
     Patience() {
       this.node = SimulatedConnection.this.node;
@@ -369,7 +369,7 @@ public final class SimulatedConnection {
     }
   }
 
-  /** The news that there is room again has come back to the writer. */
+  /** The news that there is capacity again has come back to the writer. */
   private final class Writable extends Event {
     Writable() {
       this.node = SimulatedConnection.this.node;

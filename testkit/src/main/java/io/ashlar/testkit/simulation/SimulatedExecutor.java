@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The scheduler as production code sees it: an executor whose delays are virtual.
  *
  * <p>Tasks given to {@code execute} run at the present instant, after the running task has ended,
- * in the order given. Methods that would block ({@code invokeAll}, {@code invokeAny}) are refused;
+ * in the order given. Methods that would block ({@code invokeAll}, {@code invokeAny}) are rejected;
  * {@code awaitTermination} returns immediately, because no time can pass while a task waits for it.
  *
  * <p>One object serves one life of a node: after a crash it drops all tasks, as a dead process

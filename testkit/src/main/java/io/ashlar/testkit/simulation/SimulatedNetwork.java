@@ -80,7 +80,7 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Cuts one direction: what {@code from} sends never reaches {@code to}, while answers would.
+   * Cuts one direction: what {@code from} sends never reaches {@code to}, while responses would.
    *
    * @param from names of nodes
    * @param to names of nodes
@@ -132,7 +132,7 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Resets every connection between two nodes; both sides are told at once.
+   * Resets every connection between two nodes; both sides are told immediately.
    *
    * @param one a node's name
    * @param other a node's name

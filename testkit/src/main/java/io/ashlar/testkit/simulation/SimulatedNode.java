@@ -177,7 +177,7 @@ public final class SimulatedNode {
    * Sends a message, which may be lost. Does nothing if the node is down.
    *
    * @param to the receiving node's name; may be this one, which is reached over the network, too
-   * @param message copied at once
+   * @param message copied immediately
    */
   public void send(String to, byte[] message) {
     SimulatedNode target = simulation.node(to);

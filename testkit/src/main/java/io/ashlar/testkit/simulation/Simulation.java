@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Trace#hash()} on every JDK.
  *
  * <p><b>What could break it,</b> and how the simulation prevents that. The code under test must
- * take its time, chance and threads from here. A call from another thread is refused and fails the
- * run; a wait for a future that is not done is refused; a task that sleeps, waits or blocks on a
+ * take its time, chance and threads from here. A call from another thread is rejected and fails the
+ * run; a wait for a future that is not done is rejected; a task that sleeps, waits or blocks on a
  * lock is noticed by a watch, interrupted and fails the run. Other leaks cannot be noticed
  * directly: {@code System.nanoTime()}, {@code Instant.now()}, an unseeded {@code Random}, the order
  * of a {@code Set.of}. They show as two runs of one seed that differ, which {@link
@@ -512,7 +512,7 @@ public final class Simulation {
     }
   }
 
-  /** Refuses every thread except the simulation's own, and fails the run. */
+  /** Rejects every thread except the simulation's own, and fails the run. */
   void requireOwner() {
     Thread caller = Thread.currentThread();
     if (caller != owner) {
@@ -553,12 +553,12 @@ public final class Simulation {
 
     /**
      * Sets how long a {@code force} takes on the file system of a node. Other operations end in the
-     * page cache and take a hundredth of a drawn time. Only a {@link
+     * page cache and take a hundredth of a random time. Only a {@link
      * io.ashlar.testkit.files.CrashFileSystem} takes time.
      *
      * <p>While an operation is in progress, the thread that called it is busy. Messages arrive at
      * the node and wait, other threads of the node continue, and the power may fail. A program that
-     * confirms a write before it is durable is found that way.
+     * acknowledges a write before it is durable is found that way.
      *
      * @param newDiskTime by default 0.1 ms and an exponentially distributed time of 1 ms on average
      * @return this builder

@@ -11,9 +11,9 @@ import java.util.Set;
 /**
  * Which faults a run has, and how many: one member of a swarm of configurations.
  *
- * <p>A run with all faults at once finds less than many runs with few kinds of faults each, because
+ * <p>A run with all faults at the same time finds less than many runs with few kinds of faults each, because
  * faults hide each other: a partitioned node cannot be hurt by a lost message, and a node that
- * crashes every second never fills its log. So each run draws its own subset of kinds and its own
+ * crashes every second never fills its log. So each run generates its own subset of kinds and its own
  * rates (Groce et al., "Swarm Testing", ISSTA 2012).
  *
  * @param conditions what every link is like; its shares are the rates of message faults
@@ -47,7 +47,7 @@ public record Swarm(LinkConditions conditions, Map<FaultKind, Duration> meanInte
   }
 
   /**
-   * Draws a configuration: a latency, each kind of fault with even chance, and a rate for each.
+   * Generates a configuration: a latency, each kind of fault with even chance, and a rate for each.
    *
    * @param random the source of chance
    * @param kinds what may go wrong at all

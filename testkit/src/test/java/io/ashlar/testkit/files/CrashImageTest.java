@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The image of a crash is a file system of its own; and what a killed process leaves in it. A
- * trap's comment says which one-line break turns its test red.
+ * pitfall's comment says which one-line break turns its test red.
  */
 class CrashImageTest {
   private final CrashingDisk disk = new CrashingDisk();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random workloads beside a model that is too simple to be wrong: arrays of bytes, and every
+ * Random workloads against a model that is too simple to be wrong: arrays of bytes, and every
  * version they ever had. Replay one seed by {@code -Dashlar.files.seed=N}.
  */
 class CrashModelTest {
@@ -58,12 +58,12 @@ class CrashModelTest {
     byte[] stored = new byte[0];
 
     /**
-     * What might have been stored since, oldest first; the last is what a force would store. It is
-     * what one reads until a force fails.
+     * What might have been stored since, oldest first; the last is what an fsync would store. It is
+     * what one reads until an fsync fails.
      */
     final List<byte[]> versions = new ArrayList<>(List.of(stored));
 
-    /** The sizes the file was cut to since the last force that succeeded. */
+    /** The sizes the file was cut to since the last fsync that succeeded. */
     final List<Integer> cuts = new ArrayList<>();
 
     byte[] newest() {
@@ -99,7 +99,7 @@ class CrashModelTest {
       failForce();
     }
 
-    /** Loses what was written, and keeps the cuts for the next force. */
+    /** Loses what was written, and keeps the cuts for the next fsync. */
     void failForce() {
       versions.clear();
       versions.add(stored);

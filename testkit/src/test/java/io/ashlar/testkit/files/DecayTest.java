@@ -76,7 +76,7 @@ class DecayTest {
     }
   }
 
-  /** Red when Disk.decay looks at the unsynced changes only, which a failed force has dropped. */
+  /** Red when Disk.decay looks at the unsynced changes only, which a failed fsync has dropped. */
   @Test
   void whatAFailedForceHasLeftInMemoryDoesNotDecay() throws IOException {
     disk.givenDurable("/file", 4, 'a');

@@ -19,15 +19,15 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@code force} makes durable, of bytes and of names, and what it does not. A trap's comment
+ * What {@code force} makes durable, of bytes and of names, and what it does not. A pitfall's comment
  * says which one-line break turns its test red.
  */
 class ForceTest {
   private final CrashingDisk disk = new CrashingDisk();
 
-  // Traps
+  // Pitfalls
 
-  /** Red when Disk.force(OfFile) also forces the root directory. */
+  /** Red when Disk.force(OfFile) also fsyncs the root directory. */
   @Test
   void aFileCreatedAndForcedButNeverSyncedInItsDirectoryIsLost() throws IOException {
     try (FileChannel file = disk.open("/file", CREATE, WRITE)) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What a lost change of names takes along, so that a durable file is never without a name. Replay
- * one seed by {@code -Dashlar.files.seed=N}. A trap's comment says which one-line break turns its
+ * one seed by {@code -Dashlar.files.seed=N}. A pitfall's comment says which one-line break turns its
  * test red.
  */
 class LostNamesTest {
@@ -85,7 +85,7 @@ class LostNamesTest {
     assertThat(outcomes).containsExactly("false false", "true false", "true true");
   }
 
-  // The same when it is a force that stores one change and not another
+  // The same when it is an fsync that stores one change and not another
 
   /** Red when Disk.commitThrough does not commit what a move needs. */
   @Test

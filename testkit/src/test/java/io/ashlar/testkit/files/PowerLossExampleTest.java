@@ -101,7 +101,7 @@ class PowerLossExampleTest {
     // end
   }
 
-  /** A number in a file, replaced as a whole: write aside, force, rename, force the directory. */
+  /** A number in a file, replaced as a whole: write aside, fsync, rename, fsync the directory. */
   record Counter(Path file) {
     void store(int value) throws IOException {
       Path aside = file.resolveSibling("counter.next");
@@ -147,7 +147,7 @@ class PowerLossExampleTest {
     }
   }
 
-  /** "fsyncgate": to retry a failed force is to lose data. */
+  /** "fsyncgate": to retry a failed fsync is to lose data. */
   @Test
   void aFailedForceLosesTheBytesThoughTheNextOneSucceeds() throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();

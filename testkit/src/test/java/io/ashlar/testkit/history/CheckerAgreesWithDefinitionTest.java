@@ -61,7 +61,7 @@ class CheckerAgreesWithDefinitionTest {
                 : Reply.done());
   }
 
-  /** Without puts and deletes, the checker abandons states that contradict a later answer. */
+  /** Without puts and deletes, the checker abandons states that contradict a later response. */
   @Test
   void onAMapWithLittleElseThanAppends() {
     compareOnAll(
@@ -154,7 +154,7 @@ class CheckerAgreesWithDefinitionTest {
   }
 
   /**
-   * Half of the answers are what a correct object would have said, so that histories are neither
+   * Half of the responses are what a correct object would have said, so that histories are neither
    * all wrong nor all right.
    */
   private static <S, I, O> List<Operation<I, O>> generate(

@@ -73,7 +73,7 @@ class HistoryRecorderTest {
     assertThatThrownBy(() -> Reply.value(null)).hasMessageContaining("empty string");
   }
 
-  /** Red when the number of a return is drawn at the invocation. */
+  /** Red when the number of a return is taken at the invocation. */
   @Test
   void aHistoryOfThreadsNeverClaimsAnOrderThatWasNot() throws InterruptedException {
     AtomicInteger shared = new AtomicInteger();

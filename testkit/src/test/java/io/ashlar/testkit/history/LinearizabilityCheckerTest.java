@@ -68,7 +68,7 @@ class LinearizabilityCheckerTest {
     assertThat(verdict().kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** Red when an operation of unknown outcome is tried only before the next answered one. */
+  /** Red when an operation of unknown outcome is tried only before the next completed one. */
   @Test
   void anOperationOfUnknownOutcomeMayTakeEffectLongAfterItsCallerGaveUp() {
     recorder.invoke(0, new Write<>(1)).unknown();
@@ -131,7 +131,7 @@ class LinearizabilityCheckerTest {
   }
 
   /**
-   * Found by a generated history: a write of the value that is there was taken at once like a read,
+   * Found by a generated history: a write of the value that is there was taken immediately like a read,
    * but was needed later. Red when isRead is not asked in takeReads.
    */
   @Test
@@ -217,7 +217,7 @@ class LinearizabilityCheckerTest {
     assertThat(violation.stateAtEnd()).isZero();
   }
 
-  /** Red when check answers linearizable although partitions are undecided. */
+  /** Red when check returns linearizable although partitions are undecided. */
   @Test
   void aSearchThatSpendsItsStepsKnowsNothingAndFailsTheTest() {
     hardHistory();
@@ -410,7 +410,7 @@ class LinearizabilityCheckerTest {
     assertThat(checker.check(recorder.history()).kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** A test whose server never answered was green. */
+  /** A test whose server never responded was green. */
   @Test
   void aHistoryWithoutAnswersIsNoPass() {
     var checker = LinearizabilityChecker.ofDefaults(new RegisterModel<>(0));

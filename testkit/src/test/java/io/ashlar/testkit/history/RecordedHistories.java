@@ -94,7 +94,7 @@ final class RecordedHistories {
             operations.add(Operation.ok(process, input, reply, call.time(), time));
           }
           case "fail" ->
-              // A refused compare has seen the register; a read that timed out has not been told.
+              // A rejected compare has seen the register; a read that timed out has not been told.
               operations.add(
                   what.equals("cas")
                       ? Operation.ok(process, input, Reply.rejected(), call.time(), time)

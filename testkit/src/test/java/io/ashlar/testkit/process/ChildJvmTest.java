@@ -112,7 +112,7 @@ class ChildJvmTest {
     }
   }
 
-  /** Red (the wait times out) when nobody reads the child's standard error. */
+  /** Red (the wait times out) when no thread reads the child's standard error. */
   @Test
   void aChildThatFillsItsErrorOutputGoesOn() {
     try (ChildJvm child = quick().start()) {

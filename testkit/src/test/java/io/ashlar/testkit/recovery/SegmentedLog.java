@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The file {@code segment-N} begins with a header {N, number of the oldest segment that counts,
  * number of records before this one, CRC}. Records follow: {CRC, length, bytes}, where the CRC
  * covers the numbers of the segment and of the record. A segment is begun when the one before it is
- * full and forced: its name is made durable, then its header. The header decides; a segment without
+ * full and fsynced: its name is made durable, then its header. The header decides; a segment without
  * a valid one has not been begun.
  *
  * <p>To recycle is to begin a segment that is its own oldest one: the moment its header is durable
@@ -51,7 +51,7 @@ final class SegmentedLog implements RecoverableLog {
     FREES_SEGMENTS_WITHOUT_RENAMING_THEM
   }
 
-  /** What the log throws when it finds damage a crash cannot have done. */
+  /** What the log throws when it finds corruption a crash cannot have done. */
   static final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -256,7 +256,7 @@ final class SegmentedLog implements RecoverableLog {
     }
     channel = FileChannel.open(file, CREATE, READ, WRITE);
     if (wasNeverBegun) {
-      // What it holds may be of a segment of this very number whose header was damaged.
+      // What it holds may be of a segment of this very number whose header was corrupted.
       channel.truncate(0);
       force();
     }

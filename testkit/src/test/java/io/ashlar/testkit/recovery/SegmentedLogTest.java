@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A log of several files: its last one is not the last by name, and it forces its growth. */
+/** A log of several files: its last one is not the last by name, and it fsyncs its growth. */
 @Tag("jdk")
 class SegmentedLogTest extends WriteAheadLogContract {
 

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * A small correct write-ahead log in one file, and the ways to break it.
  *
  * <p>The file begins with two headers {generation, CRC}, of which the one with the higher
- * generation counts: a new one is written beside the old, forced, and only then is the old one
+ * generation counts: a new one is written next to the old, fsynced, and only then is the old one
  * erased, so that a torn header costs nothing. A record is {CRC, length, bytes}; its CRC covers the
  * generation and the record's number, so that neither a record of an earlier generation nor one out
  * of its place is valid. Recovery takes records until the first invalid one, and cuts the file
- * there, durably, before anything is appended. A failed write or force ends the log.
+ * there, durably, before anything is appended. A failed write or fsync ends the log.
  */
 final class ToyLog implements RecoverableLog {
   /** One line left out, or done wrong. */
@@ -51,7 +51,7 @@ final class ToyLog implements RecoverableLog {
     ALLOCATES_WHAT_A_LENGTH_SAYS
   }
 
-  /** What the log throws when it finds damage a crash cannot have done. */
+  /** What the log throws when it finds corruption a crash cannot have done. */
   static final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1L;
 

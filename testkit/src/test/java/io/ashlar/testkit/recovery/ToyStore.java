@@ -28,7 +28,7 @@ final class ToyStore implements DurableStore {
     FORCES_NO_NAMES,
     /** Writes over the only copy. */
     WRITES_IN_PLACE,
-    /** Continues after a force that has failed. */
+    /** Continues after an fsync that has failed. */
     IGNORES_FAILED_FORCES,
     /** Does not store empty values. */
     DROPS_EMPTY_VALUES

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class WitnessTest {
 
-  /** A log that acknowledges its last record without forcing it. */
+  /** A log that acknowledges its last record without syncing it. */
   private record UnforcedLog(Path file) implements RecoverableLog {
     @Override
     public List<byte[]> recovered() {

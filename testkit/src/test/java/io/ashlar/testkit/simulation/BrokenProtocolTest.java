@@ -70,7 +70,7 @@ class BrokenProtocolTest {
 
   @Seeds(20)
   void aLeaseWithAMarginStandsTheDriftItWasMadeFor(long seed) {
-    // 2 ms of a second stand 1,000 ppm each way and the message under way.
+    // 2 ms of a second stand 1,000 ppm each way and the message in flight.
     SimulationCheck.of(world -> lease(world, 1_000)).check(seed);
   }
 
@@ -88,7 +88,7 @@ class BrokenProtocolTest {
     SimulationCheck.of(world -> suspendedLease(world, Duration.ofMillis(50))).check(seed);
   }
 
-  /** Red when suspensions are refused whatever the budget says. */
+  /** Red when suspensions are rejected whatever the budget says. */
   @Test
   void aSuspensionBeyondTheMarginIsFoundToBreakTheLease() {
     SimulationFailedError found =
@@ -191,7 +191,7 @@ class BrokenProtocolTest {
   }
 
   /**
-   * A register over three disks: two take each write and two answer each read; now and then all
+   * A register over three disks: two take each write and two serve each read; now and then all
    * that are up get the newest version.
    */
   private static void register(Simulation world, FaultBudget budget) {

@@ -58,7 +58,7 @@ class DiskTimeTest {
     events.add(what + " at " + simulation.elapsed().toMillis());
   }
 
-  /** Adds a server that writes a byte, replies, forces and replies once more. */
+  /** Adds a server that writes a byte, replies, fsyncs and replies once more. */
   private SimulatedNode server() {
     SimulatedNode server =
         simulation.addNode(
@@ -114,7 +114,7 @@ class DiskTimeTest {
     simulation.node("client").send("server", new byte[1]);
     simulation.runFor(Duration.ofMillis(100));
 
-    // A write takes a hundredth of a force, so that 0.1 ms are rounded away here.
+    // A write takes a hundredth of an fsync, so that 0.1 ms are rounded away here.
     assertThat(events)
         .containsExactly(
             "request at 101",

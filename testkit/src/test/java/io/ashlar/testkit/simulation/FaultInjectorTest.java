@@ -213,7 +213,7 @@ class FaultInjectorTest {
         .toList();
   }
 
-  /** Red when the faults of each stretch are drawn from the beginning of the same stream. */
+  /** Red when the faults of each stretch are sampled from the beginning of the same stream. */
   @Test
   void faultsLetLooseAgainDoNotRepeatThemselves() {
     Swarm swarm = new Swarm(LinkConditions.ofDefaults(), Map.of(FaultKind.NODE_PAUSE, SECOND));
@@ -260,7 +260,7 @@ class FaultInjectorTest {
     assertThat(world.faults().counts().get(FaultKind.CLOCK_JUMP)).isGreaterThan(300);
   }
 
-  /** Red when a suspension is not weighed against the budget, or is drawn longer than that. */
+  /** Red when a suspension is not weighed against the budget, or is sampled longer than that. */
   @Test
   void suspensionsStayWithinTheBudget() {
     faults.propose(fault(FaultKind.CLOCK_SUSPEND, "a"));
@@ -559,7 +559,7 @@ class FaultInjectorTest {
     return new PlannedFault(kind, SECOND.multipliedBy(second), Duration.ZERO, List.of(nodes), 0);
   }
 
-  /** A test that plans a fault relies on it; a refusal that is only counted leaves it green. */
+  /** A test that plans a fault relies on it; a rejection that is only counted leaves it green. */
   @Test
   void aPlannedFaultBeyondTheBudgetFailsTheRun() {
     faults.plan(fault(FaultKind.POWER_LOSS, "a"));

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The holder believes in its lease for {@code LEASE - margin} of its own clock, and each write
  * of it takes a moment between the check and the arrival. Without fencing a holder that stands
- * still in that moment writes when the lock is another's. With fencing the storage refuses what is
+ * still in that moment writes when the lock is another's. With fencing the storage rejects what is
  * older than what it has seen.
  */
 final class LeaseLock {

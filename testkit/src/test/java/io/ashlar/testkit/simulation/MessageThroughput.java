@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * A rough look at the speed of the simulated network: messages per second of real time and bytes
- * allocated a message. Not a test; run its {@code main} by hand. The figures that count come from
+ * allocated a message. Not a test; run its {@code main} by hand. The results that count come from
  * the benchmarks.
  *
  * <p>Five nodes, ten messages of 64 bytes in flight for each, every arrival sends one on: per

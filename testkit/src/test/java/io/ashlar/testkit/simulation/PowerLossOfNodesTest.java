@@ -29,7 +29,7 @@ class PowerLossOfNodesTest {
 
   // snippet: journal
   /**
-   * Appends the numbers it is sent to a log and confirms each. {@code forces = false} is the bug of
+   * Appends the numbers it is sent to a log and acknowledges each. {@code forces = false} is the bug of
    * the example.
    */
   record Journal(boolean forces) implements NodeProgram {
@@ -95,7 +95,7 @@ class PowerLossOfNodesTest {
 
   // end
 
-  /** Sends each number until it is confirmed. */
+  /** Sends each number until it is acknowledged. */
   private static final class Client implements NodeProgram {
     private final List<Integer> confirmed = new ArrayList<>();
 
@@ -116,7 +116,7 @@ class PowerLossOfNodesTest {
     }
   }
 
-  /** Red when NodeDisk.corrupt damages nothing by default. */
+  /** Red when NodeDisk.corrupt corrupts nothing by default. */
   @Test
   void corruptionTurnsOneBitOfANodesDisk() throws IOException {
     Simulation simulation = Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
@@ -156,7 +156,7 @@ class PowerLossOfNodesTest {
 
   /**
    * The node dies within each single operation of its log, and its code runs on to the
-   * confirmation. Red when a dead node's messages are sent.
+   * acknowledgement. Red when a dead node's messages are sent.
    */
   @Test
   void confirmedNumbersSurviveTheLossOfPowerInTheMidstOfEachOperation() throws IOException {

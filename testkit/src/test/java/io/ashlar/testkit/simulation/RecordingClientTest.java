@@ -21,7 +21,7 @@ class RecordingClientTest {
       HistoryRecorder.timedBy(simulation.ticker());
   private final List<String> asked = new ArrayList<>();
 
-  /** Adds a server that answers, refuses (0), or keeps silent (-1). */
+  /** Adds a server that responds, rejects (0), or keeps silent (-1). */
   private void server(String name, int answer) {
     simulation.addNode(
         name,

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplicatedRegister implements NodeProgram {
   enum Bug {
     NONE,
-    /** A server confirms entries, then forces its log, in one event handler. */
+    /** A server acknowledges entries, then fsyncs its log, in one event handler. */
     REPLY_BEFORE_FORCE,
-    /** A server confirms entries while another thread forces its log. */
+    /** A server acknowledges entries while another thread fsyncs its log. */
     FORCE_IN_BACKGROUND,
     /** A leader commits entries of older terms once a majority has them (section 5.4.2). */
     COMMIT_BY_COUNTING,
@@ -234,7 +234,7 @@ final class ReplicatedRegister implements NodeProgram {
       });
     }
 
-    /** Makes the log durable, then confirms that: the order that two of the bugs get wrong. */
+    /** Makes the log durable, then acknowledges that: the order that two of the bugs get wrong. */
     void confirm(Runnable confirmation) {
       if (bug == Bug.FORCE_IN_BACKGROUND) {
         node.executor("log").execute(log::force);
@@ -273,7 +273,7 @@ final class ReplicatedRegister implements NodeProgram {
     }
   }
 
-  /** The requests and answers of clients; a write is a value above 0, a read is 0. */
+  /** The requests and responses of clients; a write is a value above 0, a read is 0. */
   static final class Requests implements RecordingClient.Protocol<Input<Integer>, Reply<Integer>> {
     private final Set<Integer> reads = new HashSet<>();
 

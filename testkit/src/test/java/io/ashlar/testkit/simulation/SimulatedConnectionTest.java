@@ -216,7 +216,7 @@ class SimulatedConnectionTest {
     assertThat(client.events).containsExactly("TIMED_OUT");
   }
 
-  /** Red when only the request times out, and not the wait for its answer. */
+  /** Red when only the request times out, and not the wait for its response. */
   @Test
   void connectingTimesOutWhenTheAnswerDoesNotCome() {
     run(1);
@@ -234,7 +234,7 @@ class SimulatedConnectionTest {
     assertThat(server.events).containsExactly("open", "RESET");
   }
 
-  /** Red when only the request times out, and not the wait for its answer. */
+  /** Red when only the request times out, and not the wait for its response. */
   @Test
   void connectingTimesOutWhenTheServerLosesPowerBeforeItsAnswerPasses() {
     run(1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 class SimulationExampleTest {
   // snippet: programs
-  /** Sends numbers one after the other, each again until it is confirmed. */
+  /** Sends numbers one after the other, each again until it is acknowledged. */
   static final class Sender implements NodeProgram {
     private int next = 1;
 

@@ -139,7 +139,7 @@ class SweepTest {
         .hasMessageContaining("times and never happened");
   }
 
-  /** A partition needs two nodes: with one, none was drawn, and the test was green and empty. */
+  /** A partition needs two nodes: with one, none was sampled, and the test was green and empty. */
   @Test
   void failsIfThereAreTooFewNodesForAKindOfFault() {
     SimulationCheck check =

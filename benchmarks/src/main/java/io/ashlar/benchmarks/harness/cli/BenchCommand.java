@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** {@code ./bench}: measures suites and cases beside their peers, and writes a report. */
+/** {@code ./bench}: measures suites and cases against their peers, and writes a report. */
 @Command(
     name = "./bench",
     mixinStandardHelpOptions = true,
@@ -122,7 +122,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   /**
-   * Refuses unknown suites before it handles {@code --help}, because a mistyped subcommand looks
+   * Rejects unknown suites before it handles {@code --help}, because a mistyped subcommand looks
    * like a suite.
    */
   private int execute(ParseResult parsed) {
@@ -191,7 +191,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the suites, with the older version beside ours if the run has one. */
+  /** Returns the suites, with the older version with ours if the run has one. */
   private List<Suite> suites(Heading heading, PrintWriter out) {
     if (heading.before().isEmpty()) {
       return suites;

@@ -24,7 +24,7 @@ public final class Efforts {
   public static final Effort QUICK =
       new Effort("quick", 4, 4, NARROW, Duration.ofSeconds(5), Duration.ofMillis(500));
 
-  /** Figures without verdicts. */
+  /** Results without verdicts. */
   static final Effort LOOK =
       new Effort("look", 3, 3, NARROW, Duration.ofSeconds(5), Duration.ofSeconds(1));
 

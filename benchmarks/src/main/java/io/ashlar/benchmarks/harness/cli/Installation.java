@@ -23,7 +23,7 @@ public record Installation(Path target, List<Path> adapters) {
   }
 
   /**
-   * Returns the installation that contains the given jar of the harness and, beside it, the jar of
+   * Returns the installation that contains the given jar of the harness and, next to it, the jar of
    * the adapters.
    *
    * @throws IllegalStateException if the adapters' jar is missing

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * A check that an adapter does the work to be measured. It runs in the child before the clock
- * starts, because the speed of a wrong answer means nothing. Implementations have a public
+ * starts, because the speed of a wrong result means nothing. Implementations have a public
  * constructor without parameters.
  */
 public interface Conformance {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A goal for one metric of a case.
  *
- * @param kind what the figures are compared with
+ * @param kind what the results are compared with
  * @param suite the suite
  * @param caseName the case
  * @param metric the metric

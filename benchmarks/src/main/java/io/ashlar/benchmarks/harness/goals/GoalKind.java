@@ -1,10 +1,10 @@
 package io.ashlar.benchmarks.harness.goals;
 
-/** The kind of value with which a goal compares the figures. */
+/** The kind of value with which a goal compares the results. */
 public enum GoalKind {
   /** The ratio to a peer; above 1, ours is better. */
   RATIO,
-  /** Our own figure, in the unit of the metric. */
+  /** Our own result, in the unit of the metric. */
   ABSOLUTE,
   /** The share of a physical limit that was measured in the same run. */
   LIMIT,

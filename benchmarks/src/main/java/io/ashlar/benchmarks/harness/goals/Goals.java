@@ -54,7 +54,7 @@ public record Goals(List<Goal> all) {
     return goal.kind() == GoalKind.EXPERIMENT && goal.peer() == null;
   }
 
-  /** Returns the goal for our own figure. */
+  /** Returns the goal for our own result. */
   public Optional<Goal> absolute(String suite, String caseName, String metric) {
     return all.stream()
         .filter(goal -> isFor(goal, suite, caseName, metric) && goal.kind() == GoalKind.ABSOLUTE)

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * @param threads threads that call it
  * @param parameters further JMH parameters, each {@code name=value}
  * @param pace how long its forks warm up and count
- * @param shares metrics beside time and allocation, from counters of the benchmark
+ * @param shares metrics compared with time and allocation, from counters of the benchmark
  * @param contenders the contenders, ours first
  */
 public record JmhCase(
@@ -219,8 +219,8 @@ public record JmhCase(
 
   /**
    * Returns a note if the fork was still becoming faster when it began to count, because both of
-   * its last warm-up iterations were much slower than the counted ones. Its figure is kept: the
-   * estimate is robust against one disturbed round, and dropping figures would be a choice of
+   * its last warm-up iterations were much slower than the counted ones. Its result is kept: the
+   * estimate is robust against one disturbed round, and dropping results would be a choice of
    * results.
    */
   static Optional<String> unrest(String text) throws IOException {

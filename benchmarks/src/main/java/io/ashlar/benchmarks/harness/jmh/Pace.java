@@ -8,9 +8,9 @@ import java.time.Duration;
  * limits of the case. A fork that counts too early measures the compiler. A fork that has been
  * stable for seconds uses time that another fork could have.
  *
- * @param leastWarmUp shortest warm-up for a correct figure, whatever the effort
+ * @param leastWarmUp shortest warm-up for a correct result, whatever the effort
  * @param mostWarmUp longest useful warm-up, whatever the effort
- * @param mostMeasuring longest useful time that counts; after it, a figure varies less within a
+ * @param mostMeasuring longest useful time that counts; after it, a result varies less within a
  *     fork than between forks
  */
 public record Pace(Duration leastWarmUp, Duration mostWarmUp, Duration mostMeasuring) {

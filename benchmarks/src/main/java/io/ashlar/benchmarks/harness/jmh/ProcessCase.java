@@ -17,7 +17,7 @@ import java.util.Optional;
  * the JVM and code that is not compiled yet. This is how long a user waits who runs the program
  * once.
  *
- * <p>The process checks its own answers. If it exits with another code than 0, the case fails with
+ * <p>The process checks its own results. If it exits with another code than 0, the case fails with
  * the end of its output. It has the same flags as every fork; touching the whole heap at the start
  * costs it some tenths of a second.
  *

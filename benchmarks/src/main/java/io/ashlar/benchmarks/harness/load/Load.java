@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param lines maximum number of requests in flight, at least 1
  * @param arrivals distribution of the intended start times
- * @param warmUp minimum time at the measured rate before figures count; a run may require more
+ * @param warmUp minimum time at the measured rate before results count; a run may require more
  * @param startRate requests per second that any server can handle: the first step of the ladder
  * @param bound highest 99th percentile with which a server passes a step
  * @param share share of the slowest server's maximum at which all are measured, in (0, 1]

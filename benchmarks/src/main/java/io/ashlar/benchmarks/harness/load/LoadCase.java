@@ -33,7 +33,7 @@ import java.util.Map;
  * <p><b>One measurement</b> consists of a new server process, a new generator process, a warm-up at
  * the measured rate until the server keeps up with it, and the measuring time. If the generator was
  * the bottleneck, the measurement is repeated, at most three times. This depends on the generator's
- * lag, never on the server's figures.
+ * lag, never on the server's results.
  *
  * @param suite name of the suite
  * @param name name of the case
@@ -70,12 +70,12 @@ public record LoadCase(
   public static final Metric CPU = Metric.lowerIsBetter("cpu", "us/request").withResolution(0.1);
 
   /**
-   * Requests per second that were due in the measuring time and answered correctly within it. This
+   * Requests per second that were due in the measuring time and served correctly within it. This
    * equals the intended rate, unless the server fell behind.
    */
   public static final Metric ACHIEVED = Metric.higherIsBetter("achieved", "requests/s");
 
-  /** Requests with a wrong answer or none. Zero and one count as equal. */
+  /** Requests with a wrong response or none. Zero and one count as equal. */
   public static final Metric ERRORS = Metric.lowerIsBetter("errors", "requests").withResolution(1);
 
   static final String RATE = "rate";
@@ -208,7 +208,7 @@ public record LoadCase(
 
   /**
    * Runs one ladder. Short efforts get a coarse one, with steps of half the measuring time, because
-   * the rate need not be more precise than the figures.
+   * the rate need not be more precise than the results.
    */
   private JsonNode ladder(LoadContender contender, Session session) throws InterruptedException {
     Duration measuring = session.effort().measuring();

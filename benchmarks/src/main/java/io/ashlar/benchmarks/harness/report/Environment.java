@@ -3,7 +3,7 @@ package io.ashlar.benchmarks.harness.report;
 import java.util.List;
 
 /**
- * The environment of a run: everything that may explain a figure, but no name of a machine or a
+ * The environment of a run: everything that may explain a result, but no name of a machine or a
  * person.
  *
  * @param processor model of the processor

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An A/A pair is judged only by the headline metric. Its other metrics are not shown, because
  * each would have its own chance of one in twenty to report noise.
  *
- * <p>A figure of ours without a goal and without a comparison is shown alone, so that the report
+ * <p>A result of ours without a goal and without a comparison is shown alone, so that the report
  * contains everything that was measured.
  */
 public final class Evaluation {
@@ -66,7 +66,7 @@ public final class Evaluation {
    * Returns why the case failed: it ended early, or a comparison with a floor has no ratio. Without
    * this check, a missing ratio would pass.
    *
-   * @return the reason, or null if the case has all required figures
+   * @return the reason, or null if the case has all required results
    */
   public @Nullable String failure(CaseOutcome outcome) {
     if (outcome.failure() != null) {
@@ -130,7 +130,7 @@ public final class Evaluation {
     return row(outcome, metric, subject, theirs, ratio.estimate(), ratio, goal, verdict);
   }
 
-  /** Returns the subject's figure without the fractions that come from the harness. */
+  /** Returns the subject's value without the fractions that come from the harness. */
   private static Interval value(CaseOutcome outcome, Subject subject, Metric metric) {
     double[] values = outcome.values(subject, metric);
     return Ratios.value(Arrays.stream(values).map(metric::meaningful).toArray());

@@ -13,7 +13,7 @@ public final class FewRounds {
   private FewRounds() {}
 
   /**
-   * Returns how certain the figures of the run are, as one line for readers; empty if each case has
+   * Returns how certain the results of the run are, as one line for readers; empty if each case has
    * enough rounds for verdicts.
    */
   public static Optional<String> remark(Results results) {

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The figures of a run as one picture: for each metric a bar for each system. {@link ChartSvg}
+ * The results of a run as one picture: for each metric a bar for each system. {@link ChartSvg}
  * shows ratios, which metrics without a peer do not have.
  */
 final class FiguresSvg {
@@ -61,7 +61,7 @@ final class FiguresSvg {
     }
   }
 
-  /** Returns the figure of each system by its title, ours first. */
+  /** Returns the value of each system by its title, ours first. */
   private Map<String, Double> figures(MeasuredCase measured, MeasuredMetric metric) {
     Map<String, Double> figures = new LinkedHashMap<>();
     for (Row row : results.rows()) {

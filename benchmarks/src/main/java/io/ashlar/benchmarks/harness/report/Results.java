@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param seed determines the order within the rounds
  * @param environment the environment of the run
  * @param noisySuites suites whose A/A pair was different, and then also those without a pair; do
- *     not quote their figures
+ *     not quote their results
  * @param rows the comparisons
  * @param cases the measured cases, in order
  * @param raw every measurement as its tool reported it
@@ -73,7 +73,7 @@ public record Results(
         .anyMatch(metric -> metric.name().equals(row.metric()) && metric.exact());
   }
 
-  /** Returns whether a case ended without its figures. */
+  /** Returns whether a case ended without its results. */
   public boolean failed() {
     return cases.stream().anyMatch(measured -> measured.failure() != null);
   }
@@ -108,9 +108,9 @@ public record Results(
    * A metric of a case.
    *
    * @param name its name
-   * @param unit unit of its figures
+   * @param unit unit of its results
    * @param lowerIsBetter whether lower values are better
-   * @param exact whether a busy machine does not change its figures
+   * @param exact whether a busy machine does not change its results
    */
   public record MeasuredMetric(String name, String unit, boolean lowerIsBetter, boolean exact) {}
 
@@ -130,7 +130,7 @@ public record Results(
    * @param caseName the case, with its suite
    * @param round the round
    * @param subject the subject
-   * @param values its figures
+   * @param values its results
    * @param report the report of the tool, verbatim
    */
   public record RawMeasurement(

@@ -5,18 +5,18 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One comparison, or one figure of ours alone.
+ * One comparison, or one result of ours alone.
  *
  * <p>A comparison has a peer; its {@code ratio}, {@code low}, {@code high}, {@code floor} and
- * {@code target} are ratios, and above 1 ours is better. A row without a peer is a figure of ours,
+ * {@code target} are ratios, and above 1 ours is better. A row without a peer is a result of ours,
  * with its absolute goal if it has one. Its {@code ratio} is null, and the four others have the
  * unit of the metric.
  *
  * @param suite the suite
  * @param caseName the case
  * @param metric the metric, whose unit is stored with the case
- * @param ours our figure, the Hodges-Lehmann estimate over the rounds
- * @param peer the peer's figure, estimated in the same way; null if the row is a figure of ours
+ * @param ours our result, the Hodges-Lehmann estimate over the rounds
+ * @param peer the peer's result, estimated in the same way; null if the row is a result of ours
  *     alone
  * @param peerName name of the peer, or null
  * @param peerVersion version of the peer, or null

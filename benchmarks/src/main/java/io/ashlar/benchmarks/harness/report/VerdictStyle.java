@@ -4,7 +4,7 @@ import io.ashlar.benchmarks.harness.statistics.Verdict;
 import java.util.Arrays;
 
 /**
- * The appearance of a verdict: a sign and a word beside the colour, for readers who cannot
+ * The appearance of a verdict: a sign and a word next to the colour, for readers who cannot
  * distinguish the colours.
  */
 enum VerdictStyle {

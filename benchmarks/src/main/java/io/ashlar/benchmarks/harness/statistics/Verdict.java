@@ -34,13 +34,13 @@ public enum Verdict {
   MISSED("missed"),
   /** Too few rounds for an interval, or for a decision on a goal or an A/A pair. */
   LOOK("look"),
-  /** A figure that is shown without a claim. */
+  /** A result that is shown without a claim. */
   SHOWN("shown"),
   /** A comparison without a goal. */
   EXPERIMENT("experiment"),
   /** The twins of an A/A pair are equal, as they should be. */
   NO_DIFFERENCE("no difference"),
-  /** The twins of an A/A pair are different, so no figure of the suite should be quoted. */
+  /** The twins of an A/A pair are different, so no result of the suite should be quoted. */
   NOISY("noisy");
 
   private final String label;
@@ -91,7 +91,7 @@ public enum Verdict {
   }
 
   /**
-   * Returns the verdict on a figure of ours whose higher values are better. Floor and target have
+   * Returns the verdict on a result of ours whose higher values are better. Floor and target have
    * the same unit.
    */
   public static Verdict ofHigher(
@@ -100,7 +100,7 @@ public enum Verdict {
   }
 
   /**
-   * Returns the verdict on a figure of ours whose lower values are better. Floor and target have
+   * Returns the verdict on a result of ours whose lower values are better. Floor and target have
    * the same unit.
    */
   public static Verdict ofLower(

@@ -3,12 +3,12 @@ package io.ashlar.benchmarks.simulators.balancing;
 import java.time.Duration;
 
 /**
- * A time in which a server is slow or refuses calls.
+ * A time in which a server is slow or rejects calls.
  *
  * @param from its start, from the beginning of the simulation
  * @param to its end
  * @param slowdown the factor by which calls take longer, up to 1,000; 0 if the server immediately
- *     refuses all new calls
+ *     rejects all new calls
  */
 record Episode(Duration from, Duration to, double slowdown) {
   private static final double MOST = 1_000;

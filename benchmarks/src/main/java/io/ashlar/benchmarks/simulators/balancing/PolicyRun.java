@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * The result of a scenario with one policy. Calls after the warm-up count. Calls without an answer
+ * The result of a scenario with one policy. Calls after the warm-up count. Calls without a response
  * at the end count with their time until then. Immutable after the simulation.
  */
 final class PolicyRun {
@@ -72,7 +72,7 @@ final class PolicyRun {
     return Duration.ofNanos((long) latencies.nanosAt(share));
   }
 
-  /** Returns the share of refused calls. */
+  /** Returns the share of rejected calls. */
   public double failedShare() {
     return latencies.total() == 0 ? 0 : (double) failed / latencies.total();
   }

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /** A simulated server, which serves one call at a time. */
 final class Server {
-  /** A refused call ends much earlier than a served one, so the server looks fast. */
+  /** A rejected call ends much earlier than a served one, so the server looks fast. */
   private static final long REFUSAL_NANOS = 100_000;
 
   private final ServerModel model;
@@ -53,7 +53,7 @@ final class Server {
     if (next == null) {
       return;
     }
-    // Calls that were accepted before it began to refuse are still served.
+    // Calls that were accepted before it began to reject are still served.
     double slowdown = Math.max(model.slowdownAt(time.getAsLong()), 1e-3);
     long nanos = (long) (model.meanTime().toNanos() * slowdown * model.times().draw(random));
     busyNanos += nanos;
@@ -72,7 +72,7 @@ final class Server {
     return waiting.size() + (busy ? 1 : 0);
   }
 
-  /** Returns the answer to a probe. */
+  /** Returns the response to a probe. */
   LoadReport report() {
     return meter.report();
   }

@@ -9,7 +9,7 @@ import java.util.Objects;
  *
  * @param meanTime the mean service time, above 0, at most an hour
  * @param times the distribution of service times
- * @param episodes the times in which it is slow or refuses calls
+ * @param episodes the times in which it is slow or rejects calls
  */
 record ServerModel(Duration meanTime, ServiceTimes times, List<Episode> episodes) {
   private static final Duration LONGEST = Duration.ofHours(1);
@@ -23,7 +23,7 @@ record ServerModel(Duration meanTime, ServiceTimes times, List<Episode> episodes
     episodes = List.copyOf(episodes);
   }
 
-  /** Returns the factor by which calls take longer at a time; 0 if they are refused. */
+  /** Returns the factor by which calls take longer at a time; 0 if they are rejected. */
   double slowdownAt(long nanos) {
     double slowdown = 1;
     for (Episode episode : episodes) {

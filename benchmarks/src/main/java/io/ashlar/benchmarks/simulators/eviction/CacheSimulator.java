@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * {@code ./bench simulate cache}: which share of a trace's requests would a cache answer, with
+ * {@code ./bench simulate cache}: which share of a trace's requests would a cache serve, with
  * which eviction policy and at which size?
  */
 @Command(

@@ -1,6 +1,6 @@
 /**
  * The hit-ratio runner: computes the share of a trace's requests that each eviction policy would
- * answer.
+ * serve.
  *
  * <p>A {@link io.ashlar.benchmarks.simulators.trace.Trace} is a stream of keys, read from a file or
  * generated from a seed. {@link io.ashlar.benchmarks.simulators.hitratio.Simulation} reads it once

@@ -30,7 +30,7 @@ import java.util.function.Function;
  * A fixed number of workers with one queue, first in, first out, and exponential service times.
  * Requests arrive at random. The service also processes requests whose client has given up, because
  * it cannot know that. Many real services behave in this way, and it has the worst consequences. If
- * clients wait for half a second, a backlog of half a second makes every answer too late, so all
+ * clients wait for half a second, a backlog of half a second makes every response too late, so all
  * work is wasted. If failed requests are repeated, the backlog never shrinks. The overload has
  * ended, but the recovery itself prevents the recovery: a <em>metastable</em> failure (Bronson,
  * Aghayev, Charapko and Zhu, Metastable Failures in Distributed Systems, HotOS 2021; Huang et al.,
@@ -57,7 +57,7 @@ public final class OverloadSimulation {
   private static final int FOR_THE_LAST = 30;
 
   /**
-   * A pending answer that can be cancelled cheaply. In an overload, most answers are cancelled and
+   * A pending response that can be cancelled cheaply. In an overload, most responses are cancelled and
    * remain in the queue.
    */
   private static final class Answer extends CompletableFuture<String> {

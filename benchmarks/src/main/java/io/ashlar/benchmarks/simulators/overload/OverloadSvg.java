@@ -124,7 +124,7 @@ final class OverloadSvg {
         : "not well again";
   }
 
-  /** Highlights the last simulation, which the user asked for. */
+  /** Highlights the last simulation, which the user requested. */
   private String color(Trial trial) {
     return "c" + (2 - (trials.size() - 1 - trials.indexOf(trial)));
   }

@@ -25,7 +25,7 @@ final class OverloadTable {
     return out.toString();
   }
 
-  /** Returns a line with a name, aligned figures, and a last cell of any length. */
+  /** Returns a line with a name, aligned results, and a last cell of any length. */
   private static String line(int names, String name, String... cells) {
     StringBuilder line = new StringBuilder(name);
     int end = names;

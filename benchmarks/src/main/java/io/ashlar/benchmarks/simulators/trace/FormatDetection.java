@@ -15,7 +15,7 @@ import java.util.Set;
  * bytes are binary words, where only the repetitions tell the width. In a file of 32-bit keys the
  * same key comes at even and at odd positions; in a file of 64-bit keys the two halves of a key
  * keep to their places, and whole keys come again (or the upper halves are all alike, or only
- * signs). A file that shows neither is refused.
+ * signs). A file that shows neither is rejected.
  */
 final class FormatDetection {
   /** Bytes worth handing over: more do not help. */

@@ -15,7 +15,7 @@ public final class MalformedTraceException extends RuntimeException {
   private final String text;
 
   /**
-   * The refusal.
+   * The rejection.
    *
    * @param file the trace as the user named it
    * @param line number of the line, or of the record of a binary file, from 1; 0 for the whole file

@@ -23,7 +23,7 @@ import org.openjdk.jmh.infra.ThreadParams;
  * Measures the operations of a cache.
  *
  * <p>Every cache is full before the clock starts, and its keys have no order ({@link Keys}). Keys
- * that are requested repeatedly are drawn and boxed beforehand. They are equal but not identical to
+ * that are requested repeatedly are sampled and boxed beforehand. They are equal but not identical to
  * the keys in the cache, as in real callers.
  */
 @BenchmarkMode(Mode.AverageTime)
@@ -145,7 +145,7 @@ public class CacheBenchmark {
   public static class Stream {
     private @Nullable ZipfReads reads;
 
-    /** Draws the reads. */
+    /** Samples the reads. */
     @Setup
     public void start(Full state, ThreadParams thread) {
       reads = new ZipfReads(state.asked, state.kept, thread.getThreadIndex());
@@ -165,7 +165,7 @@ public class CacheBenchmark {
     int at;
     PolicySimulator simulator = new PolicySimulator(Lru::new, 1);
 
-    /** Draws the requests and sends them to the cache once. */
+    /** Samples the requests and sends them to the cache once. */
     @Setup
     public void fill() {
       SeededRandom random = SeededRandom.of(SEED);

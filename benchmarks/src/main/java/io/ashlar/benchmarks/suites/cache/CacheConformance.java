@@ -22,7 +22,7 @@ public final class CacheConformance implements Conformance {
   }
 
   /**
-   * The same check without the bound. Where nothing is evicted, a map can be measured beside the
+   * The same check without the bound. Where nothing is evicted, a map can be measured alongside the
    * caches.
    */
   public static final class Unbounded implements Conformance {

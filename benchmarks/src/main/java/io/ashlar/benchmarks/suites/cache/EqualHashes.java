@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentMap;
  * <p>A hash table sees all keys of one hash code as one bucket. {@code ConcurrentHashMap} sorts
  * such a bucket if its keys are {@code Comparable}, and searches all of it otherwise.
  *
- * <p>A key that was put and is not found is an error, not a miss: the map has room for all of them.
+ * <p>A key that was put and is not found is an error, not a miss: the map has space for all of them.
  */
 public abstract class EqualHashes implements Counting {
   static final String PUT = "put";
@@ -124,7 +124,7 @@ public abstract class EqualHashes implements Counting {
   /** Opens a map, or the map view of a cache. */
   public interface Keeper {
 
-    /** Returns an empty map that has room for so many entries. */
+    /** Returns an empty map that has space for so many entries. */
     ConcurrentMap<Object, Object> open(int capacity);
   }
 

@@ -22,7 +22,7 @@ final class HitRequests {
   private HitRequests() {}
 
   /**
-   * Fills the cache and draws requests for its keys with a Zipf distribution.
+   * Fills the cache and samples requests for its keys with a Zipf distribution.
    *
    * @param cache opened with {@code capacity}, empty
    * @param capacity number of keys to put

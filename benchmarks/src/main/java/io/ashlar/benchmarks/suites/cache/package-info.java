@@ -1,5 +1,5 @@
 /**
- * Suite {@code cache}: {@code io.ashlar.cache} beside Caffeine, Guava and a synchronized
+ * Suite {@code cache}: {@code io.ashlar.cache} compared with Caffeine, Guava and a synchronized
  * LinkedHashMap.
  */
 @NullMarked

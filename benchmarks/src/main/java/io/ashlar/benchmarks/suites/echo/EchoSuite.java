@@ -26,7 +26,7 @@ public final class EchoSuite {
    */
   private static final String VERSION_OF_THE_FORKS = "JDK";
 
-  /** Its seven rounds would take two of the five minutes, for figures without a goal. */
+  /** Its seven rounds would take two of the five minutes, for results without a goal. */
   private static final Set<String> NOT_IN_A_QUICK_RUN = Set.of();
 
   private EchoSuite() {}

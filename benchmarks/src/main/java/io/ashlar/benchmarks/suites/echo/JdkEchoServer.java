@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * The JDK's own HTTP server, which answers in its dispatcher thread. It needs {@code
+ * The JDK's own HTTP server, which responds in its dispatcher thread. It needs {@code
  * -Dsun.net.httpserver.nodelay=true}: headers and body are two writes, and without this flag the
  * second waits 40 ms for the client's delayed acknowledgement.
  */

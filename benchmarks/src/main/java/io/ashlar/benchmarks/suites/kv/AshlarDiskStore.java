@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Ashlar on disk: a write is confirmed when two operating systems have it. */
+/** Ashlar on disk: a write is acknowledged when two operating systems have it. */
 public final class AshlarDiskStore implements StoreSystem {
   /** Called by name. */
   public AshlarDiskStore() {}

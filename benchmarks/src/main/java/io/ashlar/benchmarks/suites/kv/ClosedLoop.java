@@ -30,7 +30,7 @@ final class ClosedLoop {
     return count * NANOS_PER_SECOND / (System.nanoTime() - start);
   }
 
-  /** Makes requests for some time in threads that wait for each answer; returns those a second. */
+  /** Makes requests for some time in threads that wait for each response; returns those a second. */
   static double rateOfThreads(StoreNode node, Request request, int threads, long nanos) {
     ExecutorService callers = Executors.newFixedThreadPool(threads);
     try {
@@ -83,7 +83,7 @@ final class ClosedLoop {
       this.end = end;
     }
 
-    /** Makes requests in a loop as long as they end at once, as local reads do. */
+    /** Makes requests in a loop as long as they end immediately, as local reads do. */
     void run() {
       try {
         while (System.nanoTime() - end < 0) {

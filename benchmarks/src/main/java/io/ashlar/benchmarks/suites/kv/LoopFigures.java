@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The figures of callers that wait for each answer: requests a second with 64 in flight, and the
+ * The results of callers that wait for each response: requests a second with 64 in flight, and the
  * median latency with one. One process gives all of them, because each needs a warm cluster.
  */
 public final class LoopFigures implements Counting {
@@ -60,7 +60,7 @@ public final class LoopFigures implements Counting {
 
   /**
    * Returns the requests a second with 64 in flight, after a warm-up. Some systems are faster with
-   * asynchronous calls, and others with threads that wait, so the better figure counts.
+   * asynchronous calls, and others with threads that wait, so the better result counts.
    *
    * @param nanos the time for each of the two
    */

@@ -8,7 +8,7 @@ import java.util.List;
 public final class NodeMain {
   /**
    * What Hazelcast and Infinispan need to be at their best. All systems get the same flags. With
-   * one thread in the common pool, which is the default on two cores, each answer of Hazelcast
+   * one thread in the common pool, which is the default on two cores, each response of Hazelcast
    * would start a thread of its own, and it would be 20 times slower.
    */
   static final List<String> FLAGS =

@@ -10,7 +10,7 @@ import org.HdrHistogram.Histogram;
 /**
  * Requests that come by a schedule, whatever the store does. The latency of each one runs from when
  * it was due. A store that stops for a second makes all requests wait that were due meanwhile; a
- * caller that waits for each answer would have seen a single slow one.
+ * caller that waits for each response would have seen a single slow one.
  *
  * <p>The thread that starts the requests sleeps between them, because the nodes need both cores. It
  * wakes up some tens of microseconds late, which counts for all systems alike.

@@ -12,11 +12,11 @@ import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal of Apache ActiveMQ Artemis on NIO files. Records that are not to be forced are
- * written without any force, also of new files.
+ * The journal of Apache ActiveMQ Artemis on NIO files. Records that are not to be fsynced are
+ * written without any fsync, also of new files.
  *
  * <p>It has two ways to write. {@link Direct} writes each record by itself. {@link Buffered}
- * collects records, so that several threads share a force. Neither is the better one everywhere.
+ * collects records, so that several threads share an fsync. Neither is the better one everywhere.
  */
 public abstract class ArtemisLog implements LogSubject {
   private static final int FILE_BYTES = 32 << 20;
@@ -41,9 +41,9 @@ public abstract class ArtemisLog implements LogSubject {
     }
   }
 
-  /** Collects records until the last force has ended. */
+  /** Collects records until the last fsync has ended. */
   public static final class Buffered extends ArtemisLog {
-    /** The shortest interval between two forces. The disk is slower, so it decides. */
+    /** The shortest interval between two fsyncs. The disk is slower, so it decides. */
     private static final int LEAST_NANOS = 1;
 
     /** Creates a log that is not open yet. */

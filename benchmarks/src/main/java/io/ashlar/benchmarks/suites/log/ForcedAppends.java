@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Times appends that are forced to disk, and compares them with a plain file.
+ * Times appends that are fsynced to disk, and compares them with a plain file.
  *
- * <p>The time of a force depends on what else uses the disk and the processors. Between two
+ * <p>The time of an fsync depends on what else uses the disk and the processors. Between two
  * processes it changes by much more than two logs differ. The log and the file therefore take turns
  * in one process, record by record, and the log's median is given as a multiple of the file's.
  */
@@ -22,7 +22,7 @@ public final class ForcedAppends implements Counting {
 
   static final String MEDIAN = "median";
 
-  /** Enough for the JIT compiler. Records that are not forced take no time to wait for the disk. */
+  /** Enough for the JIT compiler. Records that are not fsynced take no time to wait for the disk. */
   private static final int UNFORCED_BATCHES = 50;
 
   private static final int BATCH = 1000;

@@ -31,7 +31,7 @@ public class LogBenchmark {
     @Param("io.ashlar.benchmarks.suites.log.AshlarLog")
     public String adapter = "";
 
-    /** Whether records are forced to disk. */
+    /** Whether records are fsynced to disk. */
     @Param("false")
     public boolean forced;
 
@@ -70,7 +70,7 @@ public class LogBenchmark {
     }
   }
 
-  /** Appends a record and forces it to disk. */
+  /** Appends a record and fsyncs it to disk. */
   @Benchmark
   public void force(Opened state) {
     state.log().force(RECORD);

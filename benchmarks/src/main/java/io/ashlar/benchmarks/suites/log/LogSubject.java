@@ -14,7 +14,7 @@ public interface LogSubject extends AutoCloseable {
   /**
    * Opens the log in a folder, which may be empty. Called once, before all other methods.
    *
-   * @param forced whether records are forced to disk, or only passed to the operating system
+   * @param forced whether records are fsynced to disk, or only passed to the operating system
    * @param reader receives the records that the log has, oldest first
    */
   void open(Path folder, boolean forced, Reader reader);
@@ -25,7 +25,7 @@ public interface LogSubject extends AutoCloseable {
    */
   void append(byte[] record, int times);
 
-  /** Appends a record and forces it to disk. May be called by any number of threads. */
+  /** Appends a record and fsyncs it to disk. May be called by any number of threads. */
   void force(byte[] record);
 
   /**

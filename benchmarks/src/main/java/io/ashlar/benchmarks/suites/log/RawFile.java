@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The physical limit of a forced write: bytes are appended to a file with allocated blocks and its
- * final length, and forced. At the end of the file, it starts again. For one thread.
+ * The physical limit of a synced write: bytes are appended to a file with allocated blocks and its
+ * final length, and fsynced. At the end of the file, it starts again. For one thread.
  */
 public final class RawFile implements LogSubject {
   private static final int LENGTH = 32 << 20;
@@ -56,7 +56,7 @@ public final class RawFile implements LogSubject {
     return Objects.requireNonNull(opened, "not open");
   }
 
-  /** Appends bytes, at most 1 MiB, and forces them to disk. */
+  /** Appends bytes, at most 1 MiB, and fsyncs them to disk. */
   public void forceAll(byte[]... parts) {
     buffer.clear();
     for (byte[] part : parts) {

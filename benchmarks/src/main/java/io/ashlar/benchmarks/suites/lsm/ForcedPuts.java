@@ -8,10 +8,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Times puts that are forced to disk, and compares them with a plain file.
+ * Times puts that are fsynced to disk, and compares them with a plain file.
  *
  * <p>The speed of a shared disk changes from one process to the next by more than two stores
- * differ. The store and the file therefore take turns in one process, put by put. The figure is a
+ * differ. The store and the file therefore take turns in one process, put by put. The result is a
  * ratio of total times. Too little is written for flushes to affect it.
  */
 public final class ForcedPuts implements Counting {

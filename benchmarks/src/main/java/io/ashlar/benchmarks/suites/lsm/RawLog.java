@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The physical limit of a write that is forced to disk: see {@link RawFile}. Only the last entry
+ * The physical limit of a write that is fsynced to disk: see {@link RawFile}. Only the last entry
  * can be read. For one thread.
  */
 public final class RawLog implements StoreSubject {

@@ -27,7 +27,7 @@ import org.rocksdb.WriteOptions;
 /**
  * RocksDB through JNI with the settings of an experienced user: a cache without locks, filters and
  * indexes always in memory and not in the cache, reused options and batches, and values read into
- * existing arrays. The log files of synced writes are recycled, so that a force need not write a
+ * existing arrays. The log files of synced writes are recycled, so that an fsync need not write a
  * new file length.
  */
 public final class RocksDbStore implements MeasuredStore {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a store gives the same answers as a sorted map, also after it was closed and opened
+ * Checks that a store gives the same results as a sorted map, also after it was closed and opened
  * again.
  */
 public final class StoreConformance implements Conformance {

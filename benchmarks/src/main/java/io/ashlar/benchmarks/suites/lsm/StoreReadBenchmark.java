@@ -118,7 +118,7 @@ public class StoreReadBenchmark {
     return length;
   }
 
-  /** Reads the values of a hundred present keys at once; the time is per key. */
+  /** Reads the values of a hundred present keys in one call; the time is per key. */
   @Benchmark
   @OperationsPerInvocation(TOGETHER)
   public int getAll(Filled state, Requests requests) {

@@ -30,7 +30,7 @@ public interface StoreSubject extends AutoCloseable {
   /**
    * The settings that differ between cases.
    *
-   * @param sync whether a write is forced to disk before it returns, or only passed to the
+   * @param sync whether a write is fsynced to disk before it returns, or only passed to the
    *     operating system
    * @param ownOrder whether keys have the order of {@link NewestFirst} instead of that of their
    *     bytes
@@ -67,7 +67,7 @@ public interface StoreSubject extends AutoCloseable {
   int get(byte[] key, byte[] target);
 
   /**
-   * Reads the values of several keys at once into new arrays, and returns the number of present
+   * Reads the values of several keys in one call into new arrays, and returns the number of present
    * keys.
    */
   int getAll(List<byte[]> keys);

@@ -26,10 +26,10 @@ public class StoreWriteBenchmark {
   private static final int WRITES = 2_500_000;
   private static final int BATCH = 100;
 
-  /** An empty store. If each write is forced, it has some entries. */
+  /** An empty store. If each write is fsynced, it has some entries. */
   @State(Scope.Benchmark)
   public static class Written extends OpenStore {
-    /** Whether each write is forced to disk. */
+    /** Whether each write is fsynced to disk. */
     @Param("false")
     public boolean sync;
 
@@ -38,7 +38,7 @@ public class StoreWriteBenchmark {
     private long written;
 
     /**
-     * Opens the store. A store that forces each write first fills some log files, because only then
+     * Opens the store. A store that fsyncs each write first fills some log files, because only then
      * it has files to recycle.
      */
     @Setup

@@ -1,5 +1,5 @@
 /**
- * The suite {@code lsm}: the store of {@code storage-lsm} beside RocksDB through JNI and beside
+ * The suite {@code lsm}: the store of {@code storage-lsm} compared with RocksDB through JNI and compared with
  * LevelDB's old port to Java, with equal sizes, compression, filters, cache and durability.
  */
 @NullMarked

@@ -13,7 +13,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 
-/** 2,000 requests per second in the three seconds after a proxy has answered its first one. */
+/** 2,000 requests per second in the three seconds after a proxy has served its first one. */
 public final class FirstSeconds implements Counting {
   static final String P99 = "p99";
   static final String START = "start";

@@ -19,7 +19,7 @@ final class ProxyProcess {
 
   private ProxyProcess() {}
 
-  /** Returns a proxy that has answered its first requests. */
+  /** Returns a proxy that has served its first requests. */
   static ServerProcess start(String program, int origin) {
     return start(program, origin, Echo::check);
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The cases of the HTTP proxy, beside nginx, HAProxy and Caddy. */
+/** The cases of the HTTP proxy, compared with nginx, HAProxy and Caddy. */
 public final class ProxySuite {
   private static final String NAME = "proxy";
 

@@ -1,5 +1,5 @@
 /**
- * Measures the HTTP proxy beside nginx, HAProxy and Caddy.
+ * Measures the HTTP proxy against nginx, HAProxy and Caddy.
  *
  * <p>One child JVM holds the client and the server behind the proxy; the proxy is a process of its
  * own. So all proxies have the same client and the same server, and both are warm before a proxy

@@ -6,7 +6,7 @@ import org.openjdk.jol.info.GraphLayout;
 
 /**
  * Measures the bytes of one more circuit breaker by walking object graphs with JOL: the size of
- * several breakers together, without that of the first one. So the figure contains nothing that all
+ * several breakers together, without that of the first one. So the result contains nothing that all
  * of them share, such as a clock, a common configuration or a timer. Each breaker has made calls,
  * so objects that are created on first use are included.
  */

@@ -9,7 +9,7 @@ public final class FailsafeLimiters {
 
   private FailsafeLimiters() {}
 
-  /** Returns a limiter that never refuses, which the pipeline uses, too. */
+  /** Returns a limiter that never rejects, which the pipeline uses, too. */
   static RateLimiter<String> smooth() {
     return RateLimiter.<String>smoothBuilder(Settings.PERMITS_PER_SECOND, Duration.ofSeconds(1))
         .build();

@@ -26,7 +26,7 @@ public interface Guard {
    * A guarded call.
    *
    * @param mechanism the mechanism, whose object graph is measured
-   * @param call makes the call; throws the exception of the body, or the system's own if it refuses
+   * @param call makes the call; throws the exception of the body, or the system's own if it rejects
    *     the call
    */
   record Guarded(Object mechanism, Supplier<String> call) {}

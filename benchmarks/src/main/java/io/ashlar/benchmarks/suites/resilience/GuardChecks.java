@@ -138,8 +138,8 @@ final class GuardChecks {
   }
 
   /**
-   * Checks that permits return when calls end. It does not check permits after a refusal:
-   * Failsafe's executor loses one with each refusal, but in these cases the bulkheads are never
+   * Checks that permits return when calls end. It does not check permits after a rejection:
+   * Failsafe's executor loses one with each rejection, but in these cases the bulkheads are never
    * full.
    */
   void letsInSoManyAtOnce() {
@@ -173,7 +173,7 @@ final class GuardChecks {
     calls.forEach(ended -> require("who was let in is served", ANSWER, result(ended)));
   }
 
-  /** Makes one more call. If it is admitted, it returns at once instead of waiting for its end. */
+  /** Makes one more call. If it is admitted, it returns immediately instead of waiting for its end. */
   private void requireFull(Body body, Supplier<String> call) {
     body.behaviour = () -> ANSWER;
     requireRefusal("one more is refused", body, call);

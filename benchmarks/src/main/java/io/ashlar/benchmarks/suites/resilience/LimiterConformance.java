@@ -3,7 +3,7 @@ package io.ashlar.benchmarks.suites.resilience;
 import io.ashlar.benchmarks.harness.fork.Conformance;
 import java.util.function.BooleanSupplier;
 
-/** Checks that a rate limiter grants available permits and refuses others. */
+/** Checks that a rate limiter grants available permits and rejects others. */
 public final class LimiterConformance implements Conformance {
   /** Tests set a tenth, because a request to Redis takes a while. */
   private static final int TIMES = Integer.getInteger("ashlar.limiter.times", 10_000);

@@ -18,7 +18,7 @@ public final class Resilience4jLimiter implements Limiter {
     return limiter(1, Duration.ofHours(1))::acquirePermission;
   }
 
-  /** Returns a limiter that never refuses, which the pipeline uses, too. */
+  /** Returns a limiter that never rejects, which the pipeline uses, too. */
   static RateLimiter unlimited() {
     return limiter(Integer.MAX_VALUE / 2, Duration.ofMillis(10));
   }

@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the time that a mechanism adds to an empty call. An answer that would change the meaning
- * of the figure, such as a permit instead of a refusal, ends the fork.
+ * Measures the time that a mechanism adds to an empty call. A result that would change the meaning
+ * of the result, such as a permit instead of a rejection, ends the fork.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -51,7 +51,7 @@ public class ResilienceBenchmark {
     }
   }
 
-  /** A refused call. */
+  /** A rejected call. */
   @State(Scope.Benchmark)
   public static class Open {
     /** Class name of the {@link Guard}. */
@@ -170,7 +170,7 @@ public class ResilienceBenchmark {
     return state.call.get();
   }
 
-  /** Makes a call that an open circuit refuses. */
+  /** Makes a call that an open circuit rejects. */
   @Benchmark
   public RuntimeException refused(Open state, Running running) {
     String answer;

@@ -1,5 +1,5 @@
 /**
- * Suite {@code resilience}: {@code io.ashlar.resilience} beside Resilience4j, Failsafe, Bucket4j,
+ * Suite {@code resilience}: {@code io.ashlar.resilience} compared with Resilience4j, Failsafe, Bucket4j,
  * Guava and Netflix's concurrency-limits.
  */
 @NullMarked

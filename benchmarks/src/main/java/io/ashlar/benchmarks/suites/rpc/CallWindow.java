@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** A number of calls of which some are always in flight: each answer starts the next call. */
+/** A number of calls of which some are always in flight: each response starts the next call. */
 final class CallWindow implements Consumer<byte[]> {
   private final Calling calling;
   private final AtomicInteger toStart;
@@ -17,7 +17,7 @@ final class CallWindow implements Consumer<byte[]> {
     this.toEnd = new AtomicInteger(calls);
   }
 
-  /** Makes calls and returns when all have been answered. */
+  /** Makes calls and returns when all have been completed. */
   static void run(Calling calling, int inFlight, int calls) {
     CallWindow window = new CallWindow(calling, calls);
     for (int i = 0; i < inFlight; i++) {

@@ -30,11 +30,11 @@ public interface Calling extends AutoCloseable {
   /**
    * Starts a call.
    *
-   * @param answer takes the bytes of the answer, in any thread
+   * @param answer takes the bytes of the response, in any thread
    */
   void call(Consumer<byte[]> answer);
 
-  /** Makes a call and waits for its answer. */
+  /** Makes a call and waits for its response. */
   default byte[] callAndWait() {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     call(answer::complete);

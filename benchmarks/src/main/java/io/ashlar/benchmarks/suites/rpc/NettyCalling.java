@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The physical limit: Netty returns the bytes, without a protocol. Messages are as long as they are
- * expected to be, answers come in the order of the calls, and both sides flush once for each read.
+ * expected to be, responses come in the order of the calls, and both sides flush once for each read.
  */
 public final class NettyCalling implements Calling {
   private final byte[] message = Calling.payload();
@@ -39,7 +39,7 @@ public final class NettyCalling implements Calling {
   }
 
   /**
-   * Divides the bytes into answers. Belongs to its event loop. A read ends between two answers,
+   * Divides the bytes into responses. Belongs to its event loop. A read ends between two responses,
    * because each write is whole messages and all calls in flight fit into one buffer.
    */
   private static final class Client extends ChannelInboundHandlerAdapter {

@@ -54,7 +54,7 @@ public class RpcBenchmark {
     CallWindow.run(pair.calling(), IN_FLIGHT, CALLS);
   }
 
-  /** Each thread waits for the answer to its call. */
+  /** Each thread waits for the response to its call. */
   @Benchmark
   public byte[] blocking(Pair pair) {
     return pair.calling().callAndWait();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link StorageMix} like a test with a power loss at every operation: before each one, it
- * takes an image of the disk as it would be after the loss, with a random part of the unforced
+ * takes an image of the disk as it would be after the loss, with a random part of the unsynced
  * data.
  */
 public final class CrashFilesWithImages implements Work {

@@ -91,7 +91,7 @@ final class RecordedHistories {
   }
 
   /**
-   * Ends a call. A refused compare-and-set has read the register; a failed read has not returned
+   * Ends a call. A rejected compare-and-set has read the register; a failed read has not returned
    * its value.
    */
   private static void end(Call<RegisterModel.Input<String>, Reply<String>> call, Matcher event) {

@@ -24,7 +24,7 @@ public final class RecordedVerdicts {
   /** Number of histories in the test data. */
   static final int ALL = 56;
 
-  /** System property with the folder, if it is not beside the repository. */
+  /** System property with the folder, if it is not next to the repository. */
   private static final String PROPERTY = "ashlar.histories";
 
   private static final Set<String> LINEARIZABLE_REGISTERS =
@@ -63,7 +63,7 @@ public final class RecordedVerdicts {
 
   /**
    * Returns the folder with the histories: the value of the property {@code ashlar.histories}, or
-   * {@code ../shared/data/linearizability} beside the repository. It may be absent.
+   * {@code ../shared/data/linearizability} next to the repository. It may be absent.
    *
    * @param target the build folder of this module
    */

@@ -17,9 +17,9 @@ import java.util.SplittableRandom;
 
 /**
  * The file operations of a storage engine. Each turn appends sixteen records of 100 bytes to a log
- * and forces it, reads eight pages of 4 KiB from random places of a file with 256 pages, and writes
- * four. Every fourth turn forces that file. Every sixteenth turn writes a new file, forces it,
- * renames it to its final name, and forces its directory.
+ * and fsyncs it, reads eight pages of 4 KiB from random places of a file with 256 pages, and writes
+ * four. Every fourth turn fsyncs that file. Every sixteenth turn writes a new file, fsyncs it,
+ * renames it to its final name, and fsyncs its directory.
  */
 final class StorageMix {
   private static final int TURNS = 256;
@@ -64,7 +64,7 @@ final class StorageMix {
    * Runs the mix on an empty disk.
    *
    * @return the number of operations that the disk counted
-   * @throws IllegalStateException if the disk has read too little or has lost forced data
+   * @throws IllegalStateException if the disk has read too little or has lost synced data
    */
   static long on(CrashFileSystem disk) throws IOException {
     new StorageMix(disk).run();
@@ -127,7 +127,7 @@ final class StorageMix {
     root.force(true);
   }
 
-  /** Checks the forced data. The last turn forces all files. */
+  /** Checks the synced data. The last turn fsyncs all files. */
   static void requireForced(CrashFileSystem afterwards) throws IOException {
     requireSize(afterwards, "/log", TURNS * APPENDS * RECORD_BYTES);
     requireSize(afterwards, "/pages", PAGES * PAGE_BYTES);
@@ -145,7 +145,7 @@ final class StorageMix {
   }
 
   /**
-   * Checks that a power loss removes unforced data and keeps forced data.
+   * Checks that a power loss removes unsynced data and keeps synced data.
    *
    * @throws AssertionError if it does not
    */

@@ -5,7 +5,7 @@ import java.io.IOException;
 
 /**
  * Work for one of the instruments that is repeated while it is timed. Its time is divided by a
- * fixed number of operations. Therefore, the work returns the number that it did, and the figure is
+ * fixed number of operations. Therefore, the work returns the number that it did, and the result is
  * only used if both are equal. Each work has one final class.
  *
  * <p>Used by one thread.
@@ -19,7 +19,7 @@ public interface Work {
    * Does the work once, from a new beginning.
    *
    * @return the number of operations, counted by the instrument
-   * @throws IllegalStateException if the instrument gave a wrong answer
+   * @throws IllegalStateException if the instrument gave a wrong result
    */
   long run() throws IOException;
 

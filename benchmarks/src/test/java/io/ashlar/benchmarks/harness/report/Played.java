@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Outcomes whose figures are known. */
+/** Outcomes whose results are known. */
 final class Played {
   static final Environment ENVIRONMENT =
       new Environment(

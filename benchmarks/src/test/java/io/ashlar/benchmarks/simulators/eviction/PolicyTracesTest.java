@@ -20,8 +20,8 @@ import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Published traces, against the figures of an independent simulator: hit ratios in percent of
- * requests; a figure that is missing was not published. Skipped if the traces are not here.
+ * Published traces, against the results of an independent simulator: hit ratios in percent of
+ * requests; a result that is missing was not published. Skipped if the traces are not here.
  */
 @Tag("ci")
 class PolicyTracesTest {
@@ -57,7 +57,7 @@ class PolicyTracesTest {
     compare(cell);
   }
 
-  /** The trace, the size, and what the policies answer there; empty where the other has none. */
+  /** The trace, the size, and what the policies serve there; empty where the other has none. */
   private static void compare(ArgumentsAccessor cell) throws Exception {
     String name = cell.get(0, String.class);
     int size = cell.get(1, Integer.class);

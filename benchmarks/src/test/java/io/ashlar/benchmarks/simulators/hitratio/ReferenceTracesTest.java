@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Our LRU and the optimum on published traces, against the figures of an independent simulator. The
+ * Our LRU and the optimum on published traces, against the results of an independent simulator. The
  * traces do not lie in the repository: {@code -Dashlar.traces=FOLDER}, or {@code
- * ../shared/data/traces} beside it, or skipped.
+ * ../shared/data/traces} next to it, or skipped.
  */
 @Tag("ci")
 class ReferenceTracesTest {

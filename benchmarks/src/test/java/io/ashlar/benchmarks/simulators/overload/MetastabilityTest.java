@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A service that was overloaded for ten seconds: does it recover? Clients wait half a second for an
- * answer, and then try again as their policy has it, three times at most, with exponential backoff
+ * A service that was overloaded for ten seconds: does it recover? Clients wait half a second for a
+ * response, and then try again as their policy has it, three times at most, with exponential backoff
  * and full jitter. The model is that of {@link OverloadSimulation}.
  *
  * <p>Shows why the budget is paid by successes, and that nothing less will do: backoff and jitter
@@ -71,7 +71,7 @@ class MetastabilityTest {
     return patiently(world, Retry.builder().backoff(BACKOFF))::callAsync;
   }
 
-  /** As other libraries have it. Who cannot pay would have to wait for ever. */
+  /** As other libraries have it. A caller that cannot pay would have to wait indefinitely. */
   private static Client withABudgetThatRequestsPay(World world) {
     RetryBudget account =
         RetryBudget.builder()

@@ -120,7 +120,7 @@ class OverloadSimulationTest {
     return run.goodput(0, 60) + " " + run.amplification(0, 60) + " " + run.pressure(20, 30);
   }
 
-  /** A run in which only what is said about good answers matters. */
+  /** A run in which only what is said about good responses matters. */
   private static OverloadRun played(int[] requests, int[] good) {
     OverloadScenario dense =
         new OverloadScenario(

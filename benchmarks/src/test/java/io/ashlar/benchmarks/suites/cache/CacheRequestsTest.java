@@ -41,7 +41,7 @@ class CacheRequestsTest {
     assertThat(Arrays.stream(requests).filter(key -> cache.get(key) == null)).isEmpty();
   }
 
-  /** Red when requests are drawn from all keys: Guava's segments have dropped some. */
+  /** Red when requests are sampled from all keys: Guava's segments have dropped some. */
   @Test
   void requestsOnlyKeysThatTheCacheHasKept() {
     CacheSubject cache = new OddLost();
@@ -60,7 +60,7 @@ class CacheRequestsTest {
         .withMessageContaining("held=0");
   }
 
-  /** Red when the requests are drawn and not tried. */
+  /** Red when the requests are sampled and not tried. */
   @Test
   void measuresNoHitsOfACacheThatMisses() {
     CacheSubject cache = new Leaking();
@@ -92,7 +92,7 @@ class CacheRequestsTest {
     }
   }
 
-  /** Red when all threads draw from the same seed. */
+  /** Red when all threads sample from the same seed. */
   @Test
   void givesEachThreadItsOwnRequests() {
     int differing = 0;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each system does the work before it is timed, and each count gives its figures. */
+/** Each system does the work before it is timed, and each count gives its results. */
 @Tag("ci")
 class KvSuiteTest {
   private static final Suite SUITE = KvSuite.suite(new Versions(Path.of("nowhere")));

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each proxy does the work before it is measured; the figures themselves are not judged here. */
+/** Each proxy does the work before it is measured; the results themselves are not judged here. */
 @Tag("ci")
 class ProxySuiteTest {
   private static final Duration BRIEF = Duration.ofMillis(100);

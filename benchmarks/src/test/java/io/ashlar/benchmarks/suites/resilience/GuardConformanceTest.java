@@ -187,7 +187,7 @@ class GuardConformanceTest {
     }
   }
 
-  /** Refuses when the call is made. */
+  /** Rejects when the call is made. */
   public static final class CallsAndRefuses implements Guard {
     @Override
     public Guarded around(Supplier<String> body) {

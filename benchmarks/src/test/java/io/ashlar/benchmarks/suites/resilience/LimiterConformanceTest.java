@@ -76,7 +76,7 @@ class LimiterConformanceTest {
     }
   }
 
-  /** Refuses what there is. */
+  /** Rejects what there is. */
   public static final class Closed implements Limiter {
     @Override
     public BooleanSupplier plenty() {

@@ -89,7 +89,7 @@ class ResilienceSuiteTest {
     return Adapters.create(contender.adapter(), Object.class);
   }
 
-  /** Red when a figure of two threads does not say whether both of them ran. */
+  /** Red when a result of two threads does not say whether both of them ran. */
   @Test
   void reportsTheRunningTimeOfTwoThreads() {
     assertThat(timed().filter(timed -> timed.threads() == 2))
@@ -130,7 +130,7 @@ class ResilienceSuiteTest {
     assertThat(idle.waited).isGreaterThan(idle.ran);
   }
 
-  /** Red when what all breakers share is in the figure of one. */
+  /** Red when what all breakers share is in the result of one. */
   @Test
   void measuresTheMemoryOfOneMoreBreaker() {
     double ours = bytes(AshlarGuards.CountBreaker.class);

@@ -31,7 +31,7 @@ class TestkitSuiteTest {
     assertThat(suite(folder).headline()).isEqualTo("messages");
   }
 
-  /** Red when the five minutes of a quick run are given to figures without a peer. */
+  /** Red when the five minutes of a quick run are given to results without a peer. */
   @Test
   void isNotInAQuickRun() {
     assertThat(Plan.quick(List.of(suite(folder))).cases()).isEmpty();

@@ -117,7 +117,7 @@ class WorkConformanceTest {
         .withMessageContaining("kept=true, other file lost=false");
   }
 
-  /** Red when clients answer each other's calls, or when one is left open. */
+  /** Red when clients respond to each other's calls, or when one is left open. */
   @Test
   void generatesAHistoryWithAnAnswerToEachOperation() {
     History<KeyValueModel.Input, Reply<String>> history = new PlayedClients(3, 4, 1).play(200);

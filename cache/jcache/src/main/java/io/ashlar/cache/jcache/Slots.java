@@ -158,7 +158,7 @@ final class Slots<K, V> {
       }
     }
 
-    /** Sets the value. Returns false if it is over at once. */
+    /** Sets the value. Returns false if it is over immediately. */
     boolean set(V value) {
       loads.changed(key);
       return store(value);

@@ -95,7 +95,7 @@ class JCacheExampleTest {
         .hasMessageContaining("key=1");
   }
 
-  /** Red when only exceptions are told: whoever waits for the load would wait for ever. */
+  /** Red when only exceptions are told: a caller that waits for the load would wait indefinitely. */
   @Test
   void tellsWhoWaitsForALoadOfItsError() {
     CacheLoader<Integer, Integer> loader =

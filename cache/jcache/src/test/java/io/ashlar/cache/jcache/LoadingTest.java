@@ -61,7 +61,7 @@ class LoadingTest {
   }
 
   /**
-   * Each of 64 orders needs its customer, and all of them load at once. Red when keys share locks
+   * Each of 64 orders needs its customer, and all of them load concurrently. Red when keys share locks
    * that are held during a load: some loads wait for each other forever.
    */
   @Test

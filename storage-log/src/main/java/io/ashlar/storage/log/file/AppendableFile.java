@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A new file that only grows, such as a table or manifest while it is written. It stays usable when
- * threads are interrupted: see {@link SteadyChannel}. After a failed append or force, every later
- * one fails as well, because the content of the file is then unknown and a second force would only
+ * threads are interrupted: see {@link SteadyChannel}. After a failed append or fsync, every later
+ * one fails as well, because the content of the file is then unknown and a second fsync would only
  * appear to succeed. Used by one thread at a time.
  */
 public final class AppendableFile implements AutoCloseable {
@@ -78,7 +78,7 @@ public final class AppendableFile implements AutoCloseable {
     }
   }
 
-  /** Closes the file without forcing it. Idempotent. */
+  /** Closes the file without syncing it. Idempotent. */
   @Override
   public void close() {
     channel.close();

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *
  * <p>A {@link java.nio.channels.FileLock} alone is not enough. POSIX grants the lock to the
  * process, and releases it when the process closes <em>any</em> descriptor of the file, while
- * {@code isValid()} still returns true. A second store in this process must therefore be refused
+ * {@code isValid()} still returns true. A second store in this process must therefore be rejected
  * before it opens the lock file, by checking {@link #HELD}. That check misses a store that was
  * loaded by another class loader, or that reaches the directory through another mount. The JDK
  * refuses such a store, but only after it has opened the file. Its channel is therefore kept open

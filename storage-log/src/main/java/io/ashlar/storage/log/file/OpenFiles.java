@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Bounds how many files are open at once. When one more file is opened, the file that was opened
+ * Bounds how many files are open at the same time. When one more file is opened, the file that was opened
  * first is closed. Its owner does not notice, because the next read opens it again: see {@link
  * SteadyChannel}.
  *

@@ -24,19 +24,19 @@ import org.jspecify.annotations.Nullable;
  * interrupt status is restored when the operation ends. The file must not be renamed while it is
  * open.
  *
- * <h2>Force</h2>
+ * <h2>Fsync</h2>
  *
  * A {@code force} cannot simply be repeated. If it fails and an interrupt arrives at the same time,
  * the channel reports only the interrupt. The operating system has then reported its error and
  * forgotten it, so the next {@code force} succeeds although bytes are lost (Rebello et al., ATC
  * 2020). However, Linux reports an error once to each descriptor that was open when it occurred.
  * This class therefore opens a second channel, and no caller's thread ever uses it. After an
- * interrupt, a dedicated thread forces the second channel, and its result is the one that counts.
+ * interrupt, a dedicated thread fsyncs the second channel, and its result is the one that counts.
  *
  * <p>The second channel is opened together with the first one. A shortage of file descriptors is
  * thus found out when a file is opened, which can be repeated, and never in a {@code force}.
  *
- * <p>Any number of threads may read and write concurrently, but only one at a time may force. Every
+ * <p>Any number of threads may read and write concurrently, but only one at a time may fsync. Every
  * I/O error is thrown as a {@link StorageException} that names the file.
  */
 public final class SteadyChannel implements AutoCloseable {
@@ -81,7 +81,7 @@ public final class SteadyChannel implements AutoCloseable {
    * Opens a file for reading.
    *
    * @param path an existing file
-   * @return the open file, which cannot be forced
+   * @return the open file, which cannot be fsynced
    */
   public static SteadyChannel openToRead(Path path) {
     return openToRead(path, null);
@@ -92,7 +92,7 @@ public final class SteadyChannel implements AutoCloseable {
    *
    * @param path an existing file
    * @param bound bounds the number of open files, or null for no bound
-   * @return the open file, which cannot be forced
+   * @return the open file, which cannot be fsynced
    */
   public static SteadyChannel openToRead(Path path, @Nullable OpenFiles bound) {
     SteadyChannel opened;
@@ -109,7 +109,7 @@ public final class SteadyChannel implements AutoCloseable {
   }
 
   /**
-   * Opens a directory to force the names in it.
+   * Opens a directory to fsync the names in it.
    *
    * @param directory an existing directory
    * @return the open directory
@@ -326,8 +326,8 @@ public final class SteadyChannel implements AutoCloseable {
   /**
    * Makes all written bytes durable.
    *
-   * @param metaData whether the file has grown since it was last forced with {@code true}
-   * @throws StorageException if the bytes may not be durable. Never force the file again then: the
+   * @param metaData whether the file has grown since it was last fsynced with {@code true}
+   * @throws StorageException if the bytes may not be durable. Never fsync the file again then: the
    *     second attempt would succeed although the bytes are lost
    */
   public void force(boolean metaData) {
@@ -358,7 +358,7 @@ public final class SteadyChannel implements AutoCloseable {
   }
 
   /**
-   * Forces the file in a thread that no other code can interrupt. Returns whether the calling
+   * Fsyncs the file in a thread that no other code can interrupt. Returns whether the calling
    * thread was interrupted while it waited.
    */
   private static boolean forceUndisturbed(FileChannel file, boolean metaData) throws IOException {
@@ -383,7 +383,7 @@ public final class SteadyChannel implements AutoCloseable {
     }
   }
 
-  /** Closes the file without forcing it. Idempotent. */
+  /** Closes the file without syncing it. Idempotent. */
   @Override
   public void close() {
     opening.lock();

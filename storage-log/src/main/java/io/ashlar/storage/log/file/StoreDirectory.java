@@ -31,19 +31,19 @@ public final class StoreDirectory implements AutoCloseable {
 
   /**
    * The open directory, for {@link #force()}. It stays open, so that a shortage of file descriptors
-   * cannot make a force fail. Null if the directory is read-only, and on Windows.
+   * cannot make an fsync fail. Null if the directory is read-only, and on Windows.
    */
   private final @Nullable SteadyChannel names;
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
-   * Ensures that only one force runs at a time. After a failed force the next one may succeed
+   * Ensures that only one fsync runs at a time. After a failed fsync the next one may succeed
    * although names are lost, so it must not begin before the failure is known.
    */
   private final ReentrantLock forcing = new ReentrantLock();
 
-  /** The first failure of a force. Guarded by {@link #forcing}. */
+  /** The first failure of an fsync. Guarded by {@link #forcing}. */
   private @Nullable StorageException forceFailure;
 
   private StoreDirectory(Path path, @Nullable DirectoryLock lock, @Nullable SteadyChannel names) {

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 /**
  * Finds the valid fragments of a file. A fragment is valid if it belongs to this file, lies at its
  * original offset, and has every byte as it was written. Holds one block in memory, whatever length
- * a damaged header claims. Not thread-safe.
+ * a corrupted header claims. Not thread-safe.
  */
 final class FragmentReader {
   private final ReadableFile file;

@@ -17,9 +17,9 @@ public final class FragmentWriter {
   /** Supplies buffers for consecutive fragments. */
   public interface Target {
     /**
-     * Makes room for bytes at an offset.
+     * Makes space for bytes at an offset.
      *
-     * @param offset the offset in the file, directly after the room requested before for the same
+     * @param offset the offset in the file, directly after the space requested before for the same
      *     record
      * @param bytes at most a block
      * @return a big-endian buffer, positioned where the bytes go

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Reads records in the order in which they were appended, up to the end of the file or a torn tail.
  *
  * <p>If the next record is invalid, the fragments after it decide what that means. If any of them
- * was written when this place was already durable, no crash can have caused the damage, and the
+ * was written when this place was already durable, no crash can have caused the corruption, and the
  * reader throws a {@link CorruptionException}. Otherwise it is a torn tail, and the records end
  * here.
  *
@@ -58,7 +58,7 @@ public final class RecordReader {
    * Moves to the next record.
    *
    * @return false if there is none
-   * @throws CorruptionException if the next record is damaged and was once durable
+   * @throws CorruptionException if the next record is corrupted and was once durable
    */
   public boolean next() {
     if (advance()) {
@@ -171,7 +171,7 @@ public final class RecordReader {
     return new Remains(records, synced);
   }
 
-  /** Skips damaged data. Returns false if no record begins after it. */
+  /** Skips corrupted data. Returns false if no record begins after it. */
   public boolean skip() {
     long from = end;
     for (long at = fragments.find(from); at >= 0; at = fragments.find(from)) {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 /**
  * Appends records to a file that a {@link RecordReader} can read. Each record stores the offset up
  * to which the file was durable when it was written. The reader uses it to distinguish a torn tail
- * from damage. Used by one thread at a time.
+ * from corruption. Used by one thread at a time.
  */
 public final class RecordWriter implements AutoCloseable {
   private final AppendableFile file;
@@ -74,7 +74,7 @@ public final class RecordWriter implements AutoCloseable {
   }
 
   /**
-   * Closes the file. If records were made durable, it first writes a note that says so. Damage to
+   * Closes the file. If records were made durable, it first writes a note that says so. Corruption to
    * the last records is then not mistaken for a torn tail. Idempotent.
    */
   @Override

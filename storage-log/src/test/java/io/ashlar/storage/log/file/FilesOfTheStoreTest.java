@@ -65,7 +65,7 @@ class FilesOfTheStoreTest {
   }
 
   /**
-   * Red if {@code attempt} forgets the failure: the second force succeeds, and the bytes are lost.
+   * Red if {@code attempt} forgets the failure: the second fsync succeeds, and the bytes are lost.
    */
   @Test
   void fsyncErrorIsNeverRetried() {

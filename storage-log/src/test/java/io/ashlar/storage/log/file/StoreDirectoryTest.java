@@ -123,7 +123,7 @@ class StoreDirectoryTest {
   }
 
   /**
-   * What a refused opener must not do: open the lock's file and close it again. Red if it does,
+   * What a rejected opener must not do: open the lock's file and close it again. Red if it does,
    * with neither {@code HELD} to refuse it before nor {@code KEPT} to keep the channel.
    */
   @Test

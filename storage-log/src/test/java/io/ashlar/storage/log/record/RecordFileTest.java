@@ -149,7 +149,7 @@ class RecordFileTest {
         .hasMessage("/MANIFEST-000007 is damaged at byte 20, and was durable up to byte 41");
   }
 
-  /** A copy of the file within a record must not be taken for the file, whatever is damaged. */
+  /** A copy of the file within a record must not be taken for the file, whatever is corrupted. */
   @Test
   void copyOfTheFileWithinARecordIsNeverReadAsRecords() throws IOException {
     byte[] copy;

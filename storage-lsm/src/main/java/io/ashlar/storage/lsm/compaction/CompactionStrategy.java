@@ -31,7 +31,7 @@ public interface CompactionStrategy {
    *
    * @param version the current files
    * @param busy returns whether a file must not be used, because it is being compacted or is
-   *     damaged
+   *     corrupted
    * @param nowMillis the time, in milliseconds since 1970
    * @return a plan, or null if no compaction is needed or possible now
    */

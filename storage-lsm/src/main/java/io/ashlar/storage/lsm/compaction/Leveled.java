@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * rewrite a part of the store for a few entries. Small neighbours that are in another level already
  * are merged within it.
  *
- * <p><b>If the way down is blocked,</b> because files below are busy, or damaged and permanently
+ * <p><b>If the way down is blocked,</b> because files below are busy, or corrupted and permanently
  * excluded, files would pile up in level 0, and each of them is a place to search. Once there are
  * twice as many as usual, they are merged above the blocked files. From there, each part moves down
  * as soon as it can.

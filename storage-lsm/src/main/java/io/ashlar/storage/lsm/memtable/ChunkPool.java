@@ -50,7 +50,7 @@ public final class ChunkPool {
   /**
    * Creates a pool that can keep the memory of several memtables.
    *
-   * @param memTables the number of memtables that may be flushed at once
+   * @param memTables the number of memtables that may be flushed concurrently
    * @param memTableBytes the maximum size of a memtable, including its filter but not the unused
    *     parts of its last chunks
    * @return an empty pool

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *       files, so no older entry appears later either.
  * </ul>
  *
- * <p><b>Damage.</b> Once a table is found to be damaged, compactions leave it alone and work around
+ * <p><b>Corruption.</b> Once a table is found to be corrupted, compactions leave it alone and work around
  * it, and its intact entries stay readable. Retrying the compaction would never end (Basho's
  * leveldb, issue 33). Leaving the table out could bring deleted keys back.
  *
@@ -85,7 +85,7 @@ public final class Compactions implements Maintenance.Work {
       done = true;
     }
 
-    /** Throws an exception if a damaged table or an I/O error prevented the compaction. */
+    /** Throws an exception if a corrupted table or an I/O error prevented the compaction. */
     public void requireSuccess() {
       StorageException met = failure;
       if (met != null) {
@@ -109,7 +109,7 @@ public final class Compactions implements Maintenance.Work {
   /** The plans in progress. Only {@link #next} adds to it. */
   private final Set<CompactionPlan> running = ConcurrentHashMap.newKeySet();
 
-  /** The damage found, by file. */
+  /** The corruption found, by file. */
   private final Map<FileMetadata, CorruptionException> damaged = new ConcurrentHashMap<>();
 
   private final Pause pause;
@@ -154,7 +154,7 @@ public final class Compactions implements Maintenance.Work {
     idle = isIdle;
   }
 
-  /** Returns a description of the damage for each damaged table. */
+  /** Returns a description of the corruption for each corrupted table. */
   public List<String> corruption() {
     return damaged.values().stream()
         .map(corruption -> String.valueOf(corruption.getMessage()))

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * <p><b>Small steps backwards</b> of up to a minute are ignored: this clock stands still instead. A
  * value that has once expired therefore stays expired, whether or not a compaction has dropped it
  * in the meantime. If the system clock goes back further, the earlier time was probably wrong, and
- * is forgotten. Otherwise one wrong reading would make all new values expire at once.
+ * is forgotten. Otherwise one wrong reading would make all new values expire immediately.
  *
  * <p><b>Steps forwards</b> take effect immediately for reads, which a correction can undo. Dropping
  * data cannot be undone. {@link #confirmedMillis} therefore accepts a step only after it has lasted

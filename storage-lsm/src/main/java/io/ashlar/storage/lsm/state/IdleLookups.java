@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lookups of a read state that are idle between two calls. They remain registered as readers of
  * the state, so a call need not enter or leave it. This saves two atomic writes, which matters for
- * a lookup that the filters answer. RocksDB caches its "super version" per thread for the same
+ * a lookup that the filters resolve. RocksDB caches its "super version" per thread for the same
  * reason.
  *
  * <p><b>Idle lookups do not keep an outdated state alive.</b> A thread that retires a state first

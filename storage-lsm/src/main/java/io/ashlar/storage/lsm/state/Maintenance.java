@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules flushes and compactions as soon as there is work: one flush at a time, beside several
+ * Schedules flushes and compactions as soon as there is work: one flush at a time, alongside several
  * concurrent compactions. Tasks of an executor do the work. Each task runs one job after another,
  * and ends when there is none left. Flushes come first, because writers wait for them. A task that
  * starts a job next to which another one may run submits a further task to look for it.

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
  * into the memtable concurrently and finish in any order. A reader sees all writes up to {@link
  * #visible()}, so that number may only advance past writes that are completely in the memtable.
  *
- * <p><b>How it works.</b> A ring has a slot for each write in progress. A writer draws a ticket
+ * <p><b>How it works.</b> A ring has a slot for each write in progress. A writer takes a ticket
  * while it holds the commit lock, so tickets have the order of sequence numbers. Once its changes
  * are in the memtable, it marks its slot. It then advances the number over all consecutive marked
  * slots, starting with the oldest, no matter which writers they belong to. The writer that closes a

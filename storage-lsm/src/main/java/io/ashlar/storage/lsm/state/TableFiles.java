@@ -57,7 +57,7 @@ public final class TableFiles implements TableAccess {
   /**
    * Creates the table files of a store.
    *
-   * @param openFiles bounds the number of tables that are open at once
+   * @param openFiles bounds the number of tables that are open at the same time
    * @param random the source of file ids, which is locked while it is used
    * @param disposal closes and deletes files, so that the last reader of a table need not
    * @param numbers returns a new file number on each call
@@ -191,8 +191,8 @@ public final class TableFiles implements TableAccess {
   }
 
   /**
-   * Reads a whole table and verifies it. Returns the damage, or null. A table that cannot be opened
-   * at the moment is not damaged.
+   * Reads a whole table and verifies it. Returns the corruption, or null. A table that cannot be opened
+   * at the moment is not corrupted.
    */
   @Nullable CorruptionException damageOf(FileMetadata file) {
     try {

@@ -94,7 +94,7 @@ final class BlockOutput {
     pending.truncate(0);
   }
 
-  /** Writes the footer, forces the file and returns the checksum of the whole file. */
+  /** Writes the footer, fsyncs the file and returns the checksum of the whole file. */
   long finish(TableFooter footer) {
     footer.write(pending);
     append();

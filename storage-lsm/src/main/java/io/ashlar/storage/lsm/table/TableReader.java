@@ -59,7 +59,7 @@ public final class TableReader implements AutoCloseable {
    * @param options the comparator with which it was written, its unique id or 0, and the codec if
    *     it is not one of {@link Codecs}. The other options are read from the file
    * @return the open table
-   * @throws CorruptionException if the file is not a table, is damaged, or has another id
+   * @throws CorruptionException if the file is not a table, is corrupted, or has another id
    * @throws StorageException if it has another comparator, or was written in a newer format
    */
   public static TableReader open(ReadableFile file, BlockCache cache, TableOptions options) {
@@ -246,7 +246,7 @@ public final class TableReader implements AutoCloseable {
   /**
    * Reads and verifies the whole file.
    *
-   * @throws CorruptionException at the first damage
+   * @throws CorruptionException at the first corruption
    */
   public void verifyChecksums() {
     checkOpen();

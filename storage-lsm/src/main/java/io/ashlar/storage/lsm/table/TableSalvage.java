@@ -8,15 +8,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the intact data of a damaged table into a new one. Requires neither the footer nor the
+ * Copies the intact data of a corrupted table into a new one. Requires neither the footer nor the
  * index. Blocks begin with their length, so the next one is found directly after an intact one.
- * After a damaged block, every byte position is tried, because only a block in its original place
+ * After a corrupted block, every byte position is tried, because only a block in its original place
  * has the right checksum.
  *
  * @param entries the number of entries saved
  * @param rangeTombstones the number of range tombstones saved
  * @param lostBytes the number of bytes that belong to no intact part of the file, or 0 if it has no
- *     damage
+ *     corruption
  */
 public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
   /** The size of the pieces that are given up if the disk cannot read them. */
@@ -25,7 +25,7 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
   /**
    * Copies all intact entries and range tombstones.
    *
-   * @param file the damaged table, which is read into memory as a whole
+   * @param file the corrupted table, which is read into memory as a whole
    * @param options the comparator, codec and unique id, as for a reader. If the id is 0, it is read
    *     from the file
    * @param target receives the entries. The caller must finish it
@@ -68,7 +68,7 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
 
   /**
    * Reads the whole file. Parts that the disk cannot read are filled with zeros and then treated
-   * like any other damage.
+   * like any other corruption.
    */
   private static byte[] readable(ReadableFile file) {
     byte[] bytes = new byte[Math.toIntExact(file.size())];

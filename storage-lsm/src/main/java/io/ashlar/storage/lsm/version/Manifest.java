@@ -122,7 +122,7 @@ public final class Manifest implements AutoCloseable {
    * @return the manifest as of the last commit
    * @throws StorageException if the store has another comparator or merge operator, or was written
    *     by a newer version
-   * @throws CorruptionException if the manifest is damaged or a table is missing
+   * @throws CorruptionException if the manifest is corrupted or a table is missing
    */
   public static Manifest recover(
       StoreDirectory directory, KeyComparator order, @Nullable String mergeOperatorName) {
@@ -451,7 +451,7 @@ public final class Manifest implements AutoCloseable {
    * Closes the manifest. Idempotent. After a failure it only closes the file.
    *
    * <p>First it appends an edit that records how far the log is durable. Like every record, that
-   * edit also records how far the manifest itself was durable. Damage to an earlier edit can
+   * edit also records how far the manifest itself was durable. Corruption to an earlier edit can
    * therefore be distinguished from an edit that was torn by a crash.
    */
   @Override

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A store in small: random writes, flushes, snapshots and compactions by every strategy, compared
  * after each compaction with the history of all writes, which forgets nothing. Values are unique,
- * so that an older one never passes for the right one. Up to three compactions are under way at a
+ * so that an older one never passes for the right one. Up to three compactions are in progress at a
  * time, and end in any order. Red when a strategy does not ask which files are busy.
  */
 class CompactionModelTest {
@@ -63,7 +63,7 @@ class CompactionModelTest {
   /** The latest time at which values were dropped because they had ended. */
   private long latestMillis;
 
-  /** A compaction that has read its files and written others, which nobody sees yet. */
+  /** A compaction that has read its files and written others, which no caller sees yet. */
   private record Running(CompactionPlan plan, VersionEdit edit, Set<Long> dropped) {}
 
   private static CompactionStrategy strategy(SeededRandom random) {

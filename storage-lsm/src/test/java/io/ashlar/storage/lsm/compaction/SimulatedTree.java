@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A tree of which only the metadata exist, and the sets of keys that decide how much a merge saves.
- * An entry takes 100 bytes. Compactions are done at once, one at a time, unless a test begins and
+ * An entry takes 100 bytes. Compactions are done immediately, one at a time, unless a test begins and
  * ends them.
  */
 final class SimulatedTree {
@@ -70,7 +70,7 @@ final class SimulatedTree {
     runs += version.runs().size();
   }
 
-  /** Begins a compaction beside those that have not ended, or returns null if there is none. */
+  /** Begins a compaction alongside those that have not ended, or returns null if there is none. */
   @Nullable CompactionPlan begin() {
     Set<FileMetadata> busy = new HashSet<>();
     running.forEach(plan -> busy.addAll(plan.files()));

@@ -90,7 +90,7 @@ class StrategyTest {
     assertThat(lazy.readAmplification()).isLessThan(leveled.readAmplification() + 2);
   }
 
-  /** At rest there is an end to compactions, also if a damaged file is in the way of some. */
+  /** At rest there is an end to compactions, also if a corrupted file is in the way of some. */
   @ParameterizedTest
   @ValueSource(strings = {"leveled", "tiered", "lazy"})
   void idleCompactionsComeToAnEnd(String name) {
@@ -236,7 +236,7 @@ class StrategyTest {
     }
   }
 
-  /** As below a damaged table, which stays busy: the next portions go down from there. */
+  /** As below a corrupted table, which stays busy: the next portions go down from there. */
   @Test
   void leveledMergesLevel0AboveWhatIsBusy() {
     VersionEdit.Builder edit = VersionEdit.builder().added(3, file(1, "a", "z"));
@@ -253,7 +253,7 @@ class StrategyTest {
   }
 
   /**
-   * Red when a file that overlaps nothing is always renamed: its tombstones would stay for ever.
+   * Red when a file that overlaps nothing is always renamed: its tombstones would stay indefinitely.
    */
   @Test
   void filesThatDeleteAreNotJustMovedToTheLastLevel() {

@@ -99,7 +99,7 @@ class MemTableTest {
     assertThat(at(cursor)).isEqualTo("b@3=3");
   }
 
-  /** A trap. Red when {@code EntryBytes} keeps the source in place of a copy. */
+  /** A pitfall. Red when {@code EntryBytes} keeps the source in place of a copy. */
   @Test
   void aCallerMutatingTheKeyArrayAfterPutChangesNothing() {
     byte[] reused = {'k', 'v'};
@@ -110,7 +110,7 @@ class MemTableTest {
     assertThat(forwards(table)).containsExactly("k@1=v");
   }
 
-  /** A trap. Red when heads or links are compared as signed numbers. */
+  /** A pitfall. Red when heads or links are compared as signed numbers. */
   @Test
   void signedByteComparisonDoesNotPutHighBytesFirst() {
     byte[] keys = {(byte) 0xFF, 0x7F, (byte) 0x80, 0x00};
@@ -129,7 +129,7 @@ class MemTableTest {
   }
 
   /**
-   * A trap: memtable chunk recycled under an iterator, snapshot or scoped reader. Red when {@code
+   * A pitfall: memtable chunk recycled under an iterator, snapshot or scoped reader. Red when {@code
    * ReaderCount} runs its action without looking at the sum.
    */
   @Test

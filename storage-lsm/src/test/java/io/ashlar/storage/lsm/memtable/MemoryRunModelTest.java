@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whatever is written and asked, a memtable and a sorted batch of the same writes answer as a
+ * Whatever is written and asked, a memtable and a sorted batch of the same writes behave as a
  * {@link TreeMap} does. Keys are short, of few different bytes, and often prefixes of each other,
  * so that heads and links seldom decide alone.
  */

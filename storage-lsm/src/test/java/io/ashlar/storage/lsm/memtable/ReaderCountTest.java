@@ -52,7 +52,7 @@ class ReaderCountTest {
   }
 
   /**
-   * A trap: one contended refcount on the read path. Red when {@code Stripes.current} is the same
+   * A pitfall: one contended refcount on the read path. Red when {@code Stripes.current} is the same
    * for all, or stripes lie side by side.
    */
   @Test

@@ -6,7 +6,7 @@ import io.ashlar.storage.lsm.entry.Cursor;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What must hold of a skip list whenever nobody is adding to it. */
+/** What must hold of a skip list whenever no thread is adding to it. */
 final class SkipListInvariants {
   private SkipListInvariants() {}
 

@@ -99,7 +99,7 @@ class MaintenanceTest {
     urgent.action =
         () -> {
           if (done.isEmpty()) {
-            second.run(); // The other task, while this job is under way.
+            second.run(); // The other task, while this job is in progress.
           }
         };
     runTasks();
@@ -107,7 +107,7 @@ class MaintenanceTest {
     assertThat(done).containsExactly("later", "urgent", "urgent");
   }
 
-  /** Red when whoever takes up a job does not have another task look for more. */
+  /** Red when the thread that takes up a job does not have another task look for more. */
   @Test
   void runsAsManyJobsOfAKindAtOnceAsItAllows() {
     later.left = 5;
@@ -118,7 +118,7 @@ class MaintenanceTest {
           running[0]++;
           running[1] = Math.max(running[1], running[0]);
           if (!executor.isEmpty()) {
-            executor.remove().run(); // The other task, while this job is under way.
+            executor.remove().run(); // The other task, while this job is in progress.
           }
           running[0]--;
         };

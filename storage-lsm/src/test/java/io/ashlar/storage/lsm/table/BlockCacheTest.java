@@ -146,7 +146,7 @@ class BlockCacheTest {
   }
 
   /**
-   * Trap: a file's number is used again, after a crash or by another store, and the cache answers
+   * Pitfall: a file's number is used again, after a crash or by another store, and the cache returns
    * with the old file's block. Here the same path holds another table while the first is still
    * open.
    */

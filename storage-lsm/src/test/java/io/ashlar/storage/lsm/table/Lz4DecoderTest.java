@@ -34,7 +34,7 @@ class Lz4DecoderTest {
   }
 
   /**
-   * What the reference refuses is refused. The reverse does not hold: it lets a match point at
+   * What the reference rejects is rejected. The reverse does not hold: it lets a match point at
    * itself (distance 0), which the format forbids.
    */
   @Seeds(10)

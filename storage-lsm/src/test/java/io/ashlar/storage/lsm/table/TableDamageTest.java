@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever happens to a file, a table answers rightly or says that it is damaged. */
+/** Whatever happens to a file, a table returns correctly or says that it is corrupted. */
 class TableDamageTest {
   private static final TableOptions OPTIONS =
       SampleTable.options().withBlockBytes(256).withUniqueId(0xABCDL);
@@ -130,7 +130,7 @@ class TableDamageTest {
   }
 
   /**
-   * Trap: a file's number that is used again after a crash. Red when {@code TableReader.open} does
+   * Pitfall: a file's number that is used again after a crash. Red when {@code TableReader.open} does
    * not compare the ids.
    */
   @Test
@@ -141,7 +141,7 @@ class TableDamageTest {
     SampleTable.open(path, OPTIONS.withUniqueId(0)).close();
   }
 
-  /** Trap: the comparator was changed between two opens. */
+  /** Pitfall: the comparator was changed between two opens. */
   @Test
   void refusesAnotherOrder() {
     TableOptions other = TableOptions.of(ReverseOrder.INSTANCE);

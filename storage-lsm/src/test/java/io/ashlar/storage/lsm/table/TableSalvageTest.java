@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a repair gets back from damaged tables. */
+/** What a repair gets back from corrupted tables. */
 class TableSalvageTest {
   private static final TableOptions OPTIONS =
       SampleTable.options().withBlockBytes(256).withUniqueId(5);

@@ -92,7 +92,7 @@ class TableTest {
     }
   }
 
-  /** Trap: signed comparison of bytes. Red when {@code Block.findBehind} compares signed bytes. */
+  /** Pitfall: signed comparison of bytes. Red when {@code Block.findBehind} compares signed bytes. */
   @Test
   void ordersBytesAsUnsigned() {
     Path path = directory.resolve("table");
@@ -112,7 +112,7 @@ class TableTest {
   }
 
   /**
-   * Trap: a Bloom filter over the internal key, which includes the sequence number, misses always.
+   * Pitfall: a Bloom filter over the internal key, which includes the sequence number, misses always.
    * Red when {@code TableWriter} hashes more than the user's key.
    */
   @Test
@@ -127,7 +127,7 @@ class TableTest {
     }
   }
 
-  /** Trap: a filter that says no must not hide the file's deletions of ranges. */
+  /** Pitfall: a filter that says no must not hide the file's deletions of ranges. */
   @Test
   void tellsDeletionsOfRangesWhateverTheFilterSays() {
     Path path = directory.resolve("table");

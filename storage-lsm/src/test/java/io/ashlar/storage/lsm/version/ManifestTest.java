@@ -42,7 +42,7 @@ class ManifestTest {
     return Manifest.recover(directory, Entry.ORDER, null);
   }
 
-  /** Writes a table as its writer does: complete and forced, its name not. */
+  /** Writes a table as its writer does: complete and fsynced, its name not. */
   private static FileMetadata table(StoreDirectory directory, Manifest manifest) {
     long number = manifest.newFileNumber();
     try (AppendableFile file = AppendableFile.create(directory.table(number))) {
@@ -111,8 +111,8 @@ class ManifestTest {
   }
 
   /**
-   * Power is lost at every operation. Red without the force of the directory before an edit is
-   * appended, without the force of the manifest, and without that of the directory after CURRENT
+   * Power is lost at every operation. Red without the fsync of the directory before an edit is
+   * appended, without the fsync of the manifest, and without that of the directory after CURRENT
    * was replaced.
    */
   @Seeds(3)

@@ -25,7 +25,7 @@ class VersionEditTest {
           .added(2, file(7, 8, KEYS, 9, 10, 11))
           .build();
 
-  /** The bytes of version 1, which stay readable for ever. */
+  /** The bytes of version 1, which stay readable indefinitely. */
   private static final String VERSION_1 =
       "01"
           + "01000000056f72646572"

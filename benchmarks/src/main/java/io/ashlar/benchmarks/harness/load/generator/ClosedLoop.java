@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A closed loop: each answer starts the next request on its line, so every line always has one
+ * A closed loop: each response starts the next request on its line, so every line always has one
  * request in flight. It finds the highest rate of a server and the CPU time that a request costs at
  * this rate. It records no latencies, because a slow server slows its own load down.
  *
@@ -22,10 +22,10 @@ public final class ClosedLoop {
   private boolean isEnding;
 
   /**
-   * The figures of a closed loop.
+   * The results of a closed loop.
    *
-   * @param answers all answers, those of the warm-up included
-   * @param rate answers per second
+   * @param answers all responses, those of the warm-up included
+   * @param rate responses per second
    * @param cpuNanosPerRequest CPU time of the server process per request; NaN if it is unknown
    */
   public record Result(long answers, double rate, double cpuNanosPerRequest) {}
@@ -35,13 +35,13 @@ public final class ClosedLoop {
   }
 
   /**
-   * Runs a closed loop and waits for its last answers.
+   * Runs a closed loop and waits for its last responses.
    *
    * @param client open, with at least as many lines; not closed here
    * @param serverPid the process whose CPU time is measured; 0 for none
-   * @param warmUp the time before the figures count
+   * @param warmUp the time before the results count
    * @param measuring the time that counts
-   * @throws IOException if a connection cannot be opened again, or an answer is missing or wrong
+   * @throws IOException if a connection cannot be opened again, or a response is missing or wrong
    */
   public static Result run(
       LoadClient client, int lines, long serverPid, Duration warmUp, Duration measuring)

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * <p>Linux counts the CPU time of a process in ticks of 10 ms, so the difference of two readings
  * has a resolution of 20 ms. Over five seconds at 10,000 requests per second, this is 0.4
- * microseconds per request. The figure is reported with its resolution.
+ * microseconds per request. The value is reported with its resolution.
  */
 final class CpuProbe extends Thread {
   private static final double RESOLUTION_NANOS = 2 * 10e6;
@@ -30,7 +30,7 @@ final class CpuProbe extends Thread {
    * @param pid the server, or 0 for none
    * @param fromNanoTime {@link System#nanoTime} at the beginning of the measuring time
    * @param toNanoTime {@link System#nanoTime} at its end
-   * @param answers returns the number of requests answered so far
+   * @param answers returns the number of requests completed so far
    */
   CpuProbe(long pid, long fromNanoTime, long toNanoTime, LongSupplier answers) {
     super("cpu-probe");

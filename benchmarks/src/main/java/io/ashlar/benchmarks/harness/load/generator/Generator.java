@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * The thread that generates a load: it sends due requests and receives answers in a loop.
+ * The thread that generates a load: it sends due requests and receives responses in a loop.
  *
  * <p>It spins while the next request is near, because a sleeping thread wakes up 50 to 1000
  * microseconds late, which would be added to every latency. So above some hundred requests per
@@ -25,7 +25,7 @@ public final class Generator {
    *
    * @param client an open client with as many lines as the stages will have; not closed here
    * @param serverPid process whose CPU time is measured, or 0 for none
-   * @param drainNanos longest time to wait for the last answers of a stage
+   * @param drainNanos longest time to wait for the last responses of a stage
    */
   public Generator(LoadClient client, long serverPid, long drainNanos) {
     this.client = client;
@@ -34,9 +34,9 @@ public final class Generator {
   }
 
   /**
-   * Runs one stage and waits for its last answers.
+   * Runs one stage and waits for its last responses.
    *
-   * @throws IOException if the connections to the server cannot be restored, or it gives no answer
+   * @throws IOException if the connections to the server cannot be restored, or it gives no response
    */
   public LoadResult run(LoadStage stage) throws IOException {
     LoadTally tally = new LoadTally(stage);
@@ -68,8 +68,8 @@ public final class Generator {
   }
 
   /**
-   * Returns how long to wait for an answer. While no request is due, waiting does no harm, because
-   * an answer ends it.
+   * Returns how long to wait for a response. While no request is due, waiting does no harm, because
+   * a response ends it.
    */
   static long waitMillis(long idleNanos) {
     if (idleNanos == Long.MAX_VALUE) {
@@ -78,7 +78,7 @@ public final class Generator {
     return Math.max(0, idleNanos - SPIN_NANOS) / 1_000_000;
   }
 
-  /** The server may need the core to answer. */
+  /** The server may need the core to respond. */
   @SuppressWarnings("ThreadPriorityCheck")
   private static void yieldCore() {
     Thread.yield();

@@ -15,7 +15,7 @@ public final class GeneratorMain {
   /** A repeated search begins at the result of the previous one divided by this number. */
   private static final int BACK_OFF = 4;
 
-  /** Shorter than for a measurement, because a step with missing answers fails anyway. */
+  /** Shorter than for a measurement, because a step with missing responses fails anyway. */
   private static final long RUNG_DRAIN_NANOS = 1_000_000_000L;
 
   private GeneratorMain() {}

@@ -25,7 +25,7 @@ public record GeneratorRequest(
     long boundNanos,
     Path result) {
 
-  /** Longest time to wait for the last answers of a warm-up or measured stage. */
+  /** Longest time to wait for the last responses of a warm-up or measured stage. */
   static final Duration DRAIN = Duration.ofSeconds(5);
 
   private static final int ARGUMENTS = 12;

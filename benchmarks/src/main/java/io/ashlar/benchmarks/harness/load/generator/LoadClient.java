@@ -9,18 +9,18 @@ import java.net.InetSocketAddress;
  * flight. It is created by class name, with its public constructor without parameters.
  *
  * <p>One thread makes all calls. If the client's library uses other threads, {@link #poll} passes
- * their answers on.
+ * their responses on.
  */
 public interface LoadClient extends Closeable {
 
-  /** Receives the answers. */
+  /** Receives the responses. */
   @FunctionalInterface
   interface Answers {
 
     /**
      * Called when the request on a line has ended.
      *
-     * @param ok whether the answer was correct
+     * @param ok whether the response was correct
      */
     void completed(int line, boolean ok);
   }
@@ -37,13 +37,13 @@ public interface LoadClient extends Closeable {
   void send(int line) throws IOException;
 
   /**
-   * Drops the request in flight on a line, if there is one. A late answer is not reported, and the
+   * Drops the request in flight on a line, if there is one. A late response is not reported, and the
    * line can be used again.
    */
   void abandon(int line) throws IOException;
 
   /**
-   * Reports the answers that have arrived. If there is none, waits for the first.
+   * Reports the responses that have arrived. If there is none, waits for the first.
    *
    * @param waitMillis longest time to wait; 0 means not to wait
    * @throws IOException if a line broke and cannot be opened again

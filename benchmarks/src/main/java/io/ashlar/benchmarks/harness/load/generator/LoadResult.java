@@ -6,17 +6,17 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * The figures of one stage of a load.
+ * The results of one stage of a load.
  *
  * @param windowNanos length of the measuring time
  * @param intendedRate requests per second that were due in the measuring time
- * @param achievedRate requests per second that were due in the measuring time and answered
+ * @param achievedRate requests per second that were due in the measuring time and served
  *     correctly within it
- * @param errors number of wrong answers
- * @param unanswered number of requests without an answer when the generator gave up
- * @param latency nanoseconds from the intended start to the answer, which is what a user
+ * @param errors number of wrong responses
+ * @param unanswered number of requests without a response when the generator gave up
+ * @param latency nanoseconds from the intended start to the response, which is what a user
  *     experiences
- * @param service nanoseconds from sending to the answer, which a closed loop would report; shown,
+ * @param service nanoseconds from sending to the response, which a closed loop would report; shown,
  *     but never compared
  * @param lag nanoseconds by which the generator itself was late
  * @param cpuNanosPerRequest CPU time of the server process per request; NaN if unknown
@@ -34,14 +34,14 @@ public record LoadResult(
     double cpuNanosPerRequest,
     double cpuResolutionNanos) {
 
-  /** A smaller lag is negligible beside any latency over a socket. */
+  /** A smaller lag is negligible compared with any latency over a socket. */
   private static final long HARMLESS_LAG_NANOS = 200_000;
 
   /** A larger lag is never acceptable, even if a backlog at the server hides it. */
   private static final long WORST_LAG_NANOS = 1_000_000;
 
   /**
-   * Returns whether the generator determined the figures and not the server: its lag at the 99th
+   * Returns whether the generator determined the results and not the server: its lag at the 99th
    * percentile was more than half of the latency, or more than a millisecond.
    */
   boolean isGeneratorLimited() {
@@ -50,7 +50,7 @@ public record LoadResult(
   }
 
   /**
-   * Returns the number of requests that were due in the measuring time and not answered at its end.
+   * Returns the number of requests that were due in the measuring time and not completed at its end.
    * Up to the number of lines, they may have been in flight. Any more are a backlog of the server.
    */
   long backlog() {
@@ -59,7 +59,7 @@ public record LoadResult(
   }
 
   /**
-   * Returns the figures as a JSON object, with latencies in microseconds and histograms in the
+   * Returns the results as a JSON object, with latencies in microseconds and histograms in the
    * format HdrHistogram V2.
    */
   String toJson() {

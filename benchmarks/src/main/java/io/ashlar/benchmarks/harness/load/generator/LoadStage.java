@@ -7,7 +7,7 @@ package io.ashlar.benchmarks.harness.load.generator;
  * @param arrivals distribution of the requests
  * @param seed seed of their times
  * @param lines maximum number of requests in flight, at least 1; one on each line
- * @param warmUpNanos time before the figures count, at least 0
+ * @param warmUpNanos time before the results count, at least 0
  * @param measuringNanos time that counts, above 0
  */
 public record LoadStage(

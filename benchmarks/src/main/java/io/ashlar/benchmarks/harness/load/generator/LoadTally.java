@@ -38,7 +38,7 @@ final class LoadTally {
     }
   }
 
-  /** Records an answered request. */
+  /** Records a completed request. */
   void answered(long intendedStart, long sent, long now, boolean ok) {
     answers.increment();
     if (ok && counts(intendedStart) && counts(now)) {
@@ -59,16 +59,16 @@ final class LoadTally {
     }
   }
 
-  /** Returns the number of requests answered since the beginning, including the warm-up. */
+  /** Returns the number of requests completed since the beginning, including the warm-up. */
   long answers() {
     return answers.sum();
   }
 
   /**
-   * Returns the figures.
+   * Returns the results.
    *
    * @param cpuNanosPerRequest CPU time of the server per request; NaN if it was not measured
-   * @param cpuResolutionNanos smallest meaningful difference of that figure
+   * @param cpuResolutionNanos smallest meaningful difference of that value
    */
   LoadResult result(double cpuNanosPerRequest, double cpuResolutionNanos) {
     double seconds = (windowEnd - windowStart) / 1e9;

@@ -4,7 +4,7 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * An open-loop load: requests start on a schedule that does not depend on the answers.
+ * An open-loop load: requests start on a schedule that does not depend on the responses.
  *
  * <p><b>Why not a closed loop?</b> In a closed loop, a slow server reduces its own load. While it
  * stalls for a second, the loop has one waiting request, where a thousand users would have sent
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * backlog needs no queue: it consists of all requests between the next one and now.
  *
  * <p><b>Lag.</b> If a line was free but the request was sent late, the generator was busy. This
- * <em>lag</em> is recorded separately. If it is large, the figures describe the generator.
+ * <em>lag</em> is recorded separately. If it is large, the results describe the generator.
  *
  * <p>Not thread-safe: only the generator's thread uses it. Takes time {@code O(1)} per request.
  */
@@ -98,7 +98,7 @@ final class OpenLoop {
     return Long.MAX_VALUE;
   }
 
-  /** Records the answer on a line, which is free again. */
+  /** Records the response on a line, which is free again. */
   void completed(int line, boolean ok) {
     if (!busy[line]) {
       throw new IllegalStateException("line=" + line + " was answered without a request");
@@ -110,14 +110,14 @@ final class OpenLoop {
     tally.answered(intended[line], sent[line], now, ok);
   }
 
-  /** Returns whether every request has been sent and answered. */
+  /** Returns whether every request has been sent and completed. */
   boolean isDone() {
     return due >= stage.endNanos() && freeCount == free.length;
   }
 
   /**
    * Gives up all unanswered requests. Each counts as an error whose latency is the time it has
-   * waited so far. Otherwise, the slowest requests would be missing from the figures.
+   * waited so far. Otherwise, the slowest requests would be missing from the results.
    */
   void abandon() {
     long now = nanoTime.getAsLong() - start;

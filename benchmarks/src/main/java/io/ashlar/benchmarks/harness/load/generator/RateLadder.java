@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Determines the highest rate that a server can handle: it answers at least 99 % of the due
+ * Determines the highest rate that a server can handle: it serves at least 99 % of the due
  * requests without an error, and its 99th percentile stays within a bound. Requests in flight at
  * the end of the window do not count as missing. By Little's law, their number is at most the rate
  * times the latency.
@@ -49,7 +49,7 @@ final class RateLadder {
    * The result of one step.
    *
    * @param rate intended requests per second
-   * @param achievedRate answered requests per second
+   * @param achievedRate completed requests per second
    * @param p99Nanos 99th percentile of the latency
    * @param held whether the server passed
    * @param generatorLimited whether the generator was the bottleneck

@@ -8,14 +8,14 @@ import java.io.IOException;
  *
  * <p>A JVM that has just started can only handle a fraction of its later rate. So at the measured
  * rate it falls behind, and its backlog remains when the warm-up ends. If the measuring time were
- * part of the same stage, these requests would be ahead of every measured one, and the figures
+ * part of the same stage, these requests would be ahead of every measured one, and the results
  * would be the length of that queue. Therefore, the warm-up consists of separate stages. Each one
- * ends when its last request has been answered or given up. While a stage ends with a backlog,
+ * ends when its last request has been completed or given up. While a stage ends with a backlog,
  * another, shorter one follows. A backlog is harmless here, because it warms up the server at its
  * highest possible rate.
  *
  * <p>The number of stages is limited. A server that never keeps up is measured anyway, and its
- * figures show it, so no server can avoid the measurement.
+ * results show it, so no server can avoid the measurement.
  */
 final class WarmUp {
   /** Each further stage takes the warm-up's time divided by this number. */
@@ -30,14 +30,14 @@ final class WarmUp {
    */
   private static final int SETTLING_PART = 4;
 
-  /** Runs one stage and waits for its last answer. */
+  /** Runs one stage and waits for its last response. */
   @FunctionalInterface
   interface Probe {
 
     /**
-     * Returns the figures of the stage.
+     * Returns the results of the stage.
      *
-     * @throws IOException if the server cannot be reached or gives no answer
+     * @throws IOException if the server cannot be reached or gives no response
      */
     LoadResult run(LoadStage stage) throws IOException;
   }
@@ -45,9 +45,9 @@ final class WarmUp {
   private WarmUp() {}
 
   /**
-   * Warms up, and returns the figures of the stage's measuring time.
+   * Warms up, and returns the results of the stage's measuring time.
    *
-   * @throws IOException if the server cannot be reached or gives no answer
+   * @throws IOException if the server cannot be reached or gives no response
    */
   static LoadResult measure(LoadStage stage, Probe probe) throws IOException {
     if (stage.warmUpNanos() > 0) {
@@ -60,7 +60,7 @@ final class WarmUp {
     return probe.run(settled(stage, stage.rate()));
   }
 
-  /** Returns the longest total time of all stages, without the time until their last answers. */
+  /** Returns the longest total time of all stages, without the time until their last responses. */
   static long longestNanos(LoadStage stage) {
     long further = stage.warmUpNanos() / FURTHER_PART * MOST_FURTHER;
     return stage.warmUpNanos() + further + settled(stage, stage.rate()).endNanos();

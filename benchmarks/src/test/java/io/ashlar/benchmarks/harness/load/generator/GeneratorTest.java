@@ -185,7 +185,7 @@ class GeneratorTest {
     assertThat(Generator.waitMillis(idleNanos)).isEqualTo(waitMillis);
   }
 
-  /** Red when a line waits although its last request is answered, or a request is lost. */
+  /** Red when a line waits although its last request is completed, or a request is lost. */
   @Test
   void closedLoopKeepsEveryLineBusy() throws IOException {
     try (HttpClient client = client("/right")) {
@@ -242,7 +242,7 @@ class GeneratorTest {
     return new LoadStage(rate, Arrivals.UNIFORM, 1, lines, warmUpMillis * MILLI, millis * MILLI);
   }
 
-  /** Answers the first requests and no more; breaks at once if told to answer less than none. */
+  /** Responds to the first requests and no more; breaks immediately if told to answer less than none. */
   private static final class Deaf implements LoadClient {
     private final List<Integer> abandoned = new ArrayList<>();
     private final Deque<Integer> underWay = new ArrayDeque<>();

@@ -30,7 +30,7 @@ class OpenLoopTest {
   }
 
   /**
-   * Coordinated omission: a server that answers in 1 ms stalls once, for one second of ten. A tenth
+   * Coordinated omission: a server that responds in 1 ms stalls once, for one second of ten. A tenth
    * of the users meet the stall, waiting half a second on average. Red when the latency is measured
    * from the actual send ({@code now - sent} in {@link LoadTally#answered}): then 64 requests in
    * ten thousand show the stall, one a line, and p99 is 1 ms.
@@ -104,7 +104,7 @@ class OpenLoopTest {
 
   /**
    * Of a backlog that the warm-up leaves, nothing is an achievement of the measuring time. Red when
-   * every answer in the measuring time counts: the rate achieved is above the intended one then.
+   * every response in the measuring time counts: the rate achieved is above the intended one then.
    */
   @Test
   void countsOnlyRequestsDueInTheMeasuringTime() {

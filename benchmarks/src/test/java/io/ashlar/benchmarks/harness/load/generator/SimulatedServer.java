@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A server in virtual time: a function says when a request sent at t is answered. Its time goes on
- * from one stage to the next, and a stage ends with its last answer.
+ * A server in virtual time: a function says when a request sent at t is completed. Its time goes on
+ * from one stage to the next, and a stage ends with its last response.
  */
 final class SimulatedServer implements WarmUp.Probe, LongSupplier {
   private final LongUnaryOperator answerAt;

@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * A command-line tool that shows the content of a store's files and recovers data from a damaged
+ * A command-line tool that shows the content of a store's files and recovers data from a corrupted
  * store. It never changes the store. The store should not be open for writing meanwhile. If it is,
  * inspect a checkpoint.
  */
@@ -90,7 +90,7 @@ public final class LsmTool implements Runnable {
   public LsmTool() {}
 
   /**
-   * Runs the command and exits with its code: 0 for success, 1 for damage or a failure, 2 for
+   * Runs the command and exits with its code: 0 for success, 1 for corruption or a failure, 2 for
    * incorrect usage.
    *
    * @param arguments a subcommand with its options, see {@code --help}
@@ -354,7 +354,7 @@ public final class LsmTool implements Runnable {
             }
           });
     } catch (StorageException e) {
-      return Optional.empty(); // A damaged store can be repaired without its manifest.
+      return Optional.empty(); // A corrupted store can be repaired without its manifest.
     }
     return Optional.ofNullable(name.get()).map(UnknownOperator::new);
   }
