@@ -57,25 +57,23 @@ public final class CacheSnapshot<K, V> {
   }
 
   /**
-   * Returns a snapshot writer and reader that uses the system clock.
+   * {@return a snapshot writer and reader that uses the system clock}
    *
    * @param codec converts keys and values to bytes and back
    * @param <K> type of the keys
    * @param <V> type of the values
-   * @return a writer and reader of snapshots
    */
   public static <K, V> CacheSnapshot<K, V> of(SnapshotCodec<K, V> codec) {
     return of(codec, InstantSource.system());
   }
 
   /**
-   * Returns a snapshot writer and reader that uses the given clock.
+   * {@return a snapshot writer and reader that uses the given clock}
    *
    * @param codec converts keys and values to bytes and back
    * @param clock the wall clock, used to determine how long ago a snapshot was written
    * @param <K> type of the keys
    * @param <V> type of the values
-   * @return a writer and reader of snapshots
    */
   public static <K, V> CacheSnapshot<K, V> of(SnapshotCodec<K, V> codec, InstantSource clock) {
     return new CacheSnapshot<>(codec, clock);

@@ -313,11 +313,9 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   long pendingRemovals();
 
   /**
-   * Returns the counts since the cache was built. They are exact once the threads that use the
+   * {@return the counts since the cache was built} They are exact once the threads that use the
    * cache have paused. While those threads run, hits and misses may be slightly older or newer than
    * the other counts.
-   *
-   * @return the counts
    */
   CacheStats stats();
 
@@ -337,9 +335,7 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   CacheInspection<K> inspection();
 
   /**
-   * Returns the name given to the builder.
-   *
-   * @return the name
+   * {@return the name given to the builder}
    */
   @Override
   String name();

@@ -44,19 +44,16 @@ public final class ClusterSnapshot {
   }
 
   /**
-   * Returns the number of members, healthy or not.
-   *
-   * @return the number
+   * {@return the number of members, healthy or not}
    */
   public int size() {
     return members.length;
   }
 
   /**
-   * Returns a member.
+   * {@return a member}
    *
    * @param index from 0 to {@code size() - 1}
-   * @return the member
    */
   public Member member(int index) {
     return members[index];
@@ -81,10 +78,9 @@ public final class ClusterSnapshot {
   }
 
   /**
-   * Returns the index of an available member.
+   * {@return the index of an available member}
    *
    * @param place from 0 to {@code availableCount() - 1}
-   * @return its index
    */
   public int available(int place) {
     return available[place];
@@ -112,10 +108,8 @@ public final class ClusterSnapshot {
   }
 
   /**
-   * Returns a number that changes with the ids, addresses, weights and order of the endpoints, but
-   * not with their health. Tables of all members are valid as long as it stays the same.
-   *
-   * @return the number
+   * {@return a number that changes with the ids, addresses, weights and order of the endpoints, but
+   * not with their health} Tables of all members are valid as long as it stays the same.
    */
   public long topology() {
     return topology;

@@ -72,40 +72,36 @@ public record Endpoint(
   }
 
   /**
-   * Returns a copy with another weight.
+   * {@return a copy with another weight}
    *
    * @param newWeight from 0 to {@value #MAX_WEIGHT}
-   * @return a copy
    */
   public Endpoint withWeight(int newWeight) {
     return new Endpoint(id, address, newWeight, zone, priority, metadata);
   }
 
   /**
-   * Returns a copy with another zone.
+   * {@return a copy with another zone}
    *
    * @param newZone the zone
-   * @return a copy
    */
   public Endpoint withZone(String newZone) {
     return new Endpoint(id, address, weight, newZone, priority, metadata);
   }
 
   /**
-   * Returns a copy with another priority.
+   * {@return a copy with another priority}
    *
    * @param newPriority 0 for endpoints that are used first
-   * @return a copy
    */
   public Endpoint withPriority(int newPriority) {
     return new Endpoint(id, address, weight, zone, newPriority, metadata);
   }
 
   /**
-   * Returns a copy with other metadata.
+   * {@return a copy with other metadata}
    *
    * @param newMetadata copied
-   * @return a copy
    */
   public Endpoint withMetadata(Map<String, String> newMetadata) {
     return new Endpoint(id, address, weight, zone, priority, newMetadata);

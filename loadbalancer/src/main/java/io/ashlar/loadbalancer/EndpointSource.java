@@ -33,10 +33,9 @@ public interface EndpointSource {
   }
 
   /**
-   * Returns a source that never changes.
+   * {@return a source that never changes}
    *
    * @param endpoints copied
-   * @return the source
    */
   static EndpointSource fixed(List<Endpoint> endpoints) {
     List<Endpoint> copy = List.copyOf(endpoints);
@@ -47,17 +46,16 @@ public interface EndpointSource {
   }
 
   /**
-   * Returns a source that never changes.
+   * {@return a source that never changes}
    *
    * @param endpoints copied
-   * @return the source
    */
   static EndpointSource fixed(Endpoint... endpoints) {
     return fixed(List.of(endpoints));
   }
 
   /**
-   * Returns a source that reads a text file repeatedly. Each line contains an id, an address and
+   * {@return a source that reads a text file repeatedly} Each line contains an id, an address and
    * options: {@code a 10.0.0.1:8080 weight=5 zone=eu-1 priority=0 disk=ssd}. Lines that begin with
    * {@code #} are comments. If the file is empty, invalid or unreadable, the latest list stays and
    * a warning is logged. Replace the file as a whole, because a partially written one may be valid.
@@ -66,14 +64,13 @@ public interface EndpointSource {
    *     LoadBalancerException} if the file is invalid
    * @param interval above 0
    * @param scheduler reads the file; is not shut down
-   * @return the source
    */
   static EndpointSource file(Path file, Duration interval, ScheduledExecutorService scheduler) {
     return new PolledSource(file.toString(), new EndpointFile(file), interval, scheduler);
   }
 
   /**
-   * Returns a source that resolves a host name repeatedly and uses all its addresses. If the answer
+   * {@return a source that resolves a host name repeatedly and uses all its addresses} If the answer
    * is empty or fails, the latest list stays and a warning is logged. The JDK caches answers for 30
    * seconds unless the security property {@code networkaddress.cache.ttl} is set.
    *
@@ -82,7 +79,6 @@ public interface EndpointSource {
    * @param port the port of all endpoints
    * @param interval above 0
    * @param scheduler resolves the name and waits for the response; is not shut down
-   * @return the source
    */
   static EndpointSource dns(
       String host, int port, Duration interval, ScheduledExecutorService scheduler) {

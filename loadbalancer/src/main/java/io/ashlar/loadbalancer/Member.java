@@ -231,9 +231,7 @@ public final class Member {
   }
 
   /**
-   * Returns the state that results from all reasons.
-   *
-   * @return the state
+   * {@return the state that results from all reasons}
    */
   public HealthState health() {
     int mask = reasons;

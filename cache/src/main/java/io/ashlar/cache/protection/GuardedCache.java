@@ -409,9 +409,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   }
 
   /**
-   * Returns the counts of request outcomes since the cache was built.
-   *
-   * @return the counts
+   * {@return the counts of request outcomes since the cache was built}
    */
   public GuardStats stats() {
     return new GuardStats(

@@ -492,18 +492,14 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   }
 
   /**
-   * Returns the statistics since the cache was built.
-   *
-   * @return the counts
+   * {@return the statistics since the cache was built}
    */
   public TierStats stats() {
     return counts.snapshot(local.stats().hits());
   }
 
   /**
-   * Returns the name given to the local level's builder.
-   *
-   * @return the name
+   * {@return the name given to the local level's builder}
    */
   @Override
   public String name() {

@@ -24,25 +24,23 @@ public record Change<K, V>(K key, @Nullable V value) {
   }
 
   /**
-   * Returns a change that sets a value.
+   * {@return a change that sets a value}
    *
    * @param key the key
    * @param value its new value
    * @param <K> type of the keys
    * @param <V> type of the values
-   * @return a change
    */
   public static <K, V> Change<K, V> put(K key, V value) {
     return new Change<>(key, Objects.requireNonNull(value, "value"));
   }
 
   /**
-   * Returns a change that deletes a key.
+   * {@return a change that deletes a key}
    *
    * @param key the key
    * @param <K> type of the keys
    * @param <V> type of the values
-   * @return a change
    */
   public static <K, V> Change<K, V> delete(K key) {
     return new Change<>(key, null);

@@ -139,10 +139,9 @@ public final class AdaptiveBulkhead implements Guard {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param algorithm finds the limit; must not be used anywhere else
-   * @return a builder
    */
   public static AdaptiveBulkheadBuilder builder(ConcurrencyLimit algorithm) {
     return new AdaptiveBulkheadBuilder(algorithm);

@@ -34,12 +34,11 @@ public record WindowSample(
   }
 
   /**
-   * Returns the sample of a window with one call.
+   * {@return the sample of a window with one call}
    *
    * @param rttNanos the latency; a value below 1 becomes 1
    * @param inFlight the number of running calls when it began, including the call itself
    * @param dropped whether the call showed an overload
-   * @return a sample
    */
   public static WindowSample ofCall(long rttNanos, int inFlight, boolean dropped) {
     return new WindowSample(rttNanos, rttNanos, 1, inFlight, dropped, rttNanos);

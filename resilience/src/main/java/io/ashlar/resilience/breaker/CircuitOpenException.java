@@ -24,10 +24,8 @@ public final class CircuitOpenException extends CallRejectedException {
   }
 
   /**
-   * Returns the state that rejected the call. It is {@link CircuitState#CLOSED} while a circuit that
+   * {@return the state that rejected the call} It is {@link CircuitState#CLOSED} while a circuit that
    * has just recovered admits only a share of the calls.
-   *
-   * @return the state
    */
   public CircuitState state() {
     return state;

@@ -144,10 +144,9 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Returns a builder. Without further options, no caller waits.
+   * {@return a builder} Without further options, no caller waits.
    *
    * @param limit the number of permits, at least 1
-   * @return a builder
    * @throws IllegalArgumentException if the limit is below 1
    */
   public static BulkheadBuilder builder(int limit) {

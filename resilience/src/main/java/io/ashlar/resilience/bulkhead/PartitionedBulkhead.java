@@ -64,10 +64,9 @@ public final class PartitionedBulkhead {
   }
 
   /**
-   * Returns a builder without partitions.
+   * {@return a builder without partitions}
    *
    * @param limit the number of permits of all partitions, at least 1
-   * @return a builder
    * @throws IllegalArgumentException if the limit is below 1
    */
   public static PartitionedBulkheadBuilder builder(int limit) {

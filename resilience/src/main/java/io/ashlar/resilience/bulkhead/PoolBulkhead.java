@@ -76,10 +76,9 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * Returns a builder. Without further options, no caller waits for a thread.
+   * {@return a builder} Without further options, no caller waits for a thread.
    *
    * @param threads from 1 to 10,000
-   * @return a builder
    * @throws IllegalArgumentException if the number is out of range
    */
   public static PoolBulkheadBuilder builder(int threads) {

@@ -19,11 +19,10 @@ public final class BatchResult<V extends @Nullable Object> {
   }
 
   /**
-   * Returns a result with a value.
+   * {@return a result with a value}
    *
    * @param value the value
    * @param <V> the type of the value
-   * @return the result
    */
   public static <V extends @Nullable Object> BatchResult<V> value(V value) {
     return new BatchResult<>(value, null);

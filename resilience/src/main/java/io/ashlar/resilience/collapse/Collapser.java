@@ -84,14 +84,13 @@ public final class Collapser<K, V extends @Nullable Object> {
   }
 
   /**
-   * Returns a builder. Without further options, a batch is sent after 2 milliseconds or with 100
+   * {@return a builder} Without further options, a batch is sent after 2 milliseconds or with 100
    * keys.
    *
    * @param call loads several keys in one call
    * @param scheduler times the windows; never shut down here
    * @param <K> the type of the keys
    * @param <V> the type of the values
-   * @return a builder
    */
   public static <K, V extends @Nullable Object> CollapserBuilder<K, V> builder(
       BatchCall<K, V> call, ScheduledExecutorService scheduler) {

@@ -52,10 +52,9 @@ public final class Fallback<T extends @Nullable Object> {
   }
 
   /**
-   * Returns a builder without steps.
+   * {@return a builder without steps}
    *
    * @param <T> the type of the results
-   * @return a builder
    */
   public static <T extends @Nullable Object> FallbackBuilder<T> builder() {
     return new FallbackBuilder<>();

@@ -22,10 +22,9 @@ public final class FallbackBuilder<T extends @Nullable Object> {
   @FunctionalInterface
   public interface Alternative<T extends @Nullable Object> {
     /**
-     * Returns another result.
+     * {@return another result}
      *
      * @param failure the exception of the call
-     * @return the result
      * @throws Exception if there is none; the next step is tried then
      */
     T to(Throwable failure) throws Exception;

@@ -80,11 +80,10 @@ public final class Hedge implements Guard {
   }
 
   /**
-   * Returns a builder. Without further options, an extra attempt begins when a call takes longer
+   * {@return a builder} Without further options, an extra attempt begins when a call takes longer
    * than 95 % of the recent ones, for at most one call in twenty.
    *
    * @param scheduler starts extra attempts; never shut down here
-   * @return a builder
    */
   public static HedgeBuilder builder(ScheduledExecutorService scheduler) {
     return new HedgeBuilder(Objects.requireNonNull(scheduler, "scheduler"));

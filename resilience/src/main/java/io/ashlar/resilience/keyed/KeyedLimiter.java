@@ -86,10 +86,9 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns a builder. Without further options, there is space for 100,000 keys.
+   * {@return a builder} Without further options, there is space for 100,000 keys.
    *
    * @param limit a {@link Limit#tokenBucket} for each key
-   * @return a builder
    */
   public static KeyedLimiterBuilder builder(Limit limit) {
     return new KeyedLimiterBuilder(Objects.requireNonNull(limit, "limit"));

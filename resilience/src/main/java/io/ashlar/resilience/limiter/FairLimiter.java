@@ -65,10 +65,9 @@ public final class FairLimiter {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param limit a {@link Limit#tokenBucket} for all shares together
-   * @return a builder
    */
   public static FairLimiterBuilder builder(Limit limit) {
     return new FairLimiterBuilder(Objects.requireNonNull(limit, "limit"));

@@ -53,8 +53,8 @@ public final class Limit {
   }
 
   /**
-   * Returns the limit of a leaky bucket: callers wait in line and leave it evenly spaced, as
-   * services need that do not tolerate bursts. In any time W at most {@code rate * W + 1} callers
+   * {@return the limit of a leaky bucket: callers wait in line and leave it evenly spaced, as
+   * services need that do not tolerate bursts} In any time W at most {@code rate * W + 1} callers
    * leave.
    *
    * <p>A caller that would wait behind more permits than the capacity is rejected immediately.
@@ -62,7 +62,6 @@ public final class Limit {
    * @param rate how many permits leave in what time
    * @param capacity the number of permits that may be ahead of a waiting caller, at least 0; with 0
    *     no caller waits
-   * @return the limit
    * @throws IllegalArgumentException if the capacity is negative
    */
   public static Limit leakyBucket(Rate rate, long capacity) {
@@ -73,8 +72,8 @@ public final class Limit {
   }
 
   /**
-   * Returns the limit of a token bucket: permits arrive evenly at a rate and are saved up to a
-   * burst. In any time W at most {@code burst + rate * W} permits are granted, and exactly {@code
+   * {@return the limit of a token bucket: permits arrive evenly at a rate and are saved up to a
+   * burst} In any time W at most {@code burst + rate * W} permits are granted, and exactly {@code
    * rate * W} in the long run. Nothing is rounded. The bucket starts full.
    *
    * <p>A limiter rejects the limit if the burst takes longer than 36 years to arrive, or if rate
@@ -82,7 +81,6 @@ public final class Limit {
    *
    * @param rate how many permits arrive in what time
    * @param burst the number of permits that can be saved up, at least 1
-   * @return the limit
    * @throws IllegalArgumentException if the burst is below 1
    */
   public static Limit tokenBucket(Rate rate, long burst) {
@@ -93,23 +91,21 @@ public final class Limit {
   }
 
   /**
-   * Returns the limit of a count that starts at 0 with each period. Periods follow each other from
+   * {@return the limit of a count that starts at 0 with each period} Periods follow each other from
    * the creation of the limiter on. Up to twice the limit may pass within the time of one period:
    * at the end of one and at the beginning of the next.
    *
    * @param rate how many permits there are in each period
-   * @return the limit
    */
   public static Limit fixedWindow(Rate rate) {
     return new Limit(Kind.FIXED_WINDOW, rate, 0);
   }
 
   /**
-   * Returns the limit of a log of all grants: never more than the limit in any period, and no
-   * permit is rejected that would keep it. Needs 16 bytes for each grant.
+   * {@return the limit of a log of all grants: never more than the limit in any period, and no
+   * permit is rejected that would keep it} Needs 16 bytes for each grant.
    *
    * @param rate how many permits there are in any period, at most 1,048,576
-   * @return the limit
    * @throws IllegalArgumentException if the rate has more permits
    */
   public static Limit slidingLog(Rate rate) {
@@ -121,23 +117,21 @@ public final class Limit {
   }
 
   /**
-   * Returns the limit of a sliding window with 64 slices, see {@link #slidingWindow(Rate, int)}.
+   * {@return the limit of a sliding window with 64 slices, see {@link #slidingWindow(Rate, int)}}
    *
    * @param rate how many permits there are in any period
-   * @return the limit
    */
   public static Limit slidingWindow(Rate rate) {
     return slidingWindow(rate, DEFAULT_SLICES);
   }
 
   /**
-   * Returns the limit of a sliding window that is counted in slices: never more than the limit in
-   * any period, whatever the pattern of the callers. The oldest slice counts as a whole until none
+   * {@return the limit of a sliding window that is counted in slices: never more than the limit in
+   * any period, whatever the pattern of the callers} The oldest slice counts as a whole until none
    * of it matters, which costs about one part in the number of slices.
    *
    * @param rate how many permits there are in any period
    * @param slices from 1 to 10,000
-   * @return the limit
    * @throws IllegalArgumentException if the number of slices is out of range or above the
    *     nanoseconds of the period
    */

@@ -31,31 +31,28 @@ public record Rate(long permits, Duration period) {
   }
 
   /**
-   * Returns a rate.
+   * {@return a rate}
    *
    * @param permits at least 1
    * @param period from 1 nanosecond to 100 years
-   * @return the rate
    */
   public static Rate of(long permits, Duration period) {
     return new Rate(permits, period);
   }
 
   /**
-   * Returns a rate for each second.
+   * {@return a rate for each second}
    *
    * @param permits at least 1
-   * @return the rate
    */
   public static Rate perSecond(long permits) {
     return new Rate(permits, Duration.ofSeconds(1));
   }
 
   /**
-   * Returns a rate for each minute.
+   * {@return a rate for each minute}
    *
    * @param permits at least 1
-   * @return the rate
    */
   public static Rate perMinute(long permits) {
     return new Rate(permits, Duration.ofMinutes(1));

@@ -50,9 +50,7 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   }
 
   /**
-   * Returns a builder without limits.
-   *
-   * @return a builder
+   * {@return a builder without limits}
    */
   static RateLimiterBuilder builder() {
     return new RateLimiterBuilder();

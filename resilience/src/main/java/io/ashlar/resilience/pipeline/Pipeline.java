@@ -53,9 +53,7 @@ public final class Pipeline implements Guard {
   }
 
   /**
-   * Returns a builder without parts.
-   *
-   * @return a builder
+   * {@return a builder without parts}
    */
   public static PipelineBuilder builder() {
     return new PipelineBuilder();

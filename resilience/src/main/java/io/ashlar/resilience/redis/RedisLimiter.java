@@ -73,13 +73,12 @@ public final class RedisLimiter {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param redis the commands of a connection to a server or a cluster; never closed here
    * @param name the identity of the limiter: its keys in Redis begin with {@code ashlar:limit:}
    *     (sliding windows: {@code ashlar:window:}), the name and a colon
    * @param limit a token bucket or a sliding window
-   * @return a builder
    * @throws IllegalArgumentException if the name is blank
    */
   public static RedisLimiterBuilder builder(

@@ -30,19 +30,16 @@ public interface Backoff {
   long nanos(int attempt, long lastNanos, RandomGenerator random);
 
   /**
-   * Returns a backoff without waits.
-   *
-   * @return the backoff
+   * {@return a backoff without waits}
    */
   static Backoff none() {
     return (attempt, lastNanos, random) -> 0;
   }
 
   /**
-   * Returns a backoff whose waits are all equal.
+   * {@return a backoff whose waits are all equal}
    *
    * @param wait from 0 to 366 days
-   * @return the backoff
    * @throws IllegalArgumentException if the time is out of range
    */
   static Backoff fixed(Duration wait) {
@@ -51,11 +48,10 @@ public interface Backoff {
   }
 
   /**
-   * Returns a backoff whose waits double: {@code min(most, first * 2^(attempt - 1))}.
+   * {@return a backoff whose waits double: {@code min(most, first * 2^(attempt - 1))}}
    *
    * @param first the first wait, from 0 to 366 days
    * @param most the longest wait
-   * @return the backoff
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff exponential(Duration first, Duration most) {
@@ -64,11 +60,10 @@ public interface Backoff {
   }
 
   /**
-   * Returns a backoff with random waits between 0 and the exponential wait.
+   * {@return a backoff with random waits between 0 and the exponential wait}
    *
    * @param first the first wait, from 0 to 366 days
    * @param most the longest wait
-   * @return the backoff
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff fullJitter(Duration first, Duration most) {
@@ -77,11 +72,10 @@ public interface Backoff {
   }
 
   /**
-   * Returns a backoff with random waits between half of the exponential wait and all of it.
+   * {@return a backoff with random waits between half of the exponential wait and all of it}
    *
    * @param first the first wait, from 0 to 366 days
    * @param most the longest wait
-   * @return the backoff
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff equalJitter(Duration first, Duration most) {
@@ -93,11 +87,10 @@ public interface Backoff {
   }
 
   /**
-   * Returns a backoff with random waits between the first wait and three times the last one.
+   * {@return a backoff with random waits between the first wait and three times the last one}
    *
    * @param first the first wait, from 0 to 366 days
    * @param most the longest wait
-   * @return the backoff
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff decorrelatedJitter(Duration first, Duration most) {

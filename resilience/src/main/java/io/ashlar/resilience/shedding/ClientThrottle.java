@@ -91,9 +91,7 @@ public final class ClientThrottle implements Guard {
   }
 
   /**
-   * Returns a builder.
-   *
-   * @return a builder
+   * {@return a builder}
    */
   public static ClientThrottleBuilder builder() {
     return new ClientThrottleBuilder();

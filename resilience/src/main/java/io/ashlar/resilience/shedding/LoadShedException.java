@@ -29,18 +29,14 @@ public final class LoadShedException extends CallRejectedException {
   }
 
   /**
-   * Returns the class of the request.
-   *
-   * @return the class
+   * {@return the class of the request}
    */
   public Criticality criticality() {
     return criticality;
   }
 
   /**
-   * Returns the reason.
-   *
-   * @return the reason
+   * {@return the reason}
    */
   public ShedReason reason() {
     return reason;

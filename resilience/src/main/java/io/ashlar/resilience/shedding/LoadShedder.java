@@ -157,10 +157,9 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param limit the number of requests that the service processes concurrently, at least 1
-   * @return a builder
    * @throws IllegalArgumentException if the limit is below 1
    */
   public static LoadShedderBuilder builder(int limit) {

@@ -87,10 +87,9 @@ public final class TimeLimiter implements Guard {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param limit how long a call may take, from 1 nanosecond to 366 days
-   * @return a builder
    * @throws IllegalArgumentException if the limit is out of range
    */
   public static TimeLimiterBuilder builder(Duration limit) {

@@ -131,9 +131,7 @@ public final class LsmOptions {
   }
 
   /**
-   * Returns the default options.
-   *
-   * @return the defaults
+   * {@return the default options}
    */
   public static LsmOptions ofDefaults() {
     return builder().build();

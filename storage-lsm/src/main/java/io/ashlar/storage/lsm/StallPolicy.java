@@ -18,29 +18,24 @@ public final class StallPolicy {
   }
 
   /**
-   * Returns the policy that waits as long as necessary. The default.
-   *
-   * @return the policy
+   * {@return the policy that waits as long as necessary} The default.
    */
   public static StallPolicy block() {
     return BLOCK;
   }
 
   /**
-   * Returns the policy that fails immediately.
-   *
-   * @return the policy
+   * {@return the policy that fails immediately}
    */
   public static StallPolicy failFast() {
     return FAIL_FAST;
   }
 
   /**
-   * Returns a policy that waits up to a limit, and fails immediately if the wait is known to be
-   * longer.
+   * {@return a policy that waits up to a limit, and fails immediately if the wait is known to be
+   * longer}
    *
    * @param longestWait the maximum delay of a write, at least zero
-   * @return the policy
    */
   public static StallPolicy maxWait(Duration longestWait) {
     Objects.requireNonNull(longestWait, "longestWait");

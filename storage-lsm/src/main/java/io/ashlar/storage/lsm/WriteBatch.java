@@ -120,9 +120,7 @@ public final class WriteBatch {
   }
 
   /**
-   * Returns the number of changes.
-   *
-   * @return the number
+   * {@return the number of changes}
    */
   public int count() {
     return count;

@@ -36,9 +36,7 @@ public record History<I, O>(List<Operation<I, O>> operations, boolean timed) {
   }
 
   /**
-   * Returns the number of operations, whatever their outcome.
-   *
-   * @return the number
+   * {@return the number of operations, whatever their outcome}
    */
   public int size() {
     return operations.size();

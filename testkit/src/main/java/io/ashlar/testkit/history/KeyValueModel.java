@@ -21,14 +21,13 @@ public final class KeyValueModel implements Model<String, KeyValueModel.Input, R
   public KeyValueModel() {}
 
   /**
-   * Returns the specification of the same map with operations on several keys, such as a write
-   * batch or a transaction. An operation is a list of inputs that take effect together, one after
+   * {@return the specification of the same map with operations on several keys, such as a write
+   * batch or a transaction} An operation is a list of inputs that take effect together, one after
    * the other; if a compare-and-set among them is rejected, none has an effect. The response is
    * the list of their replies.
    *
    * @param group returns the group of a key, a value with {@code equals}; keys that one operation
    *     uses together must be in one group. Groups are checked separately: the more, the faster
-   * @return the specification
    */
   public static Model<Map<String, String>, List<Input>, List<Reply<String>>> ofSeveralKeys(
       Function<String, Object> group) {
@@ -80,25 +79,21 @@ public final class KeyValueModel implements Model<String, KeyValueModel.Input, R
   /** An operation on one key. */
   public sealed interface Input {
     /**
-     * Returns the key it concerns.
-     *
-     * @return the key
+     * {@return the key it concerns}
      */
     String key();
 
     /**
-     * Returns the key's value after this operation.
+     * {@return the key's value after this operation}
      *
      * @param value the value before
-     * @return the value after
      */
     String next(String value);
 
     /**
-     * Returns the reply of this operation.
+     * {@return the reply of this operation}
      *
      * @param value the value before
-     * @return the reply
      */
     default Reply<String> reply(String value) {
       return Reply.done();

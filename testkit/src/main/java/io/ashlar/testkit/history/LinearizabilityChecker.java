@@ -102,13 +102,12 @@ public final class LinearizabilityChecker<S, I, O> {
   }
 
   /**
-   * Returns a checker with the default budget, which writes no pictures.
+   * {@return a checker with the default budget, which writes no pictures}
    *
    * @param model the specification
    * @param <S> a state of the model
    * @param <I> what a caller asks for
    * @param <O> what a caller is told
-   * @return the checker
    */
   public static <S, I, O> LinearizabilityChecker<S, I, O> ofDefaults(Model<S, I, O> model) {
     return builder(model).build();
@@ -301,9 +300,7 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     /**
-     * Returns the checker.
-     *
-     * @return the checker
+     * {@return the checker}
      */
     public LinearizabilityChecker<S, I, O> build() {
       return new LinearizabilityChecker<>(this);

@@ -40,17 +40,16 @@ public interface Model<S, I, O> {
   @Nullable S next(S state, I input);
 
   /**
-   * Returns the output of an input that takes place in a state.
+   * {@return the output of an input that takes place in a state}
    *
    * @param state the state before
    * @param input an operation that can take place in it
-   * @return the output
    */
   O output(S state, I input);
 
   /**
-   * Returns whether an operation that was answered so is a mere read: in every state in which it
-   * can take place and be answered so, it leaves the state as it is. A read is, and so is a
+   * {@return whether an operation that was answered so is a mere read: in every state in which it
+   * can take place and be answered so, it leaves the state as it is} A read is, and so is a
    * compare-and-set that was rejected. A write is not, even where it happens to write the value that
    * is there.
    *
@@ -58,7 +57,6 @@ public interface Model<S, I, O> {
    *
    * @param input the operation
    * @param output what its caller was told
-   * @return whether it is a read
    */
   default boolean isRead(I input, O output) {
     return false;

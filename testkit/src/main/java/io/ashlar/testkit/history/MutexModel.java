@@ -55,10 +55,9 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
     @Nullable String next(String holder);
 
     /**
-     * Returns the reply of this operation.
+     * {@return the reply of this operation}
      *
      * @param holder the holder before
-     * @return the reply
      */
     Reply<String> reply(String holder);
   }

@@ -65,7 +65,7 @@ public record Operation<I, O>(
   }
 
   /**
-   * Returns an operation that took effect.
+   * {@return an operation that took effect}
    *
    * @param process the logical client
    * @param input what was requested
@@ -74,7 +74,6 @@ public record Operation<I, O>(
    * @param returned when it ended
    * @param <I> what a caller asks for
    * @param <O> what a caller is told
-   * @return the operation
    */
   public static <I, O> Operation<I, O> ok(
       int process, I input, O output, long invoked, long returned) {
@@ -82,7 +81,7 @@ public record Operation<I, O>(
   }
 
   /**
-   * Returns an operation that certainly never took effect.
+   * {@return an operation that certainly never took effect}
    *
    * @param process the logical client
    * @param input what was requested
@@ -90,21 +89,19 @@ public record Operation<I, O>(
    * @param returned when it ended
    * @param <I> what a caller asks for
    * @param <O> what a caller is told
-   * @return the operation
    */
   public static <I, O> Operation<I, O> failed(int process, I input, long invoked, long returned) {
     return new Operation<>(process, input, Outcome.FAILED, null, invoked, returned);
   }
 
   /**
-   * Returns an operation that may have taken effect, may do so later, or never will.
+   * {@return an operation that may have taken effect, may do so later, or never will}
    *
    * @param process the logical client
    * @param input what was requested
    * @param invoked when it began
    * @param <I> what a caller asks for
    * @param <O> what a caller is told
-   * @return the operation
    */
   public static <I, O> Operation<I, O> unknown(int process, I input, long invoked) {
     return new Operation<>(process, input, Outcome.UNKNOWN, null, invoked, NEVER);

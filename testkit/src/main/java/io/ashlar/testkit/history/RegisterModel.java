@@ -48,18 +48,16 @@ public final class RegisterModel<V> implements Model<V, RegisterModel.Input<V>, 
    */
   public sealed interface Input<V> {
     /**
-     * Returns the value after this operation.
+     * {@return the value after this operation}
      *
      * @param value the value before
-     * @return the value after
      */
     V next(V value);
 
     /**
-     * Returns the reply of this operation.
+     * {@return the reply of this operation}
      *
      * @param value the value before
-     * @return the reply
      */
     Reply<V> reply(V value);
   }

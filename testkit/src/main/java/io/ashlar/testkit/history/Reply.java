@@ -22,11 +22,10 @@ public final class Reply<V> {
   }
 
   /**
-   * Returns the reply of a read.
+   * {@return the reply of a read}
    *
    * @param value what was read; the models here take the empty string for no value
    * @param <V> the type of value
-   * @return the reply
    */
   public static <V> Reply<V> value(V value) {
     return new Reply<>(
@@ -35,10 +34,9 @@ public final class Reply<V> {
   }
 
   /**
-   * Returns the reply of an operation that took effect and returns nothing.
+   * {@return the reply of an operation that took effect and returns nothing}
    *
    * @param <V> the type of value
-   * @return the reply
    */
   @SuppressWarnings("unchecked")
   public static <V> Reply<V> done() {
@@ -46,11 +44,10 @@ public final class Reply<V> {
   }
 
   /**
-   * Returns the reply of an operation whose condition did not hold: a compare that found another
-   * value, a lock that was taken.
+   * {@return the reply of an operation whose condition did not hold: a compare that found another
+   * value, a lock that was taken}
    *
    * @param <V> the type of value
-   * @return the reply
    */
   @SuppressWarnings("unchecked")
   public static <V> Reply<V> rejected() {

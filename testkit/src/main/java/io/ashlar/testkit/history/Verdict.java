@@ -94,9 +94,7 @@ public sealed interface Verdict<S, I, O> {
     }
 
     /**
-     * Returns the state in which the prefix ends.
-     *
-     * @return the state
+     * {@return the state in which the prefix ends}
      */
     public S stateAtEnd() {
       return prefix.isEmpty() ? initialState : prefix.get(prefix.size() - 1).state();

@@ -96,9 +96,7 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Returns the child's process id.
-   *
-   * @return the id
+   * {@return the child's process id}
    */
   public long pid() {
     return process.pid();

@@ -136,9 +136,7 @@ public final class KillCycles {
     }
 
     /**
-     * Returns the run.
-     *
-     * @return the run
+     * {@return the run}
      */
     public KillCycles build() {
       return new KillCycles(this);

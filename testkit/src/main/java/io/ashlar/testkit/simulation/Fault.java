@@ -6,9 +6,7 @@ package io.ashlar.testkit.simulation;
  */
 public sealed interface Fault permits MessageFault, PlannedFault {
   /**
-   * Returns what kind of fault it is.
-   *
-   * @return the kind
+   * {@return what kind of fault it is}
    */
   FaultKind kind();
 }

@@ -94,8 +94,8 @@ public final class RecordingClient<I, O> implements NodeProgram {
   }
 
   /**
-   * Returns a client that waits half a second for a response and pauses for 10 ms on average between
-   * two operations.
+   * {@return a client that waits half a second for a response and pauses for 10 ms on average between
+   * two operations}
    *
    * @param recorder records the operations; several clients may share it
    * @param servers the names of the servers, at least one
@@ -103,7 +103,6 @@ public final class RecordingClient<I, O> implements NodeProgram {
    * @param operations generates the next operation
    * @param <I> an input of the object
    * @param <O> an output of the object
-   * @return the client
    */
   public static <I, O> RecordingClient<I, O> of(
       HistoryRecorder<I, O> recorder,

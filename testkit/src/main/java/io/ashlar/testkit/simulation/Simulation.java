@@ -133,10 +133,9 @@ public final class Simulation {
   }
 
   /**
-   * Returns a node by its name.
+   * {@return a node by its name}
    *
    * @param name the name it was added with
-   * @return the node
    * @throws IllegalArgumentException if there is no such node
    */
   public SimulatedNode node(String name) {

@@ -59,10 +59,9 @@ public final class SimulationCheck {
   }
 
   /**
-   * Returns a check that takes up to 1,000 runs and 30 seconds to reduce a failing schedule.
+   * {@return a check that takes up to 1,000 runs and 30 seconds to reduce a failing schedule}
    *
    * @param scenario the test
-   * @return the check
    */
   public static SimulationCheck of(Scenario scenario) {
     return new SimulationCheck(scenario, builder -> {}, 1_000, Duration.ofSeconds(30), List.of());

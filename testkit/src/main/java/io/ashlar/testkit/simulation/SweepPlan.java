@@ -26,7 +26,7 @@ public record SweepPlan(long firstSeed, int seeds, int threads) {
   }
 
   /**
-   * Returns the plan of a test that also serves as a long run. System properties change it:
+   * {@return the plan of a test that also serves as a long run} System properties change it:
    *
    * <ul>
    *   <li>{@code ashlar.seeds}: how many seeds
@@ -37,7 +37,6 @@ public record SweepPlan(long firstSeed, int seeds, int threads) {
    *
    * @param firstSeed the first seed if none is left out
    * @param seeds how many seeds run by default, usually from {@link io.ashlar.testkit.Tier#select}
-   * @return the plan
    */
   public static SweepPlan ofProperties(long firstSeed, int seeds) {
     return new SweepPlan(

@@ -101,32 +101,29 @@ public final class Trace {
   }
 
   /**
-   * Returns the most recent events, oldest first, one line each. Executed tasks are part of the
+   * {@return the most recent events, oldest first, one line each} Executed tasks are part of the
    * hash, but are left out here.
    *
    * @param limit how many lines at most; no more than 512 events are looked through by default
-   * @return the lines
    */
   public List<String> last(int limit) {
     return last(limit, kind -> kind != TraceKind.TASK);
   }
 
   /**
-   * Returns the most recent messages and events of connections, oldest first, one line each.
+   * {@return the most recent messages and events of connections, oldest first, one line each}
    *
    * @param limit how many lines at most; no more than 512 events are looked through by default
-   * @return the lines
    */
   public List<String> messages(int limit) {
     return last(limit, TraceKind::isOfNetwork);
   }
 
   /**
-   * Returns the most recent notes, faults, and starts and crashes of nodes, oldest first, one line
-   * each. However many messages there were since, the last 256 of these are kept.
+   * {@return the most recent notes, faults, and starts and crashes of nodes, oldest first, one line
+   * each} However many messages there were since, the last 256 of these are kept.
    *
    * @param limit how many lines at most
-   * @return the lines
    */
   public List<String> notes(int limit) {
     List<Line> lines = List.copyOf(landmarks);

@@ -50,9 +50,7 @@ public final class OverloadRun {
   }
 
   /**
-   * Returns the scenario.
-   *
-   * @return the scenario
+   * {@return the scenario}
    */
   public OverloadScenario scenario() {
     return scenario;

@@ -45,11 +45,10 @@ public record OverloadScenario(Service service, Demand demand, Duration length, 
   }
 
   /**
-   * Returns a scenario of five minutes with ten workers that take 10 milliseconds per request. The
+   * {@return a scenario of five minutes with ten workers that take 10 milliseconds per request} The
    * load is 70 % of their capacity, and 250 % during ten seconds.
    *
    * @param seed seed of all random numbers
-   * @return the scenario
    */
   public static OverloadScenario ofDefaults(long seed) {
     return new OverloadScenario(

@@ -14,11 +14,10 @@ import java.util.Collection;
 @SuppressWarnings("ArrayRecordComponent") // Compared by the store's comparator only.
 public record KeyRange(byte[] smallest, byte[] largest, boolean largestExcluded) {
   /**
-   * Returns a range that includes both ends.
+   * {@return a range that includes both ends}
    *
    * @param smallest the first key
    * @param largest the last key
-   * @return the range
    */
   public static KeyRange closed(byte[] smallest, byte[] largest) {
     return new KeyRange(smallest, largest, false);
