@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * on {@link Cache}.
  *
  * <p><b>Bound.</b> The number of entries (or their total weight) never exceeds the maximum, not
- * even briefly: space is made before a new entry becomes visible. The policy chooses the entries to
+ * even briefly: eviction happens before a new entry becomes visible. The policy chooses the entries to
  * evict ({@link CacheBuilder#policy}). The default one weighs how often a key was requested lately
  * against how recently ({@link io.ashlar.cache.policy.AdaptiveTinyLfu}).
  *

@@ -9,7 +9,7 @@ public enum RemovalCause {
   REPLACED(false),
 
   /**
-   * There was no capacity: the policy chose the entry, it was heavier than the maximum, or too many
+   * The cache was full: the policy chose the entry, it was heavier than the maximum, or too many
    * keys had the same hash.
    */
   SIZE(true),

@@ -50,7 +50,7 @@ class PatternsExampleTest {
             .delay(Duration.ofSeconds(1))
             .build()) {
       for (int visits = 1; visits <= 1_000; visits++) {
-        counters.put("visits", visits); // returns at once
+        counters.put("visits", visits); // returns immediately
       }
       counters.get("visits"); // 1000, though the repository does not know it yet
     } // closed: everything is written, or an exception names what is not
@@ -69,7 +69,7 @@ class PatternsExampleTest {
         GuardedCache.builder()
             .maximumSize(10_000)
             .freshFor(Duration.ofMinutes(1))
-            .jitter(0.1) // 54 to 66 seconds, so that not all values expire at once
+            .jitter(0.1) // 54 to 66 seconds, so that not all values expire together
             .staleWhileRevalidate(Duration.ofMinutes(5)) // callers do not wait for a load
             .staleIfError(Duration.ofHours(1)) // the repository may be down
             .negative(Duration.ofSeconds(5), 0.1) // remembers which keys do not exist

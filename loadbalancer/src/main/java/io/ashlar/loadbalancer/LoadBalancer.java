@@ -253,7 +253,7 @@ public final class LoadBalancer implements AutoCloseable {
    * Outcome#of}. If a time limit inside leaves the call behind, its time-out counts immediately,
    * and the call counts as running until it has ended.
    *
-   * <p>Inside a retry or a hedge, retries avoid the endpoints that the call has tried, as
+   * <p>Inside a retry or a hedge, later attempts avoid the endpoints that the call has tried, as
    * long as there are others.
    *
    * @param call makes the call

@@ -92,7 +92,7 @@ class MemberTest {
     assertThat(millis(a)).isEqualTo(10);
   }
 
-  /** Red when a failure of an endpoint unknown is taken for its latency. */
+  /** Red when a failure of an unknown endpoint is taken for its latency. */
   @Test
   void learnsNoSpeedFromWhoHasOnlyFailed() {
     call("b", Outcome.SUCCESS, 10);

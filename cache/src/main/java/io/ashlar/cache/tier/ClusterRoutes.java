@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The topology of a Redis Cluster: a tracked link to each primary, and the owner of each slot.
  *
- * <p>The topology is read at every heartbeat, and immediately when a server responds {@code MOVED}.
+ * <p>The topology is read at every heartbeat, and immediately when a server replies {@code MOVED}.
  * After a change, the server that tracked a copy may no longer own its key, so all copies are
  * dropped. Any server can report the topology: an owner that is up, or one of the seed addresses,
  * whose links serve no other purpose.

@@ -74,7 +74,7 @@ class BloomGuardTest {
   }
 
   /**
-   * The pitfall: a key that is created while the guard is rebuilt must pass indefinitely after. Red when
+   * The pitfall: a key that is created while the guard is rebuilt must always pass afterwards. Red when
    * {@code add} adds to the current filter only.
    */
   @Seeds(200)

@@ -134,7 +134,7 @@ public final class Policies {
   }
 
   /**
-   * Endpoints are chosen in proportion to their weights.
+   * Endpoints are chosen at random in proportion to their weights.
    *
    * @return the policy
    */

@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer.policy;
 import io.ashlar.loadbalancer.ClusterSnapshot;
 import java.util.function.IntPredicate;
 
-/** Each call goes to a member chosen, as often as its weight says. */
+/** Each call goes to a random member, as often as its weight says. */
 final class RandomPolicy implements BalancingPolicy {
   private final PolicyContext context;
 

@@ -6,7 +6,7 @@ import java.util.function.IntToDoubleFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Chooses a substitute for a member that was chooses.
+ * Chooses a substitute for a member that was rejected.
  *
  * <p>The next member in the list would be simpler to find, but it would get the calls of all
  * rejected members before it in addition to its own.

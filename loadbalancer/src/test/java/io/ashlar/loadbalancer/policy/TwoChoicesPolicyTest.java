@@ -58,7 +58,7 @@ class TwoChoicesPolicyTest {
     assertThat(calls.share("a")).isBetween(0.0001, 0.05);
   }
 
-  /** A server that was slow for a while, and is well again: no caller may starve indefinitely. */
+  /** A server that was slow for a while, and is well again: no endpoint may starve. */
   @ParameterizedTest
   @ValueSource(strings = {"peak-ewma", "least-response-time"})
   void returnsToWhoWasSlow(String policy) {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * CompletableFuture<Page> page = hedge.callAsync(() -> client.fetch(id));
  * }</pre>
  *
- * <p>Use it only for calls that may be made twice. A failure does not win while another attempt is
+ * <p>Use it only for idempotent calls. A failure does not win while another attempt is
  * running; if all fail, the caller gets the first failure. Failures are not retried: that is the
  * task of a {@code Retry}.
  *

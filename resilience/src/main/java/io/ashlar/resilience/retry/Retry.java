@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * int left = retry.call(() -> stock.query(item));
  * }</pre>
  *
- * <p>Use it only for calls that may be made twice. Attempts are spaced by a {@link Backoff} and
+ * <p>Use it only for idempotent calls. Attempts are spaced by a {@link Backoff} and
  * paid from a {@link RetryBudget}, without which retries keep an overloaded service overloaded.
  * After the last attempt, the caller gets its result or exception as it is.
  *
@@ -67,7 +67,7 @@ public final class Retry implements Guard {
     }
   }
 
-  /** Returned instead of a wait if there is no retry. */
+  /** Returned instead of a wait if no retry follows. */
   static final long GIVES_UP = -1;
 
   private final RetryBuilder.Options options;
@@ -161,7 +161,7 @@ public final class Retry implements Guard {
   }
 
   /**
-   * Makes retries after a first one that was not {@linkplain #isFinal final}.
+   * Retries after a first attempt that was not {@linkplain #isFinal final}.
    *
    * @param call the call
    * @param startNanos the start of the first attempt, from {@link #startNanos}

@@ -260,7 +260,7 @@ class ReconfigurationTest {
     assertThat(breaker.describe()).isEqualTo(before);
   }
 
-  /** Calls and changes concurrently: no outcome is lost, for the window fits. */
+  /** Concurrent calls and changes: no outcome is lost, for the window fits. */
   @Test
   void losesNoOutcomeWhileCallsGoOn() throws Exception {
     CircuitBreaker breaker =

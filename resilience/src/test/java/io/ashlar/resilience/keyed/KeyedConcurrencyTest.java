@@ -68,7 +68,7 @@ class KeyedConcurrencyTest {
 
   /**
    * A hundred keys of one set, of which seven have a cell: together the others get one burst, and
-   * no one more than its. Red when the last cell is charged without its lock.
+   * none more than its own. Red when the last cell is charged without its lock.
    */
   @Test
   void sharesAFullSetBetweenThreads() throws Exception {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A stock that many want concurrently: each buyer gets one piece, and no piece is sold twice.
+ * A stock that many want at the same time: each buyer gets one piece, and no piece is sold twice.
  *
  * <pre>{@code
  * FlashSale sale = FlashSale.of(redis.async(), "phone", Duration.ofSeconds(1));
@@ -23,7 +23,7 @@ import java.util.Objects;
  * <p><b>What it cannot know:</b> Redis copies to its replicas later. If a replica takes over that
  * has not heard of the last sales, their pieces are sold again. So the order's row in the database
  * has the last word, by a unique key on sale and buyer and a count that cannot be below 0; this
- * class keeps those from it that would get nothing.
+ * class shields it from buyers that would get nothing.
  *
  * <p>Thread-safe, also between processes. Its methods block until Redis responds or the time-out is
  * over.

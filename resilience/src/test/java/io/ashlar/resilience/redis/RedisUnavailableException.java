@@ -3,7 +3,7 @@ package io.ashlar.resilience.redis;
 import io.ashlar.resilience.ResilienceException;
 
 /**
- * Redis has not responded, or not with a valid response. Whether it has done what it was requested is not
+ * Redis has not responded, or not with a valid response. Whether it has executed the command is not
  * known.
  */
 public final class RedisUnavailableException extends ResilienceException {

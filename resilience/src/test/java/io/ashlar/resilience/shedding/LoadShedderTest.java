@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Permits, permits waits for them with and without a thread, and what must not get lost. */
+/** Permits, the callers that wait for them with and without a thread, and what must not get lost. */
 @Tag("jdk")
 class LoadShedderTest {
   private static final Duration LONG = Duration.ofHours(1);

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A point in time that all heed that work for the same caller. */
+/** A point in time that applies to all work for the same caller. */
 @Tag("jdk")
 class DeadlineTest {
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -258,7 +258,7 @@ final class Segment implements AutoCloseable {
    * Makes the segment and its name durable.
    *
    * @param upTo the end of the last record that must become durable, which has been appended
-   * @throws StorageException if the segment may not be durable. The fsync must not be repeated then
+   * @throws StorageException if the segment may not be durable. The fsync must not be retried then
    */
   void force(long upTo) {
     forced = true;

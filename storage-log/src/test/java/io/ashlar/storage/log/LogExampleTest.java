@@ -23,7 +23,7 @@ class LogExampleTest {
     try (WriteAheadLog log = WriteAheadLog.open(folder, LogOptions.synced(), recovered)) {
       log.append("survives a kill of the process".getBytes(UTF_8));
       long position = log.append("survives a power loss".getBytes(UTF_8));
-      log.sync(position); // concurrent callers share one force of the disk
+      log.sync(position); // concurrent callers share one fsync
     }
 
     try (WriteAheadLog log = WriteAheadLog.open(folder, LogOptions.synced(), recovered)) {

@@ -185,7 +185,7 @@ public final class LinearizabilityChecker<S, I, O> {
   /**
    * Asserts that a history is linearizable, and that it shows anything.
    *
-   * <p>If no operation was completed, some order always explains the history: a test whose server is
+   * <p>If no operation completed, some order always explains the history: a test whose server is
    * down would pass. So that is a failure, too. In a scenario of a {@code SimulationCheck} only an
    * empty history is, because faults may leave a single run without responses; there the sweep fails
    * if no run has any.

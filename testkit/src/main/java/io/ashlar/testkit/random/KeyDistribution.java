@@ -18,7 +18,7 @@ public interface KeyDistribution {
   /**
    * Samples the next key.
    *
-   * @param random the source of chance
+   * @param random the source of randomness
    * @return a key, at least 0
    */
   long next(RandomGenerator random);

@@ -42,7 +42,7 @@ public final class OperationGenerator<T> {
   /**
    * Generates a sequence.
    *
-   * @param random the source of chance
+   * @param random the source of randomness
    * @param length how many operations, at least 0
    * @return the operations, immutable
    */
@@ -58,7 +58,7 @@ public final class OperationGenerator<T> {
    * Generates a sequence, runs the test on it, and if the test throws, reduces the sequence to one that
    * still throws an exception of the same class and fails with that.
    *
-   * @param random the source of chance
+   * @param random the source of randomness
    * @param length how many operations, at least 0
    * @param test what must hold for every sequence
    * @throws FailingOperationsError if the test throws

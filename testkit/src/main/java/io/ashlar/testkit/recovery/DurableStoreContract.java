@@ -106,7 +106,7 @@ public abstract class DurableStoreContract {
   /**
    * A crash at any operation leaves a prefix of the commits that includes the acknowledged ones.
    *
-   * @param random the source of chance
+   * @param random the source of randomness
    * @throws IOException if the store fails
    */
   @Seeds(2)

@@ -16,7 +16,7 @@ public interface Latency {
   /**
    * Samples a delay.
    *
-   * @param random the source of chance, a {@link SeededRandom}
+   * @param random the source of randomness, a {@link SeededRandom}
    * @return nanoseconds, at least 0
    */
   long nanos(RandomGenerator random);

@@ -35,7 +35,7 @@ public interface NodeDisk {
    *
    * @param before the file system as the dead process left it
    * @param kind {@link CrashKind#PROCESS_KILL} or {@link CrashKind#POWER_LOSS}
-   * @param random the source of chance
+   * @param random the source of randomness
    * @return what survived
    * @throws UnsupportedOperationException by default for a loss of power of a file system that is
    *     no {@link CrashFileSystem}
@@ -74,7 +74,7 @@ public interface NodeDisk {
    * FaultInjector#rejections} and the trace tell.
    *
    * @param fileSystem the file system of a node, which may be running
-   * @param random the source of chance
+   * @param random the source of randomness
    * @return whether anything was corrupted
    */
   default boolean corrupt(FileSystem fileSystem, RandomGenerator random) {

@@ -161,7 +161,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
     Life(SimulatedNode node) {
       this.node = node;
       this.server = node.random().nextInt(servers.size());
-      // A late response to an earlier life must not be taken for one to this life.
+      // A late response to an earlier incarnation must not be taken for one to this life.
       this.number = (node.incarnations() - 1) * REQUESTS_OF_A_LIFE;
     }
 

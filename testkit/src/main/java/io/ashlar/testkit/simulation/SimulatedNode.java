@@ -105,14 +105,14 @@ public final class SimulatedNode {
   /**
    * Returns the node's clock.
    *
-   * @return the same clock through all lives
+   * @return the same clock through all incarnations
    */
   public NodeClock clock() {
     return clock;
   }
 
   /**
-   * Returns the executor of the node's current life. Its tasks run one at a time, on the thread
+   * Returns the executor of the node's current incarnation. Its tasks run one at a time, on the thread
    * that also handles messages. Its delays follow the node's clock. After a crash it drops all
    * tasks; ask again after a restart.
    *
@@ -123,7 +123,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns an executor with a thread of its own, in the node's current life. Its tasks run one at
+   * Returns an executor with a thread of its own, in the node's current incarnation. Its tasks run one at
    * a time; while one of them waits for the disk, the main thread and the other executors continue.
    * Each task takes time: some microseconds for the thread to wake up and, on a node with a disk,
    * the time of one {@code force}.
@@ -148,7 +148,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns the source of chance for the node's current life: election time-outs, jitter.
+   * Returns the source of randomness for the node's current incarnation: election time-outs, jitter.
    *
    * @return a stream that depends on the simulation's seed, the node's name and when this life
    *     began
@@ -158,7 +158,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns the node's disk as it is in this life or, if the node is down, as the next life will
+   * Returns the node's disk as it is in this incarnation or, if the node is down, as the next one will
    * find it.
    *
    * @return the file system that the simulation's {@link NodeDisk} made
@@ -331,7 +331,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns the number of the current or last life.
+   * Returns the number of the current or last incarnation.
    *
    * @return 1 for the first
    */

@@ -165,7 +165,7 @@ public final class Simulation {
   }
 
   /**
-   * Returns a stream of chance for one part of a test. The same label gives the same stream from
+   * Returns a random stream for one part of a test. The same label gives the same stream from
    * its beginning each time.
    *
    * @param label names the part

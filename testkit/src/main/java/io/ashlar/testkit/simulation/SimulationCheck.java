@@ -165,7 +165,7 @@ public final class SimulationCheck {
    *
    * <p>The sweep also fails if it did not test what it was meant to: if a situation of {@link
    * #demanding} was never reached, if a kind of fault was planned and never happened, or if no
-   * {@link RecordingClient} was ever answered.
+   * {@link RecordingClient} ever got a response.
    *
    * @param firstSeed the first seed
    * @param count how many seeds, at least 1

@@ -49,7 +49,7 @@ public record Swarm(LinkConditions conditions, Map<FaultKind, Duration> meanInte
   /**
    * Generates a configuration: a latency, each kind of fault with even chance, and a rate for each.
    *
-   * @param random the source of chance
+   * @param random the source of randomness
    * @param kinds what may go wrong at all
    * @return the configuration
    */

@@ -61,8 +61,8 @@ class LinearizabilityExampleTest {
     var recorder = new HistoryRecorder<RegisterModel.Input<Integer>, Reply<Integer>>();
 
     var write = recorder.invoke(0, new Write<>(1));
-    recorder.invoke(1, new Read<>()).ok(Reply.value(1)); // while the write is under way: may be
-    recorder.invoke(2, new Read<>()).ok(Reply.value(0)); // but then nobody may see 0 again
+    recorder.invoke(1, new Read<>()).ok(Reply.value(1)); // while the write is in progress: allowed
+    recorder.invoke(2, new Read<>()).ok(Reply.value(0)); // but then no read may see 0 again
     write.ok(Reply.done());
 
     var checker =

@@ -162,7 +162,7 @@ class DyingNodeTest {
     assertThat(heard).isEmpty();
   }
 
-  /** Red when restart begins the next life immediately, in which the dead code would go on acting. */
+  /** Red when restart begins the next incarnation immediately, in which the dead code would go on acting. */
   @Test
   void restartsAfterTheEventInWhichItDied() {
     SimulatedNode node =

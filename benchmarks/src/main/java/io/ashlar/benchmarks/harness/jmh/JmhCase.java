@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * @param threads threads that call it
  * @param parameters further JMH parameters, each {@code name=value}
  * @param pace how long its forks warm up and count
- * @param shares metrics compared with time and allocation, from counters of the benchmark
+ * @param shares metrics other than time and allocation, from counters of the benchmark
  * @param contenders the contenders, ours first
  */
 public record JmhCase(

@@ -7,7 +7,7 @@ import io.ashlar.loadbalancer.policy.PolicyContext;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** Sends each call to the server that is expected to complete first. */
+/** Sends each call to the server that is expected to respond first. */
 record Oracle(List<Server> servers, PolicyContext context) implements BalancingPolicy, Picker {
   @Override
   public Picker picker(ClusterSnapshot snapshot) {

@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 
 /**
  * The result of a simulation by second. Seconds are counted from 0, and ranges exclude their end. A
- * request belongs to the second of its arrival, whenever it was completed. Therefore, the simulation
+ * request belongs to the second of its arrival, whenever it completed. Therefore, the simulation
  * continues for half a minute after the end. Immutable.
  */
 public final class OverloadRun {

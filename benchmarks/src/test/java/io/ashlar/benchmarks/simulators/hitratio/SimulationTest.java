@@ -68,7 +68,7 @@ class SimulationTest {
     assertThat(rows).containsExactly(new HitRatioRow("empty.trace", 0, 4, List.of(0.0, 0.0)));
   }
 
-  /** Red when the loader asks its parent first: then the harness's own copy would serve. */
+  /** Red when the loader asks its parent first: then the harness's own copy would be used. */
   @Test
   void loadsAPeerFromItsOwnJars() {
     try (PeerAdapters caffeine = PeerAdapters.of(PeerJars.of("caffeine"))) {

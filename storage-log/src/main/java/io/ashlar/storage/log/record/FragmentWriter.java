@@ -17,7 +17,7 @@ public final class FragmentWriter {
   /** Supplies buffers for consecutive fragments. */
   public interface Target {
     /**
-     * Makes space for bytes at an offset.
+     * Reserves space for bytes at an offset.
      *
      * @param offset the offset in the file, directly after the space requested before for the same
      *     record

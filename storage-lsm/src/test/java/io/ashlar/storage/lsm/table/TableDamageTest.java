@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever happens to a file, a table returns correctly or says that it is corrupted. */
+/** Whatever happens to a file, a table returns the correct value or reports that it is corrupted. */
 class TableDamageTest {
   private static final TableOptions OPTIONS =
       SampleTable.options().withBlockBytes(256).withUniqueId(0xABCDL);
