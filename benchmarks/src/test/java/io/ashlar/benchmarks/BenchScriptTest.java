@@ -118,7 +118,7 @@ class BenchScriptTest {
   }
 
   @Test
-  void answersHelpAndListWithoutABuild() throws IOException {
+  void printsHelpAndListWithoutABuild() throws IOException {
     write("benchmarks/goals.yaml", "cache:\n  get-hit:\n    time:\n");
     Files.writeString(source, "class Source {}");
     Files.delete(root.resolve("benchmarks/target/help.txt"));

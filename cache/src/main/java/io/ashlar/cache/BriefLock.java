@@ -31,7 +31,7 @@ final class BriefLock extends ReentrantLock {
    * The longest pause, in calls of {@link Thread#onSpinWait} of about 20 ns each. Zero on a single
    * core, where the holder cannot run while another thread spins.
    */
-  private static final int LONGEST_PAUSE =
+  private static final int MAX_PAUSE =
       Runtime.getRuntime().availableProcessors() > 1 ? 2048 : 0;
 
   @Override
@@ -39,7 +39,7 @@ final class BriefLock extends ReentrantLock {
     if (tryLock()) {
       return;
     }
-    for (int pause = 1; pause <= LONGEST_PAUSE; pause *= 2) {
+    for (int pause = 1; pause <= MAX_PAUSE; pause *= 2) {
       for (int i = 0; i < pause; i++) {
         Thread.onSpinWait();
       }

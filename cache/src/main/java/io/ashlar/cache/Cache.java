@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Cache<K, V> {
   /**
-   * Returns a builder of a {@link LocalCache}. Set a bound before building the cache.
-   *
-   * @return a new builder
+   * {@return a builder of a {@link LocalCache}} Set a bound before building the cache.
    */
   static CacheBuilder<Object, @Nullable Object> builder() {
     return new CacheBuilder<>();

@@ -71,10 +71,8 @@ public final class CacheInspection<K> {
   }
 
   /**
-   * Returns whether the cache compares keys by identity, as it does with {@link
-   * CacheBuilder#weakKeys}.
-   *
-   * @return false if it compares them with {@code equals}
+   * {@return whether the cache compares keys by identity, as it does with {@link
+   * CacheBuilder#weakKeys}}
    */
   public boolean comparesByIdentity() {
     return cache.comparesByIdentity();

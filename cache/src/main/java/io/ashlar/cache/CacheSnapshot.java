@@ -132,7 +132,7 @@ public final class CacheSnapshot<K, V> {
     BoundedCache<K, V> engine = engine(cache);
     if (engine.comparesByIdentity()) {
       throw new IllegalArgumentException(
-          "cache=" + cache.name() + ", has weak keys: nobody holds those of a snapshot");
+          "cache=" + cache.name() + ", has weak keys: the keys of a snapshot would be unreachable");
     }
     long passedNanos = passedSince(readHeader(in));
     long restored = 0;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A chain is searched entry by entry, which takes long if hundreds of keys have the same {@code
  * hashCode}. Ordinary keys can: all entries {@code Map.entry(x, y)} with equal {@code x ^ y} do,
  * and so do all sets of numbers with the same sum. Once a chain holds {@link
- * HashTable#MOST_IN_CHAIN} keys with one hash, further ones are kept here, in one {@link
+ * HashTable#MAX_IN_CHAIN} keys with one hash, further ones are kept here, in one {@link
  * ConcurrentHashMap} for each such hash. It distinguishes the keys in two ways: by a second hash
  * that mixes the parts of collections better than their {@code hashCode}, and by the order of
  * comparable keys, in which it searches a tree.

@@ -34,7 +34,7 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
   static final long LOST_AFTER_NANOS = 10_000_000_000L;
 
   /** The number of nested causes that are searched for an interrupt. */
-  private static final int MOST_CAUSES = 16;
+  private static final int MAX_CAUSES = 16;
 
   private final K key;
   private final CountDownLatch landed = new CountDownLatch(1);
@@ -225,7 +225,7 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
   private void failLoad(Throwable cause) {
     boolean interrupted = Thread.currentThread().isInterrupted();
     Throwable next = cause;
-    for (int i = 0; next != null && !interrupted && i < MOST_CAUSES; i++) {
+    for (int i = 0; next != null && !interrupted && i < MAX_CAUSES; i++) {
       interrupted = next instanceof InterruptedException;
       next = next.getCause();
     }

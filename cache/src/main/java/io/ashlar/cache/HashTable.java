@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
  *
  * The mapping from hash codes to buckets is secret (see {@link Hashing}), so an attacker cannot
  * choose keys with different hash codes that share a chain. Keys with the same {@code hashCode} do
- * share one. Once there are {@value #MOST_IN_CHAIN} of them, further ones go to {@link Crowds},
+ * share one. Once there are {@value #MAX_IN_CHAIN} of them, further ones go to {@link Crowds},
  * which finds them in a logarithmic number of steps. This requires keys that are comparable, or
  * collections. All others stay in the chain, whose search then takes as many calls of {@code
  * equals} as there are keys with that hash; a warning in the log names their class.
@@ -73,7 +73,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HashTable<K, V> {
   /** The number of keys with one hash from which on further ones are kept elsewhere. */
-  static final int MOST_IN_CHAIN = 8;
+  static final int MAX_IN_CHAIN = 8;
 
   /** The number of keys with one hash from which on a search is slow enough for a warning. */
   private static final int SLOW_CHAIN = 64;
@@ -197,7 +197,7 @@ final class HashTable<K, V> {
       }
       entry = entry.next;
     }
-    return others < MOST_IN_CHAIN && crowds == null ? null : findElsewhere(key, hash, others);
+    return others < MAX_IN_CHAIN && crowds == null ? null : findElsewhere(key, hash, others);
   }
 
   /**
@@ -207,7 +207,7 @@ final class HashTable<K, V> {
    */
   private @Nullable Entry<K, V> findElsewhere(K key, int hash, int others) {
     Crowds<K, V> present = crowds;
-    if (others >= MOST_IN_CHAIN && Crowds.ranks(key)) {
+    if (others >= MAX_IN_CHAIN && Crowds.ranks(key)) {
       if (present == null) {
         present = new Crowds<>();
         crowds = present;

@@ -27,10 +27,8 @@ public enum RemovalCause {
   }
 
   /**
-   * Returns whether the cache itself removed the entry, rather than a caller or the garbage
-   * collector.
-   *
-   * @return true if the entry was evicted
+   * {@return whether the cache itself removed the entry, rather than a caller or the garbage
+   * collector}
    */
   public boolean wasEvicted() {
     return evicted;

@@ -37,7 +37,7 @@ final class RemovalNotices<K, V> {
   private static final Logger LOG = LoggerFactory.getLogger(RemovalListener.class);
 
   /** The number of notices that a caller reports even if it has not caused them. */
-  static final int MOST_FOR_OTHERS = 64;
+  static final int MAX_FOR_OTHERS = 64;
 
   private record Notice<K, V>(@Nullable K key, V value, RemovalCause cause) {}
 
@@ -90,7 +90,7 @@ final class RemovalNotices<K, V> {
     }
     // No other thread was reporting, so this call caused nearly all notices that are queued now.
     // (If the executor has dropped a task, a caller has to report the notices of that task, too.)
-    if (!reportAll(pending.get() + MOST_FOR_OTHERS)) {
+    if (!reportAll(pending.get() + MAX_FOR_OTHERS)) {
       handOver();
     }
   }

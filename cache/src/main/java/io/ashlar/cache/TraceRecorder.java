@@ -90,9 +90,7 @@ public final class TraceRecorder implements AutoCloseable {
   }
 
   /**
-   * Returns the number of recorded requests.
-   *
-   * @return the number, at least 0
+   * {@return the number of recorded requests, at least 0}
    */
   public long requests() {
     lock.lock();

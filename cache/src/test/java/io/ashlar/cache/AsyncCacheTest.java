@@ -69,7 +69,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void loadsOnceForAllWhoAskMeanwhile() {
+  void loadsOnceForConcurrentCallers() {
     CompletableFuture<String> first = async.get("k", this::later);
     CompletableFuture<String> second = async.get("k", this::later);
     assertThat(first).isNotDone();
@@ -87,7 +87,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void sharesItsLoadWithThoseWhoWait() {
+  void sharesItsLoadWithWaiters() {
     CompletableFuture<String> future = async.get("k", this::later);
     Background<String> waiter =
         Background.run(() -> cache.get("k", key -> "not asked")).awaitBlocked();
@@ -245,7 +245,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void loadsAnewForWhoAsksAfterAnInvalidation() {
+  void reloadsForACallerAfterAnInvalidation() {
     CompletableFuture<String> before = async.get("k", this::later);
     cache.invalidateTag("all");
     CompletableFuture<String> after = async.get("k", this::later);
@@ -260,7 +260,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void returnsAnOldValueAndLoadsItAnew() {
+  void returnsAStaleValueAndRefreshesIt() {
     cache.put("k", "old");
     nanos.addAndGet(10);
 
@@ -273,7 +273,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void keepsTheOldValueIfItCannotBeLoadedAnew() {
+  void keepsTheOldValueIfTheRefreshFails() {
     cache.put("k", "old");
     nanos.addAndGet(10);
 
@@ -284,7 +284,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void namesACircleOfLoadsThatNobodyWaitsIn() {
+  void reportsACycleOfLoadsWithoutBlockedThreads() {
     CompletableFuture<String> future =
         async.get("a", a -> async.get("b", b -> async.get("a", this::later)));
 
@@ -295,7 +295,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void findsACircleBehindAnyOfSeveralRequests() {
+  void findsACycleBehindAnyOfSeveralRequests() {
     CompletableFuture<String> future =
         async.get(
             "a",

@@ -59,7 +59,7 @@ class BatchingLoaderTest {
   }
 
   @Test
-  void asksAtOnceWhenThereAreEnough() {
+  void loadsImmediatelyWhenTheBatchIsFull() {
     ask(1, 2, 3, 4);
 
     world.runFor(Duration.ZERO);
@@ -70,7 +70,7 @@ class BatchingLoaderTest {
   }
 
   @Test
-  void loadsOldValuesAnewTogether() {
+  void refreshesStaleValuesTogether() {
     ask(1, 2, 3);
     world.runFor(Duration.ofMinutes(2));
     questions.clear();
@@ -94,7 +94,7 @@ class BatchingLoaderTest {
   }
 
   @Test
-  void answersNullForAKeyThatHasNoValue() {
+  void returnsNullForAKeyThatHasNoValue() {
     List<CompletableFuture<String>> answers = ask(404, 5);
 
     world.runFor(Duration.ofMillis(5));
@@ -125,7 +125,7 @@ class BatchingLoaderTest {
    * the key that depends on its first result joins it and gets none.
    */
   @Test
-  void aKeyRequestedWhileABatchIsAnsweredJoinsTheNextOne() {
+  void aKeyRequestedWhileABatchCompletesJoinsTheNextOne() {
     CompletableFuture<String> next =
         cache.async().get(1, loader).thenCompose(first -> cache.async().get(4, loader));
 
@@ -141,7 +141,7 @@ class BatchingLoaderTest {
    * made: it fails as a cycle.
    */
   @Test
-  void aKeyOfABatchCanBeRequestedAgainWhileTheBatchIsAnswered() {
+  void aKeyOfABatchCanBeRequestedAgainWhileTheBatchCompletes() {
     CompletableFuture<String> next =
         cache.async().get(1, loader).thenCompose(first -> cache.async().get(3, loader));
 
@@ -168,7 +168,7 @@ class BatchingLoaderTest {
   }
 
   @Test
-  void refusesNumbersThatAreTooSmall() {
+  void rejectsNumbersThatAreTooSmall() {
     assertThatThrownBy(
             () -> new BatchingLoader<>(this::find, 0, Duration.ZERO, world.executor(), executor))
         .hasMessage("mostKeys=0, must be >= 1");

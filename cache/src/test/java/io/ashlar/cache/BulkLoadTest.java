@@ -115,7 +115,7 @@ class BulkLoadTest {
   }
 
   @Test
-  void leavesOutWhatHasNoValueAndWhatNobodyAskedFor() {
+  void omitsAbsentAndUnrequestedKeys() {
     Map<String, Integer> values =
         cache.getAll(List.of("a", "b"), keys -> Map.of("b", 2, "uninvited", 3));
 
@@ -138,7 +138,7 @@ class BulkLoadTest {
 
   /** Red when {@code runTogether} fails only the first flight. */
   @Test
-  void tellsAllWhoWaitForOneOfItsKeysThatItFailed() {
+  void propagatesItsFailureToTheWaitersOfEachKey() {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     IOException down = new IOException("down");
@@ -183,7 +183,7 @@ class BulkLoadTest {
 
   /** Two threads that each load what the other waits for: neither may wait before it has landed. */
   @Test
-  void doesNotWaitInACircleWithAnotherBulkLoad() {
+  void doesNotWaitInACycleWithAnotherBulkLoad() {
     CountDownLatch bothBegan = new CountDownLatch(2);
     BulkLoader<String, Integer> slow =
         keys -> {
@@ -210,7 +210,7 @@ class BulkLoadTest {
 
   /** Hangs when {@code runTogether} does not make the others need the first. */
   @Test
-  void namesACircleThroughAKeyOfItsOwn() {
+  void namesACycleThroughAKeyOfItsOwn() {
     assertThatThrownBy(() ->
             cache.getAll(
                 List.of("a", "b"),
@@ -265,7 +265,7 @@ class BulkLoadTest {
 
   /** Red when the flights claimed before the failure are not landed: the next get would wait. */
   @Test
-  void leavesNobodyWaitingIfAKeyBreaksWhileTheKeysAreSorted() {
+  void leavesNoWaiterIfAKeyThrowsWhileTheKeysAreSorted() {
     record Touchy(int id, boolean broken) {
       @Override
       public int hashCode() {

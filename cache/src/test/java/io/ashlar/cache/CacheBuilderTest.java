@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class CacheBuilderTest {
 
   @Test
-  void refusesBadValuesAtOnceAndNamesThem() {
+  void rejectsBadValuesImmediatelyAndNamesThem() {
     assertThatThrownBy(() -> Cache.builder().maximumSize(-3))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("maximumSize=-3, must be >= 0");
@@ -21,7 +21,7 @@ class CacheBuilderTest {
   }
 
   @Test
-  void refusesNull() {
+  void rejectsNull() {
     assertThatThrownBy(() -> Cache.builder().name(null))
         .isInstanceOf(NullPointerException.class)
         .hasMessage("name");
@@ -53,7 +53,7 @@ class CacheBuilderTest {
   }
 
   @Test
-  void refusesOptionsThatContradictEachOther() {
+  void rejectsOptionsThatContradictEachOther() {
     assertThatThrownBy(
             () -> Cache.builder().maximumSize(3).maximumWeight(5).weigher((k, v) -> 1).build())
         .isInstanceOf(IllegalStateException.class)

@@ -39,7 +39,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void keepsWhatWasAskedFor() {
+  void keepsWhatWasRequested() {
     LocalCache<String, Integer> ages = Cache.builder().maximumSize(2).build();
     ages.put("Ann", 30);
     ages.put("Bob", 41);
@@ -120,7 +120,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void loadsForThoseWhoMustNotWait() {
+  void loadsAsynchronously() {
     Users repository = new Users();
     LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
 
@@ -134,7 +134,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void tellsWhatAnotherSizeWouldAnswer(@TempDir Path folder) throws Exception {
+  void estimatesTheHitRatioOfAnotherSize(@TempDir Path folder) throws Exception {
     Users repository = new Users();
     Path file = folder.resolve("users.trace.gz");
 

@@ -142,7 +142,7 @@ class CacheInspectionTest {
   }
 
   @Test
-  void refusesLessThanNoKeys() {
+  void rejectsLessThanNoKeys() {
     LocalCache<Integer, String> cache = Cache.builder().maximumSize(1).build();
 
     assertThatThrownBy(() -> cache.inspection().coldest(-1))

@@ -265,7 +265,7 @@ class CacheMapTest {
   }
 
   @Test
-  void overtakesALoadUnderWay() {
+  void overtakesALoadInProgress() {
     Integer loaded =
         cache.get(
             "a",
@@ -365,7 +365,7 @@ class CacheMapTest {
   }
 
   @Test
-  void refusesNull() {
+  void rejectsNull() {
     assertThatThrownBy(() -> map.get(null)).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> map.put("a", null)).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> map.containsValue(null)).isInstanceOf(NullPointerException.class);

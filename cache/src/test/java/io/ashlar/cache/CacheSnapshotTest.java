@@ -90,7 +90,7 @@ class CacheSnapshotTest {
 
   /** Written by another program, after the page in docs/formats. Red when a byte moves. */
   @Test
-  void writesAndReadsTheBytesOfVersionOneForEver() throws IOException {
+  void writesAndReadsTheBytesOfVersionOne() throws IOException {
     LocalCache<String, String> before = mortal(Duration.ofSeconds(60));
     before.put("ann", "30");
     nanos.addAndGet(Duration.ofSeconds(10).toNanos());
@@ -145,7 +145,7 @@ class CacheSnapshotTest {
 
   /** Red when a value counts as new because it was restored. */
   @Test
-  void keepsTheAgeAtWhichAValueIsToBeLoadedAnew() throws IOException {
+  void keepsTheRefreshTimeOfAValue() throws IOException {
     for (Duration life : Arrays.asList(null, Duration.ofSeconds(90))) {
       LocalCache<String, String> before = refreshing(life);
       before.put("a", "old");
@@ -230,7 +230,7 @@ class CacheSnapshotTest {
 
   /** A wrong value is never believed: every byte flipped, every length cut. */
   @Test
-  void refusesEveryDamage() throws IOException {
+  void rejectsEveryCorruption() throws IOException {
     byte[] sound = sample();
     for (int at = 0; at < sound.length; at++) {
       byte[] flipped = sound.clone();
@@ -249,7 +249,7 @@ class CacheSnapshotTest {
   }
 
   @Test
-  void refusesANewerVersionByItsNumber() throws IOException {
+  void rejectsANewerVersionByItsNumber() throws IOException {
     byte[] newer = sample();
     newer[9] = 2;
 
@@ -259,7 +259,7 @@ class CacheSnapshotTest {
   }
 
   @Test
-  void refusesWhatACarelessCodecMakes() {
+  void rejectsWhatACarelessCodecMakes() {
     SnapshotCodec<String, String> careless =
         new SnapshotCodec<>() {
           @Override

@@ -38,7 +38,7 @@ class CaffeineDifferentialTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"for ever", "write", "access", "write and access", "each"})
-  void givesTheSameAnswersAndCauses(String rule) {
+  void givesTheSameResultsAndCauses(String rule) {
     Long only = Long.getLong("ashlar.cache.seed");
     for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
       try {

@@ -63,7 +63,7 @@ class CoarseTickerTest {
 
   /** A periodic task ends by throwing: no other thread can cancel it. */
   @Test
-  void endsItsTaskWhenNobodyHoldsTheTicker() {
+  void endsItsTaskWhenTheTickerIsUnreachable() {
     WeakReference<CoarseTicker> collected = new WeakReference<>(null);
 
     assertThatThrownBy(() -> CoarseTicker.set(collected, () -> 0))
@@ -71,7 +71,7 @@ class CoarseTickerTest {
   }
 
   @Test
-  void refusesAnIntervalThatIsNone() {
+  void rejectsAnIntervalThatIsNone() {
     Simulation world = Simulation.of(1);
 
     assertThatThrownBy(() -> CoarseTicker.every(Duration.ZERO, world.executor()))

@@ -64,7 +64,7 @@ class EvictionTest {
 
   /** Red when {@code store} does not compare the weight with the maximum before it makes room. */
   @Test
-  void removesAnEntryHeavierThanTheCacheAtOnceAndNothingElse() {
+  void removesAnEntryHeavierThanTheCacheImmediatelyAndNothingElse() {
     BoundedCache<Integer, Integer> cache = weighted(10);
     cache.put(1, 4);
     cache.put(2, 6);
@@ -172,7 +172,7 @@ class EvictionTest {
   }
 
   @Test
-  void refusesANegativeWeightAndChangesNothing() {
+  void rejectsANegativeWeightAndChangesNothing() {
     BoundedCache<Integer, Integer> cache = weighted(10);
     cache.put(1, 4);
 
@@ -186,7 +186,7 @@ class EvictionTest {
   }
 
   @Test
-  void refusesNull() {
+  void rejectsNull() {
     BoundedCache<Integer, Integer> cache = sized(10);
 
     assertThatThrownBy(() -> cache.put(1, null)).isInstanceOf(NullPointerException.class);

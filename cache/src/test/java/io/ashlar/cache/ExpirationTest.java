@@ -170,7 +170,7 @@ class ExpirationTest {
 
   /** Red when {@code Loads.removeIfExpired} leaves the report to the end of the load. */
   @Test
-  void isGoneBeforeItsKeyIsLoadedAnew() {
+  void isGoneBeforeItsKeyIsReloaded() {
     writeExpiry(10);
     cache.put(1, "a");
     nanos.addAndGet(10 * SECOND);
@@ -406,7 +406,7 @@ class ExpirationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -1})
-  void refusesADurationThatIsNone(long seconds) {
+  void rejectsADurationThatIsNone(long seconds) {
     Duration none = Duration.ofSeconds(seconds);
 
     assertThatThrownBy(() -> Cache.builder().expireAfterWrite(none))
@@ -418,7 +418,7 @@ class ExpirationTest {
   }
 
   @Test
-  void refusesTwoRulesForOneEnd() {
+  void rejectsTwoRulesForOneEnd() {
     Duration second = Duration.ofSeconds(1);
 
     assertThatThrownBy(() ->

@@ -264,7 +264,7 @@ class HashTableTest {
   }
 
   @Test
-  void removesAllAtOnceAndVisitsEach() {
+  void removesAllEntriesAndVisitsEach() {
     add("a", 0x500);
     add("b", 0x600);
     List<String> visited = new ArrayList<>();

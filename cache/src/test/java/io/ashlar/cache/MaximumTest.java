@@ -81,7 +81,7 @@ class MaximumTest {
   }
 
   @Test
-  void refusesLessThanNothing() {
+  void rejectsLessThanNothing() {
     BoundedCache<Integer, Integer> cache = lru(1);
 
     assertThatThrownBy(() -> cache.setMaximum(-1))

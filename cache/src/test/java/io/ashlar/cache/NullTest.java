@@ -16,7 +16,7 @@ class NullTest {
 
   /** Red when a method leaves it to {@code key.hashCode()}. */
   @Test
-  void refusesANullKey() {
+  void rejectsANullKey() {
     assertRefused("key", () -> cache.getIfPresent(null));
     assertRefused("key", () -> cache.get(null, key -> "v"));
     assertRefused("key", () -> cache.put(null, "v"));
@@ -26,7 +26,7 @@ class NullTest {
   }
 
   @Test
-  void refusesANullValueAndANullLoader() {
+  void rejectsANullValueAndANullLoader() {
     cache.put("k", "v");
 
     assertRefused("value", () -> cache.put("k", null));
@@ -36,7 +36,7 @@ class NullTest {
   }
 
   @Test
-  void refusesToMeasureNothing() {
+  void rejectsToMeasureNothing() {
     assertRefused("cache", () -> new CacheMetrics(null));
     assertRefused("registry", () -> new CacheMetrics(cache).bindTo(null));
   }

@@ -28,7 +28,7 @@ class PolicyAgreementTest {
   /** Red when prepare and add are told different fingerprints of a key: ghosts are not known. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
-  void answersAsManyRequestsAsItsPolicyAlone(String name, PolicyFactory policy) {
+  void hasAsManyHitsAsItsPolicyAlone(String name, PolicyFactory policy) {
     LocalCache<Long, Long> cache = Cache.builder().policy(policy).maximumSize(CAPACITY).build();
     PolicySimulator alone = new PolicySimulator(policy, CAPACITY);
     KeyDistribution keys = KeyDistribution.scrambledZipf(10L * CAPACITY, 0.9);

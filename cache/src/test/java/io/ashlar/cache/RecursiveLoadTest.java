@@ -44,7 +44,7 @@ class RecursiveLoadTest {
   }
 
   @Test
-  void namesAllKeysOfALongerCircle() {
+  void namesAllKeysOfALongerCycle() {
     assertThatThrownBy(() ->
             cache.get(
                 "root",
@@ -53,7 +53,7 @@ class RecursiveLoadTest {
   }
 
   @Test
-  void seesACircleThroughTwoCaches() {
+  void seesACycleThroughTwoCaches() {
     LocalCache<Integer, String> other = Cache.builder().maximumSize(10).build();
 
     assertThatThrownBy(() -> cache.get("a", a -> other.get(1, one -> cache.get("a", again -> "x"))))
@@ -92,7 +92,7 @@ class RecursiveLoadTest {
 
   /** Two threads, each loading what the other needs; the second closes the cycle. */
   @Test
-  void breaksACircleOverTwoThreads() {
+  void breaksACycleOverTwoThreads() {
     CountDownLatch aBegan = new CountDownLatch(1);
     CountDownLatch bBegan = new CountDownLatch(1);
     Background<String> first =
@@ -166,7 +166,7 @@ class RecursiveLoadTest {
   }
 
   @Test
-  void doesNotMistakeACommonDependencyForACircle() {
+  void doesNotMistakeACommonDependencyForACycle() {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     Background<String> slow =

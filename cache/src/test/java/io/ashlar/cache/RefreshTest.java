@@ -152,7 +152,7 @@ class RefreshTest {
   }
 
   @Test
-  void survivesAnExecutorThatRefuses() {
+  void survivesAnExecutorThatRejects() {
     cache =
         (BoundedCache<Integer, String>)
             Cache.builder()
@@ -239,7 +239,7 @@ class RefreshTest {
   }
 
   @Test
-  void givesEachValueATimeOfItsOwnToBeLoadedAnew() {
+  void givesEachValueItsOwnRefreshTime() {
     cache =
         own(
             Cache.builder()
@@ -261,7 +261,7 @@ class RefreshTest {
 
   /** Red when {@code Lifetimes.date} does not set the time to refresh again. */
   @Test
-  void refreshesAheadOfTheEndWhatIsAskedForOften() {
+  void refreshesHotKeysBeforeTheyExpire() {
     cache =
         own(
             Cache.builder()
@@ -524,7 +524,7 @@ class RefreshTest {
 
   /** A caller that misses while a refresh is in progress waits for it instead of loading twice. */
   @Test
-  void isJoinedByWhoComesAfterTheOldValueHasExpired() {
+  void isJoinedByCallersAfterTheOldValueHasExpired() {
     cache = build(Cache.builder().expireAfterWrite(Duration.ofNanos(20)));
     get();
     nanos.addAndGet(15);
@@ -558,7 +558,7 @@ class RefreshTest {
    * get. Red when a refresh that has not begun counts as a load that can be waited for.
    */
   @Test
-  void leavesTheLoadToWhoNeedsItBeforeTheExecutorBegins() {
+  void leavesTheLoadToACallerThatNeedsItBeforeTheExecutorBegins() {
     cache = build(Cache.builder().expireAfterWrite(Duration.ofNanos(20)));
     get();
     nanos.addAndGet(15);
@@ -575,7 +575,7 @@ class RefreshTest {
   }
 
   @Test
-  void refusesRulesThatDoNotGoTogether() {
+  void rejectsRulesThatDoNotGoTogether() {
     Duration second = Duration.ofSeconds(1);
 
     assertThatThrownBy(() ->

@@ -256,7 +256,7 @@ class RemovalListenerTest {
 
     cache.put(2, "b");
 
-    assertThat(removed).hasSize(1 + RemovalNotices.MOST_FOR_OTHERS);
+    assertThat(removed).hasSize(1 + RemovalNotices.MAX_FOR_OTHERS);
     assertThat(cache.pendingRemovals()).isEqualTo(1);
     tasks.remove().run();
     assertThat(removed).hasSize(1_000);

@@ -57,7 +57,7 @@ class SingleFlightTest {
   }
 
   @Test
-  void loadsOnceForAllWhoMissTheSameKey() {
+  void loadsOnceForConcurrentMissesOfOneKey() {
     Background<Integer> loading = beginLoad(key -> 7);
     List<Background<Integer>> waiting = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
@@ -74,7 +74,7 @@ class SingleFlightTest {
   }
 
   @Test
-  void sharesAFailureWithAllWhoWaitAndGivesEachItsOwnException() {
+  void sharesAFailureWithAllWaitersAndGivesEachItsOwnException() {
     RuntimeException down = new IllegalStateException("down");
     Background<Integer> loading =
         beginLoad(key -> {
@@ -165,7 +165,7 @@ class SingleFlightTest {
 
   /** Red when the loader runs with the lock held. */
   @Test
-  void holdsNobodyUpWhileItLoads() {
+  void blocksNoOtherCallerWhileItLoads() {
     Background<Integer> loading = beginLoad(key -> 7);
 
     cache.put("other", 1);
@@ -206,7 +206,7 @@ class SingleFlightTest {
   }
 
   @Test
-  void detachesALoadOnInvalidateSoThatALaterGetLoadsAnew() {
+  void detachesALoadOnInvalidateSoThatALaterGetReloads() {
     Background<Integer> loading = beginLoad(key -> 1);
     Background<Integer> joinedBefore = join();
 

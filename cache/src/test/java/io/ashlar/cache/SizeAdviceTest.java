@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SizeAdviceTest {
 
   @Test
-  void tellsWhatOtherSizesWouldAnswer() {
+  void estimatesTheHitRatiosOfOtherSizes() {
     LocalCache<Integer, String> cache =
         Cache.builder().policy(Lru::new).maximumSize(100).sizeAdvice().build();
 
@@ -72,7 +72,7 @@ class SizeAdviceTest {
   }
 
   @Test
-  void beginsAnewWithAnotherMaximum() {
+  void beginsAgainWithAnotherMaximum() {
     LocalCache<Integer, Integer> cache = Cache.builder().maximumSize(100).sizeAdvice().build();
     cache.get(1, key -> key);
     cache.getAll(List.of(1, 2, 2), missing -> Map.of(2, 2));
@@ -88,7 +88,7 @@ class SizeAdviceTest {
   }
 
   @Test
-  void isThereOnlyForThoseWhoWantIt() {
+  void isOptIn() {
     LocalCache<Integer, Integer> cache = Cache.builder().maximumSize(10).build();
 
     assertThat(cache.advice()).isEqualTo(new SizeAdvice(10, 0, List.of()));

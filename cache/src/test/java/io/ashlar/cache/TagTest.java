@@ -103,7 +103,7 @@ class TagTest {
    * read before the invalidation. Red when {@code Loads.get} returns what it joined.
    */
   @Test
-  void givesNobodyAValueWhoseLoadBeganBeforeAnInvalidationThatEndedBeforeHim() {
+  void neverReturnsAValueWhoseLoadBeganBeforeACompletedInvalidation() {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     Background<String> loading =
@@ -222,7 +222,7 @@ class TagTest {
   }
 
   @Test
-  void refusesToInvalidateByTagWhereNothingIsTagged() {
+  void rejectsToInvalidateByTagWhereNothingIsTagged() {
     LocalCache<Integer, String> untagged = Cache.builder().maximumSize(1).build();
 
     assertThatThrownBy(() -> untagged.invalidateTag("red"))

@@ -56,7 +56,7 @@ class TraceRecorderTest {
   }
 
   @Test
-  void disturbsNobodyOnceItIsClosed() throws Exception {
+  void affectsNoCallerOnceItIsClosed() throws Exception {
     Path file = folder.resolve("closed.trace");
     TraceRecorder recorder = TraceRecorder.to(file);
     recorder.request(1L);

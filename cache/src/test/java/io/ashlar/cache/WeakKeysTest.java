@@ -66,7 +66,7 @@ class WeakKeysTest {
   }
 
   @Test
-  void forgetsAKeyThatNobodyHoldsAnyMore() {
+  void removesAnUnreachableKey() {
     Key known = key("known");
     cache.put(known, 1);
     cache.put(new Key("lost"), 2);
@@ -186,7 +186,7 @@ class WeakKeysTest {
   }
 
   @Test
-  void refusesWhatComparesKeysByEquals(@TempDir Path folder) throws IOException {
+  void rejectsWhatComparesKeysByEquals(@TempDir Path folder) throws IOException {
     assertThatThrownBy(() -> Cache.builder().maximumSize(1).weakKeys().sizeAdvice().build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("sizeAdvice knows equal keys for one, weakKeys do not");
@@ -198,7 +198,7 @@ class WeakKeysTest {
     assertThatThrownBy(() ->
             CacheSnapshot.of(new Codec()).restore(cache, new ByteArrayInputStream(new byte[0])))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("cache=cache, has weak keys: nobody holds those of a snapshot");
+        .hasMessage("cache=cache, has weak keys: the keys of a snapshot would be unreachable");
   }
 
   private static final class Codec implements SnapshotCodec<Key, Integer> {

@@ -14,7 +14,7 @@ final class Fading {
    * Because threads race, a time may be slightly in the future. A time more than 18 minutes in the
    * future has wrapped around and is weeks old.
    */
-  private static final int MOST_AHEAD = 1 << 20;
+  private static final int MAX_AHEAD = 1 << 20;
 
   private Fading() {}
 
@@ -36,7 +36,7 @@ final class Fading {
 
   static int age(int now, long packed) {
     int age = now - (int) packed;
-    return age < -MOST_AHEAD ? Integer.MAX_VALUE : Math.max(0, age);
+    return age < -MAX_AHEAD ? Integer.MAX_VALUE : Math.max(0, age);
   }
 
   /**

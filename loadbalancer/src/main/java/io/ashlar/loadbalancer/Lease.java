@@ -60,9 +60,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Returns the endpoint with its state.
-   *
-   * @return the member
+   * {@return the endpoint with its state}
    */
   public Member member() {
     return member;

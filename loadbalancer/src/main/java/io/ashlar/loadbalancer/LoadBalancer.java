@@ -65,9 +65,7 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Returns a builder for balancers.
-   *
-   * @return a builder with the default options
+   * {@return a builder for balancers, with the default options}
    */
   public static LoadBalancerBuilder builder() {
     return new LoadBalancerBuilder();

@@ -173,10 +173,8 @@ public final class Member {
   }
 
   /**
-   * Returns the share of calls that fail. Recent calls weigh more, and without calls the share
+   * {@return the share of calls that fail, from 0 to 1} Recent calls weigh more, and without calls the share
    * falls to 0.
-   *
-   * @return from 0 to 1
    */
   public double failureShare() {
     long measured = failing;

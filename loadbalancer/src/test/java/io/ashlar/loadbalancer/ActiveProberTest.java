@@ -96,7 +96,7 @@ class ActiveProberTest {
 
   /** Red when a probe is planned before the last one is over. */
   @Test
-  void neverHasTwoProbesOfOneEndpointUnderWay() {
+  void neverHasTwoProbesOfOneEndpointInProgress() {
     answer = new CompletableFuture<>(); // never responds
 
     simulation.runFor(Duration.ofSeconds(10));

@@ -113,7 +113,7 @@ class ClusterTest {
   }
 
   @Test
-  void startsSlowlyWhoComesLater() {
+  void slowStartsAnEndpointThatJoinsLater() {
     EndpointFeed feed = new EndpointFeed(endpoints(1));
     LoadBalancer balancer = balancer(feed, Duration.ofSeconds(10));
     assertThat(balancer.snapshot().weight(0)).as("there is nobody else").isEqualTo(16);
@@ -132,7 +132,7 @@ class ClusterTest {
 
   /** All instances are replaced at the same time. Red when a share may become 0. */
   @Test
-  void startsAtOnceWhenAllAreNew() {
+  void startsImmediatelyWhenAllAreNew() {
     EndpointFeed feed = new EndpointFeed(endpoints(1));
     LoadBalancer balancer = balancer(feed, Duration.ofSeconds(10));
 
@@ -291,7 +291,7 @@ class ClusterTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LoadBalancer.builder().panicThreshold(1.1))
         .withMessageContaining("panicThreshold=1.1");

@@ -154,7 +154,7 @@ class EndpointSourceTest {
 
   /** Red when an empty answer is passed on: then a name server's fault is an outage. */
   @Test
-  void doesNotBelieveAnEmptyAnswerOfTheDns() throws UnknownHostException {
+  void ignoresAnEmptyDnsResponse() throws UnknownHostException {
     InetAddress first = InetAddress.getByName("10.0.0.1");
     InetAddress second = InetAddress.getByName("10.0.0.2");
     List<InetAddress[]> answers =
@@ -186,7 +186,7 @@ class EndpointSourceTest {
 
   /** Red when it is subscribed first: each balancer that cannot be built then stays indefinitely. */
   @Test
-  void forgetsAListenerThatRefusesTheFirstList() {
+  void forgetsAListenerThatRejectsTheFirstList() {
     EndpointFeed feed = new EndpointFeed(List.of());
 
     assertThatIllegalStateException()

@@ -188,7 +188,7 @@ class LoadBalancerTest {
 
   /** Red when a call begins without another look: then it comes to a server that may be gone. */
   @Test
-  void givesNoCallToWhoWasDrainedSinceItWasPicked() {
+  void givesNoCallToAnEndpointDrainedSinceItWasPicked() {
     AtomicReference<LoadBalancer> self = new AtomicReference<>();
     Picker slow =
         new Picker() {
@@ -221,7 +221,7 @@ class LoadBalancerTest {
 
   @ParameterizedTest
   @MethodSource("policies")
-  void picksNobodyWhoIsRefusedAndNobodyWhereNobodyIs(String policy) {
+  void picksNoRejectedMemberAndNoneFromAnEmptyList(String policy) {
     EndpointFeed feed = new EndpointFeed(List.of(a, b));
     LoadBalancer balancer =
         LoadBalancer.builder().source(feed).policy(Policies.named(policy)).build();
@@ -240,7 +240,7 @@ class LoadBalancerTest {
 
   /** Red when the exception is no rejection: then breakers count it, and retries repeat it. */
   @Test
-  void refusesCallsWithoutEndpointsAndBlamesNoService() {
+  void rejectsCallsWithoutEndpointsAndBlamesNoService() {
     LoadBalancer empty =
         LoadBalancer.builder().name("stock").source(new EndpointFeed(List.of())).build();
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(1).build();

@@ -27,7 +27,7 @@ class MemberTest {
   private final Member b = balancer.snapshot().member(1);
 
   @Test
-  void jumpsUpToALongerLatencyAtOnceAndComesDownSlowly() {
+  void jumpsUpToALongerLatencyImmediatelyAndComesDownSlowly() {
     call("a", Outcome.SUCCESS, 10);
     call("a", Outcome.SUCCESS, 100);
     assertThat(millis(a)).isEqualTo(100);
@@ -43,7 +43,7 @@ class MemberTest {
    * and no caller sends it a call that could tell otherwise.
    */
   @Test
-  void forgetsASlowAnswerInTime() {
+  void forgetsASlowResponseInTime() {
     call("b", Outcome.SUCCESS, 10);
     for (int i = 0; i < 10; i++) {
       call("a", Outcome.SUCCESS, 1_000);
@@ -63,7 +63,7 @@ class MemberTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 30, 50})
-  void forgetsHoweverManyDaysNobodyCalls(int days) {
+  void decaysAfterAnyNumberOfIdleDays(int days) {
     call("b", Outcome.SUCCESS, 10);
     call("a", Outcome.SUCCESS, 10_000);
 
@@ -86,7 +86,7 @@ class MemberTest {
   }
 
   @Test
-  void expectsTheUsualOfAMemberNobodyKnows() {
+  void expectsTheUsualLatencyOfAnUnknownMember() {
     call("b", Outcome.SUCCESS, 10);
 
     assertThat(millis(a)).isEqualTo(10);
@@ -94,7 +94,7 @@ class MemberTest {
 
   /** Red when a failure of an unknown endpoint is taken for its latency. */
   @Test
-  void learnsNoSpeedFromWhoHasOnlyFailed() {
+  void learnsNoSpeedFromAnEndpointThatHasOnlyFailed() {
     call("b", Outcome.SUCCESS, 10);
 
     call("a", Outcome.FAILURE, 1);

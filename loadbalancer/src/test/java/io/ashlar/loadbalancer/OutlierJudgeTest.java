@@ -63,7 +63,7 @@ class OutlierJudgeTest {
    * when the window is not emptied: then it fails on trial before its first call.
    */
   @Test
-  void holdsNothingAgainstWhoReturns() {
+  void doesNotPenalizeAnEndpointThatReturns() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     Member a = balancer.snapshot().member(0);
     call(balancer, "a", 5, Outcome.FAILURE);
@@ -80,7 +80,7 @@ class OutlierJudgeTest {
 
   /** Red when dates are compared by their difference, which is negative after 26 idle days. */
   @Test
-  void takesBackWhoWasEjectedAMonthAgo() {
+  void takesBackAnEndpointThatWasEjectedAMonthAgo() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     call(balancer, "a", 5, Outcome.FAILURE);
 
@@ -109,7 +109,7 @@ class OutlierJudgeTest {
 
   /** Red when a trial wants nothing else in flight: then a long stream keeps it out indefinitely. */
   @Test
-  void triesWhoStillHasACallFromBefore() {
+  void triesAnEndpointThatStillHasACallFromBefore() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     Member a = balancer.snapshot().member(0);
     Lease stream = balancer.lease(0, endpoint -> endpoint.id().equals("a"));
@@ -146,7 +146,7 @@ class OutlierJudgeTest {
 
   /** The first call is a stream, and all others are short. */
   @Test
-  void triesShortCallsBesideAStream() {
+  void triesShortCallsAlongsideAStream() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     Member a = balancer.snapshot().member(0);
     call(balancer, "a", 5, Outcome.FAILURE);
@@ -191,7 +191,7 @@ class OutlierJudgeTest {
 
   /** Red when a trial rejects calls that have nowhere else to go. */
   @Test
-  void takesAllCallsOnTrialWhenNobodyElseCan() {
+  void takesAllCallsOnTrialWhenNoOtherEndpointCan() {
     LoadBalancer balancer = balancer(2, OutlierRules.ofDefaults());
     call(balancer, "a", 5, Outcome.FAILURE);
     secondsUntilOnTrial(balancer);
@@ -249,7 +249,7 @@ class OutlierJudgeTest {
 
   /** Red when the window stands still without calls: then a new day begins with an ejection. */
   @Test
-  void ejectsNobodyForWhatWasYesterday() {
+  void ejectsNoEndpointForOldFailures() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     for (int i = 0; i < 20; i++) { // all at the same time, so nothing looks at them
       call(balancer, "a", 1, Outcome.FAILURE);
@@ -268,7 +268,7 @@ class OutlierJudgeTest {
    * are not forgotten: then the next look at it ejects it again.
    */
   @Test
-  void holdsNothingAgainstWhoLeavesAndComesBack() {
+  void holdsNothingAgainstAnEndpointThatLeavesAndComesBack() {
     List<Endpoint> both = List.of(Endpoint.of("a", "a", 80), Endpoint.of("b", "b", 80));
     EndpointFeed feed = new EndpointFeed(both);
     LoadBalancer balancer = LoadBalancer.builder().source(feed).ticker(time).build();
@@ -289,7 +289,7 @@ class OutlierJudgeTest {
   }
 
   @Test
-  void ejectsNobodyWithoutRules() {
+  void ejectsNoEndpointWithoutRules() {
     LoadBalancer balancer = balancer(4, OutlierRules.none());
     failing.add("a");
 

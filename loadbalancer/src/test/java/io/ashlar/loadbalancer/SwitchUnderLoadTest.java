@@ -32,7 +32,7 @@ class SwitchUnderLoadTest {
   private final AtomicBoolean over = new AtomicBoolean();
 
   @Test
-  void losesNoCountAndPicksNobodyWrong() throws Exception {
+  void losesNoCountAndPicksNoWrongEndpoint() throws Exception {
     balancer.drain("e0");
     Member alwaysThere = balancer.snapshot().member(1);
     List<Member> everybody = balancer.snapshot().members();

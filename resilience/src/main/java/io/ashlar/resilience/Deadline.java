@@ -49,10 +49,9 @@ public final class Deadline {
   }
 
   /**
-   * Returns the deadline a certain time from now, measured by {@link System#nanoTime}.
+   * {@return the deadline a certain time from now, measured by {@link System#nanoTime}}
    *
    * @param time from 1 nanosecond to 366 days
-   * @return a new deadline
    * @throws IllegalArgumentException if the time is out of range
    */
   public static Deadline after(Duration time) {
@@ -60,11 +59,10 @@ public final class Deadline {
   }
 
   /**
-   * Returns the deadline a certain time from now.
+   * {@return the deadline a certain time from now}
    *
    * @param time from 1 nanosecond to 366 days
    * @param ticker returns nanoseconds from any origin that do not go back
-   * @return a new deadline
    * @throws IllegalArgumentException if the time is out of range
    */
   public static Deadline after(Duration time, LongSupplier ticker) {
@@ -76,11 +74,10 @@ public final class Deadline {
   }
 
   /**
-   * Returns the deadline at a certain time, for callers that have read the ticker already.
+   * {@return the deadline at a certain time, for callers that have read the ticker already}
    *
    * @param nanos the time on the ticker, at most 146 years from now
    * @param ticker returns nanoseconds from any origin that do not go back
-   * @return a new deadline
    */
   public static Deadline at(long nanos, LongSupplier ticker) {
     return new Deadline(nanos, Objects.requireNonNull(ticker, "ticker"));
@@ -105,19 +102,16 @@ public final class Deadline {
   }
 
   /**
-   * Returns whether the deadline has passed.
-   *
-   * @return true if no time is left
+   * {@return whether the deadline has passed}
    */
   public boolean hasPassed() {
     return leftNanos() <= 0;
   }
 
   /**
-   * Returns the earlier one of two deadlines.
+   * {@return the earlier one of two deadlines}
    *
    * @param other another deadline, perhaps on another ticker, or null for none
-   * @return this or the other deadline
    */
   public Deadline orEarlier(@Nullable Deadline other) {
     return other != null && other.leftNanos() < leftNanos() ? other : this;

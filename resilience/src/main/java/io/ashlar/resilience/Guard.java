@@ -76,10 +76,9 @@ public interface Guard {
   }
 
   /**
-   * Returns a guard that applies this guard first and then another one.
+   * {@return a guard that applies this guard first and then another one}
    *
    * @param inner the guard nearer to the call
-   * @return a new guard
    */
   default Guard around(Guard inner) {
     return new Nested(this, Objects.requireNonNull(inner, "inner"));

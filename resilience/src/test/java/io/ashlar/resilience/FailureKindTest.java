@@ -44,7 +44,7 @@ class FailureKindTest {
   }
 
   @Test
-  void defaultRetryDoesNotRepeatACallThatIsNotRetryable() {
+  void defaultRetryDoesNotRetryACallThatIsNotRetryable() {
     assertThat(attempts(Retry.builder(), new MaybePaid())).isOne();
     assertThat(attempts(Retry.builder(), new RuntimeException(new MaybePaid()))).isOne();
     assertThat(attempts(Retry.builder().retryIf(e -> true), new MaybePaid())).isEqualTo(3);

@@ -298,7 +298,7 @@ class GuardContractTest {
 
   @ParameterizedTest
   @MethodSource("guards")
-  void refusesNullImmediately(Subject subject) {
+  void rejectsNullImmediately(Subject subject) {
     assertThatThrownBy(() -> subject.guard.call(null)).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> subject.guard.run(null)).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> subject.guard.callAsync(null))

@@ -98,7 +98,7 @@ class OutcomeTest {
 
   /** Red when a predicate replaces the rule instead of adding to it. */
   @Test
-  void keepsRefusalsOfTheRateLimiterOutOfTheBreakerWhateverThePredicateSays() {
+  void keepsRejectionsOfTheRateLimiterOutOfTheBreakerWhateverThePredicateSays() {
     CircuitBreaker breaker =
         CircuitBreaker.builder().countWindow(10).minimumCalls(1).failureIf(any -> true).build();
     Pipeline pipeline =

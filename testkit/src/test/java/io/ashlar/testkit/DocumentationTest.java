@@ -24,7 +24,7 @@ class DocumentationTest {
   }
 
   @Test
-  void namesATestForEachTrap() {
+  void namesATestForEachPitfall() {
     TestedTraps.assertTested("docs/traps.md", "src/test/java");
   }
 }

@@ -46,7 +46,7 @@ class EngineTest {
 
   /** Red when the subjects are not shuffled, or all rounds shuffle alike. */
   @Test
-  void drawsTheOrderOfEveryRoundAnewAndFromTheSeed() throws InterruptedException {
+  void shufflesEveryRoundFromTheSeed() throws InterruptedException {
     FakeCase first = FakeCase.steady("even", 10, 20);
     FakeCase again = FakeCase.steady("even", 10, 20);
 
@@ -75,7 +75,7 @@ class EngineTest {
 
   /** Red when narrow() also stops where the interval lies on one side of 1. */
   @Test
-  void buysThemWhereItIsClearAlreadyWhoIsAhead() throws InterruptedException {
+  void buysThemWhereTheWinnerIsAlreadyClear() throws InterruptedException {
     FakeCase ahead =
         new FakeCase(
             "ahead",
@@ -87,7 +87,7 @@ class EngineTest {
 
   /** Red when a case without a comparison counts as narrow immediately. */
   @Test
-  void buysThemByOursAloneWhereNobodyIsBesideIt() throws InterruptedException {
+  void buysThemByOursAloneWithoutAPeer() throws InterruptedException {
     FakeCase wild = new FakeCase("wild", (subject, round) -> round % 2 == 0 ? 17 : 10).alone();
     FakeCase quiet = FakeCase.steady("quiet", 10, 10).alone();
     FakeCase nothing = FakeCase.steady("nothing", 0, 0).alone();

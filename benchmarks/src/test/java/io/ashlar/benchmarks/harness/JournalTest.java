@@ -68,14 +68,14 @@ class JournalTest {
   }
 
   @Test
-  void refusesToResumeWithoutAJournal() {
+  void rejectsToResumeWithoutAJournal() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Journal.resume(file))
         .withMessageContaining("nothing to resume");
   }
 
   @Test
-  void refusesAnotherFormat() throws IOException {
+  void rejectsAnotherFormat() throws IOException {
     Files.createDirectories(folder.resolve("bench"));
     Files.writeString(file, "{\"format\":99}\n");
 
@@ -86,7 +86,7 @@ class JournalTest {
   }
 
   @Test
-  void refusesAFileThatIsNoJournal() throws IOException {
+  void rejectsAFileThatIsNoJournal() throws IOException {
     Files.createDirectories(folder.resolve("bench"));
     Files.writeString(file, "hello\n");
 

@@ -135,7 +135,7 @@ class PlanTest {
   }
 
   @Test
-  void refusesAnInvalidEffort() {
+  void rejectsAnInvalidEffort() {
     Duration second = Duration.ofSeconds(1);
 
     assertThatIllegalArgumentException()

@@ -77,10 +77,9 @@ public final class FrequencySketch {
   }
 
   /**
-   * Returns how often a key was counted recently.
+   * {@return how often a key was counted recently, from 0 to 15}
    *
    * @param hash the hash of the key; only the bits of {@link ClockNode#HASH_BITS} are used
-   * @return from 0 to 15
    */
   public int frequency(int hash) {
     if (blocks == 0) {

@@ -47,11 +47,11 @@ import java.lang.invoke.VarHandle;
  */
 final class Shadows {
   /** The smallest cache for which trials are worthwhile. */
-  static final long FEWEST_ENTRIES = 256;
+  static final long MIN_ENTRIES = 256;
 
   private static final double[] SHARES = {0.01, 0.05, 0.2, 0.5, 0.8};
   private static final int TRIAL_ENTRIES = 64;
-  private static final int LEAST_SHIFT = 3;
+  private static final int MIN_SHIFT = 3;
   private static final int PERIOD = 3;
   private static final double STEP = 0.2;
   private static final double NOISE = 1.0;
@@ -98,7 +98,7 @@ final class Shadows {
     this.share = share;
     publishedShare = share;
     sampleShift =
-        Math.max(LEAST_SHIFT, 63 - Long.numberOfLeadingZeros(cacheEntries / TRIAL_ENTRIES));
+        Math.max(MIN_SHIFT, 63 - Long.numberOfLeadingZeros(cacheEntries / TRIAL_ENTRIES));
     int entries = (int) (cacheEntries >>> sampleShift);
     period = PERIOD * entries;
     for (int i = 0; i < trials.length; i++) {

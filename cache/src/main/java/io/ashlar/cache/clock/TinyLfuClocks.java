@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * 4 bytes per entry for the sketch, and 4 for the link in the entry. Eviction is O(1) amortized,
  * because each entry that the hand spares was used since its last visit. If all entries were, a
- * single eviction would have to visit them all. So after {@value #MOST_STEPS} entries it takes the
+ * single eviction would have to visit them all. So after {@value #MAX_STEPS} entries it takes the
  * next one, used or not.
  *
  * <h2>Heavy entries</h2>
@@ -83,7 +83,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   private static final int CLEANED_AT_ONCE = 4;
 
   /** The number of entries that one eviction may spare, move or compare. */
-  static final int MOST_STEPS = 1024;
+  static final int MAX_STEPS = 1024;
 
   private static final double INITIAL_WINDOW_SHARE = 0.02;
 
@@ -275,7 +275,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     if (adapts) {
       adapt();
     }
-    steps = MOST_STEPS;
+    steps = MAX_STEPS;
     while (window.oldest() != null || main.oldest() != null) {
       // Includes the newcomer. Otherwise a window with space for only a part of it would count as
       // too small, and main would give up entries without a contest.
@@ -405,7 +405,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     if (!adapts) {
       return;
     }
-    if (entries >= Shadows.FEWEST_ENTRIES) {
+    if (entries >= Shadows.MIN_ENTRIES) {
       shadows = new Shadows(entries, windowShare, nextRandom());
       window.forEach(this::watchIfSampled);
       main.forEach(this::watchIfSampled);
@@ -427,9 +427,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   /**
-   * Returns the intended size of the window as a fraction of the maximum.
-   *
-   * @return from 0 to 1
+   * {@return the intended size of the window as a fraction of the maximum, from 0 to 1}
    */
   public double windowShare() {
     return windowShare;

@@ -96,18 +96,14 @@ public final class PolicySimulator {
   }
 
   /**
-   * Returns the number of hits.
-   *
-   * @return the number, at least 0
+   * {@return the number of hits, at least 0}
    */
   public long hits() {
     return hits;
   }
 
   /**
-   * Returns the number of requests.
-   *
-   * @return the number, at least 0
+   * {@return the number of requests, at least 0}
    */
   public long requests() {
     return requests;

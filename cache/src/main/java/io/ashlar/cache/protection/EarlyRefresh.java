@@ -30,11 +30,11 @@ import java.util.random.RandomGenerator;
  */
 record EarlyRefresh(double beta, RandomGenerator random) {
   /** The largest value of -ln(u), rounded up: the smallest u is 2^-53, which gives 36.7. */
-  private static final double LONGEST_GAP = 37;
+  private static final double MAX_GAP = 37;
 
   boolean isDue(long remainingNanos, long lifeNanos, long deltaNanos) {
     double mean = beta * deltaNanos;
-    if (remainingNanos > mean * LONGEST_GAP || remainingNanos > lifeNanos / 2) {
+    if (remainingNanos > mean * MAX_GAP || remainingNanos > lifeNanos / 2) {
       return false; // nearly every read ends here, without a random draw
     }
     double u = 1 - random.nextDouble();

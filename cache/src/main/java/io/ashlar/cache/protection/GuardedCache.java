@@ -82,7 +82,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
    * How long callers wait for a load in the background before one of them loads the value, and the
    * shortest time that its task may wait in the executor before another one is submitted.
    */
-  private static final Duration LONGEST_RENEWAL = Duration.ofSeconds(10);
+  private static final Duration MAX_RENEWAL = Duration.ofSeconds(10);
 
   /** A load in the background; compared by identity. */
   private static final class Renewal {
@@ -141,9 +141,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   }
 
   /**
-   * Returns a builder. Set {@code maximumSize} and {@code freshFor} before calling {@code build}.
-   *
-   * @return a new builder
+   * {@return a builder} Set {@code maximumSize} and {@code freshFor} before calling {@code build}.
    */
   public static GuardedCacheBuilder<Object> builder() {
     return new GuardedCacheBuilder<>();
@@ -229,7 +227,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     // The executor may be busy and not have dropped the task. So each task gets more time than the
     // one before, and few of them gather in its queue.
     long staleFor = -old.remainingNanos(now);
-    if (!old.claim(now, Math.max(LONGEST_RENEWAL.toNanos(), staleFor))) {
+    if (!old.claim(now, Math.max(MAX_RENEWAL.toNanos(), staleFor))) {
       return;
     }
     try {
@@ -283,12 +281,12 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     while (true) {
       Renewal renewal = renewals.get(key);
       if (renewal != null
-          && ticker.getAsLong() - renewal.began >= LONGEST_RENEWAL.toNanos()
+          && ticker.getAsLong() - renewal.began >= MAX_RENEWAL.toNanos()
           && renewals.remove(key, renewal)) {
         loads.invalidate(key);
       }
       try {
-        return loads.get(key, loading, LONGEST_RENEWAL);
+        return loads.get(key, loading, MAX_RENEWAL);
       } catch (LoadTimeoutException e) {
         // Checks again whether the load that it waits for is one to abandon.
       }

@@ -128,10 +128,9 @@ public final class RedisStore implements RemoteStore {
   }
 
   /**
-   * Returns a builder for a store with further options.
+   * {@return a builder for a store with further options}
    *
    * @param uris one address or, for a cluster, any number of addresses, one of which has to respond
-   * @return a new builder
    * @throws IllegalArgumentException if there is no address, or one is invalid
    */
   public static RedisStoreBuilder builder(String... uris) {

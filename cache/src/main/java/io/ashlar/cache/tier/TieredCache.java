@@ -89,7 +89,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   }
 
   /**
-   * Returns a two-level cache with the default options.
+   * {@return a two-level cache with the default options}
    *
    * @param local the builder of the local level, with its bound, name, policy and ticker. The time
    *     to live comes from the remote level. Do not build another cache with this builder
@@ -97,7 +97,6 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * @param codec converts keys and values to bytes and back
    * @param <K> type of the keys
    * @param <V> type of the values
-   * @return a new cache
    * @throws IllegalStateException if the local level has no bound, has expiration rules of its own
    *     or has weak keys, or if the store already has a listener
    */
@@ -107,14 +106,13 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   }
 
   /**
-   * Returns a builder for a cache with further options.
+   * {@return a builder for a cache with further options}
    *
    * @param local the builder of the local level, as in {@link #of}
    * @param remote the level that several processes share; closed together with the cache
    * @param codec converts keys and values to bytes and back
    * @param <K> type of the keys
    * @param <V> type of the values
-   * @return a new builder
    */
   public static <K, V> TieredCacheBuilder<K, V> builder(
       CacheBuilder<Object, @Nullable Object> local, RemoteStore remote, SnapshotCodec<K, V> codec) {

@@ -47,9 +47,7 @@ public record Change<K, V>(K key, @Nullable V value) {
   }
 
   /**
-   * Returns whether the key is to be deleted.
-   *
-   * @return true if there is no value
+   * {@return whether the key is to be deleted}
    */
   public boolean isDelete() {
     return value == null;

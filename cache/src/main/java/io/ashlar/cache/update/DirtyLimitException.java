@@ -20,7 +20,7 @@ public final class DirtyLimitException extends CacheException {
             + maxDirty
             + (cause == null
                 ? ", as many keys wait to be written"
-                : ", interrupted while waiting for room"),
+                : ", interrupted while waiting for capacity"),
         cause == null ? new RejectedExecutionException("the change was not made") : cause);
     this.maxDirty = maxDirty;
   }

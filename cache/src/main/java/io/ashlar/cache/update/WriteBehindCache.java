@@ -150,7 +150,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
   }
 
   /**
-   * Returns a builder. Everything but the three arguments has a default.
+   * {@return a builder} Everything but the three arguments has a default.
    *
    * @param cache stores the values that the store already has; must be used only through this
    *     object
@@ -158,7 +158,6 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
    * @param writer writes the store
    * @param <K> type of the keys
    * @param <V> type of the values
-   * @return a new builder
    */
   public static <K, V> WriteBehindCacheBuilder<K, V> builder(
       LocalCache<K, V> cache,

@@ -44,7 +44,7 @@ class TinyLfuClocksTest {
   }
 
   @Test
-  void evictsNobodyWhenThereIsNobody() {
+  void evictsNothingWhenEmpty() {
     assertThat(new TinyLfuClocks<Node>(10, 1).evict(1)).isNull();
   }
 
@@ -134,7 +134,7 @@ class TinyLfuClocksTest {
 
     assertThat(clocks.evict(1)).isNotNull();
 
-    assertThat(Node.visits).isLessThan(2 * TinyLfuClocks.MOST_STEPS);
+    assertThat(Node.visits).isLessThan(2 * TinyLfuClocks.MAX_STEPS);
   }
 
   /** Red when one removal sweeps the places of all those that were removed before. */

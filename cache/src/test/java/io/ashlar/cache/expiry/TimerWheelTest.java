@@ -83,7 +83,7 @@ class TimerWheelTest {
   }
 
   @Test
-  void laysOutAnewWhatWasPutOff() {
+  void laysOutAgainWhatWasPutOff() {
     Timer timer = add(5 * TICK);
     timer.expiresAt = 700 * TICK;
 
@@ -107,7 +107,7 @@ class TimerWheelTest {
 
   /** Red when {@code removed} never searches. */
   @Test
-  void holdsFewWhoAreGone() {
+  void retainsFewRemovedEntries() {
     List<Timer> timers = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
       timers.add(add(1_000_000L * i * TICK));

@@ -24,7 +24,7 @@ class PolicySimulatorTest {
   }
 
   @Test
-  void refusesACapacityItCannotHold() {
+  void rejectsACapacityItCannotHold() {
     assertThatThrownBy(() -> new PolicySimulator(Lru::new, 0))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("capacity=0, must be from 1 to 2^28");

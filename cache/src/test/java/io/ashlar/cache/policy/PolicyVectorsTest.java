@@ -65,7 +65,7 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void s3FifoLetsNothingIntoMainThatIsAskedForOnce() {
+  void s3FifoLetsNothingIntoMainThatIsRequestedOnce() {
     Owner owner = new Owner(S3Fifo::new, 10);
     for (long key = 1; key <= 20; key++) {
       owner.request(key);

@@ -182,7 +182,7 @@ class BloomGuardTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void rejectsWhatMakesNoSense() {
     assertThatThrownBy(() -> BloomGuard.of(-1, 0.01))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("expectedKeys=-1, must be >= 0");

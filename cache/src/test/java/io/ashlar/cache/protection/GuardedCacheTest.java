@@ -158,7 +158,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void failsAtOnceIfTheOldValueEndsWhileTheStoreIsAsked() {
+  void failsImmediatelyIfTheOldValueEndsWhileTheStoreIsAsked() {
     GuardedCache<String, Integer> values =
         builder()
             .staleIfError(Duration.ofNanos(5))
@@ -195,7 +195,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void survivesAnExecutorThatRefuses() {
+  void survivesAnExecutorThatRejects() {
     GuardedCache<String, Integer> values =
         builder()
             .staleWhileRevalidate(Duration.ofNanos(20))
@@ -581,7 +581,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void rejectsWhatMakesNoSense() {
     assertThatThrownBy(() -> GuardedCache.builder().maximumSize(1).build(key -> 1))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("no life: set freshFor");

@@ -69,7 +69,7 @@ class StampedeTest {
   }
 
   @Test
-  void loadsAHotKeyOnceEachLifeAndNobodyWaits() {
+  void loadsAHotKeyOncePerExpiryAndNoCallerWaits() {
     HotKey hot = new HotKey();
     GuardedCache<String, Integer> cache =
         hot.builder().staleWhileRevalidate(Duration.ofSeconds(10)).build(hot::load);

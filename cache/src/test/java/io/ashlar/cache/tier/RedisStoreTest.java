@@ -256,7 +256,7 @@ class RedisStoreTest {
   }
 
   @Test
-  void refusesOptionsOutOfRange() {
+  void rejectsOptionsOutOfRange() {
     assertThatThrownBy(() -> RedisStore.builder()).hasMessage("no address");
     assertThatThrownBy(() -> RedisStore.builder("redis://x").timeout(Duration.ZERO))
         .hasMessageContaining("timeout=");

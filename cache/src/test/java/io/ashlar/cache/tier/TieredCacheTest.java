@@ -119,7 +119,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void servesNothingFromHereWhileNobodyTellsOfChanges() {
+  void servesNoLocalCopyWithoutNotifications() {
     TieredCache<String, String> cache = options.build();
     remote.has("a", "1");
     cache.get("a");
@@ -243,7 +243,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void loadsAnewForWhoComesAfterAChange() {
+  void reloadsForACallerAfterAChange() {
     TieredCache<String, String> cache = options.build();
 
     String loaded =
@@ -260,7 +260,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void doesNotTakeSomebodyElsesLeaseForAValue() {
+  void doesNotMistakeAForeignLeaseForAValue() {
     TieredCache<String, String> cache = options.build();
 
     String loaded =
@@ -401,7 +401,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void refusesALocalLevelThatWouldNotKnowAKeyAgain() {
+  void rejectsALocalLevelThatWouldNotKnowAKeyAgain() {
     assertThatThrownBy(
             () -> TieredCache.of(Cache.builder().maximumSize(1).weakKeys(), remote, new Texts()))
         .isInstanceOf(IllegalStateException.class)
@@ -409,7 +409,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void refusesOptionsOutOfRange() {
+  void rejectsOptionsOutOfRange() {
     assertThatThrownBy(() -> options.jitter(1)).hasMessage("jitter=1.0, must be >= 0 and < 1");
     assertThatThrownBy(() -> options.localTimeToLive(Duration.ZERO))
         .hasMessageContaining("localTimeToLive=");

@@ -95,7 +95,7 @@ class TrackingContractTest {
     }
 
     @Test
-    void tellsAllWhoHaveRead() {
+    void notifiesAllReaders() {
       Client one = connect(true);
       Client two = connect(true);
 

@@ -18,7 +18,7 @@ class WriteBehindCacheBuilderTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void rejectsWhatMakesNoSense() {
     Duration second = Duration.ofSeconds(1);
 
     refuses(() -> builder.delay(Duration.ofNanos(-1)), "delay=PT-0.000000001S, must be >= 0");

@@ -173,7 +173,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void writesAtMostABatchAtOnce() {
+  void writesAtMostOneBatchAtATime() {
     WriteBehindCache<String, Integer> values = builder().maxBatch(2).build();
 
     for (String key : List.of("a", "b", "c", "d", "e")) {
@@ -251,7 +251,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void holdsUpNobodyElseWhenAKeyFails() {
+  void delaysNoOtherKeyWhenAKeyFails() {
     WriteBehindCache<String, Integer> values = builder(refusing("bad")).maxBatch(4).build();
 
     for (String key : List.of("a", "bad", "b", "c")) {
@@ -417,7 +417,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void refusesKeysBeyondTheBoundIfToldSo() {
+  void rejectsKeysBeyondTheBoundIfToldSo() {
     WriteBehindCache<String, Integer> values =
         builder().maxDirty(2).whenFull(Overflow.REJECT).build();
     values.put("a", 1);

@@ -123,7 +123,7 @@ class WriteBehindThreadsTest {
     assertThatThrownBy(() -> second.get(20, TimeUnit.SECONDS))
         .cause()
         .isInstanceOf(DirtyLimitException.class)
-        .hasMessage("maxDirty=1, interrupted while waiting for room");
+        .hasMessage("maxDirty=1, interrupted while waiting for capacity");
     assertThat(flag[0]).isTrue();
     release.countDown();
     values.close();

@@ -142,7 +142,7 @@ class WriteThroughCacheTest {
   }
 
   @Test
-  void keepsALockForNobody() {
+  void keepsNoUnusedLock() {
     KeyLocks<String> locks = new KeyLocks<>();
 
     locks.acquire("a");

@@ -30,7 +30,7 @@ import java.util.function.IntPredicate;
  * @param <T> type of the members' values
  */
 public final class AnchorTable<T> implements Placement<T> {
-  private static final int MOST_SEATS = 1 << 24;
+  private static final int MAX_SEATS = 1 << 24;
 
   private final List<KeyOwner<T>> members;
   private final Seats seats;
@@ -56,9 +56,9 @@ public final class AnchorTable<T> implements Placement<T> {
    *     the capacity is out of range
    */
   public static <T> AnchorTable<T> of(Collection<KeyOwner<T>> members, int capacity) {
-    if (capacity < 1 || capacity > MOST_SEATS) {
+    if (capacity < 1 || capacity > MAX_SEATS) {
       throw new IllegalArgumentException(
-          "capacity=" + capacity + ", must be from 1 to " + MOST_SEATS);
+          "capacity=" + capacity + ", must be from 1 to " + MAX_SEATS);
     }
     return seated(members, new Seats(capacity), Map.of());
   }

@@ -23,10 +23,9 @@ public final class Balance {
   }
 
   /**
-   * Returns a member's share of all keys.
+   * {@return a member's share of all keys, from 0 to 1}
    *
    * @param index the member's index
-   * @return from 0 to 1
    */
   public double share(int index) {
     return shares[index];
@@ -53,18 +52,14 @@ public final class Balance {
   }
 
   /**
-   * Returns the largest relative share. All servers need as much spare capacity as this one.
-   *
-   * @return at least 1
+   * {@return the largest relative share, at least 1} All servers need as much spare capacity as this one.
    */
   public double peak() {
     return Arrays.stream(relative).max().orElseThrow();
   }
 
   /**
-   * Returns the smallest relative share.
-   *
-   * @return from 0 to 1
+   * {@return the smallest relative share, from 0 to 1}
    */
   public double least() {
     return Arrays.stream(relative).min().orElseThrow();

@@ -54,7 +54,7 @@ public final class HashRing<T> implements Placement<T> {
   /** Points of each member by default, for shares within about 8 % of the mean. */
   public static final int DEFAULT_POINTS = 150;
 
-  private static final int MOST_POINTS = 1 << 24;
+  private static final int MAX_POINTS = 1 << 24;
 
   private final List<KeyOwner<T>> members;
 
@@ -160,8 +160,8 @@ public final class HashRing<T> implements Placement<T> {
 
   /** Returns the number of points if a ring can have as many. */
   static int checkedTotal(long total) {
-    if (total > MOST_POINTS) {
-      throw new IllegalArgumentException("points=" + total + ", must be <= " + MOST_POINTS);
+    if (total > MAX_POINTS) {
+      throw new IllegalArgumentException("points=" + total + ", must be <= " + MAX_POINTS);
     }
     return (int) total;
   }

@@ -24,7 +24,7 @@ public final class MaglevTable<T> implements Placement<T> {
   /** The default number of slots, for up to some hundred members. */
   public static final int DEFAULT_SLOTS = 65_537;
 
-  private static final int MOST_SLOTS = 100_000_000;
+  private static final int MAX_SLOTS = 100_000_000;
 
   private final List<KeyOwner<T>> members;
   private final int[] owners;
@@ -48,9 +48,9 @@ public final class MaglevTable<T> implements Placement<T> {
    */
   public static <T> MaglevTable<T> of(Collection<KeyOwner<T>> members, int slots) {
     List<KeyOwner<T>> checked = KeyOwners.checked(members);
-    if (slots < checked.size() || slots > MOST_SLOTS) {
+    if (slots < checked.size() || slots > MAX_SLOTS) {
       throw new IllegalArgumentException(
-          "slots=" + slots + ", must be from " + checked.size() + " to " + MOST_SLOTS);
+          "slots=" + slots + ", must be from " + checked.size() + " to " + MAX_SLOTS);
     }
     if (!BigInteger.valueOf(slots).isProbablePrime(50)) {
       throw new IllegalArgumentException("slots=" + slots + ", must be prime");

@@ -46,9 +46,7 @@ public final class Migration {
   }
 
   /**
-   * Returns the share of keys that have a new owner.
-   *
-   * @return from 0 to 1
+   * {@return the share of keys that have a new owner, from 0 to 1}
    */
   public double moved() {
     double moved = 0;
@@ -61,10 +59,8 @@ public final class Migration {
   }
 
   /**
-   * Returns the share of keys that moved between members that were there before and after the
-   * change. If weights have changed, this includes the keys that follow them.
-   *
-   * @return from 0 to 1
+   * {@return the share of keys that moved between members that were there before and after the
+   * change, from 0 to 1} If weights have changed, this includes the keys that follow them.
    */
   public double movedNeedlessly() {
     double moved = 0;

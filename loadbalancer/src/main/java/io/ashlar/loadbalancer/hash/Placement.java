@@ -40,10 +40,9 @@ public interface Placement<T> {
   int ownerIndex(long keyHash, IntPredicate available);
 
   /**
-   * Returns the owner of a key.
+   * {@return the owner of a key}
    *
    * @param keyHash hash of the key
-   * @return the member's value
    */
   default T owner(long keyHash) {
     return members().get(ownerIndex(keyHash)).value();

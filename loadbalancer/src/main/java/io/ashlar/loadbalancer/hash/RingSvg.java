@@ -26,9 +26,9 @@ public final class RingSvg {
   private static final int BOTTOM = 410;
 
   /** With more members, there is no room for ids below the bars. */
-  private static final int MOST_IDS = 12;
+  private static final int MAX_IDS = 12;
 
-  private static final int MOST_STEPS = 6;
+  private static final int MAX_STEPS = 6;
 
   /** Degrees between two colours: the golden angle, so neighbours differ. */
   private static final double HUE = 137.508;
@@ -132,7 +132,7 @@ public final class RingSvg {
   private void bars() {
     text(LEFT, TOP - 14, "panel", "start", "Share of the keys, in multiples of its due");
     double step = 0.25;
-    while (balance.peak() > MOST_STEPS * step) {
+    while (balance.peak() > MAX_STEPS * step) {
       step *= 2;
     }
     double most = Math.ceil(balance.peak() / step) * step;
@@ -148,7 +148,7 @@ public final class RingSvg {
       out.append("<rect fill=\"" + color(index) + "\" x=\"" + number(x + gap / 2));
       out.append("\" y=\"" + number(top) + "\" width=\"" + number(width - gap));
       out.append("\" height=\"" + number(BOTTOM - top) + "\">" + name(index) + "</rect>\n");
-      if (members.size() <= MOST_IDS) {
+      if (members.size() <= MAX_IDS) {
         text(x + width / 2, BOTTOM + 18, "small", "middle", shortened(members.get(index).id()));
       }
     }

@@ -63,12 +63,11 @@ public record ActiveChecks(
   }
 
   /**
-   * Returns checks with default options: an interval of 5 seconds, or 1 second after a
+   * {@return checks with default options: an interval of 5 seconds, or 1 second after a
    * contradicting probe, a time-out of 1 second, 2 successes or 3 failures for a change, and a
-   * jitter of 0.1.
+   * jitter of 0.1}
    *
    * @param probe checks an endpoint
-   * @return checks with these defaults
    */
   public static ActiveChecks by(HealthProbe probe) {
     return new ActiveChecks(

@@ -9,10 +9,9 @@ package io.ashlar.loadbalancer.health;
  */
 public record CallTotals(long succeeded, long failed, long latencyNanos) {
   /**
-   * Returns the difference to earlier totals.
+   * {@return the difference to earlier totals}
    *
    * @param before the earlier totals
-   * @return the calls since then
    */
   public CallTotals since(CallTotals before) {
     return new CallTotals(

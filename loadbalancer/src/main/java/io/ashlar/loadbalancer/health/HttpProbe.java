@@ -22,7 +22,7 @@ import java.util.function.IntPredicate;
  * body is not read. Thread-safe.
  */
 public final class HttpProbe implements HealthProbe {
-  private static final int MOST_BYTES = 16_384;
+  private static final int MAX_BYTES = 16_384;
 
   /** {@code HTTP/1.1 200}. */
   private static final int STATUS_LENGTH = 12;
@@ -87,7 +87,7 @@ public final class HttpProbe implements HealthProbe {
   private final class Exchange {
     private final AsynchronousSocketChannel channel;
     private final CompletableFuture<Boolean> answer;
-    private final ByteBuffer received = ByteBuffer.allocate(MOST_BYTES);
+    private final ByteBuffer received = ByteBuffer.allocate(MAX_BYTES);
 
     Exchange(AsynchronousSocketChannel channel, CompletableFuture<Boolean> answer) {
       this.channel = channel;
@@ -132,7 +132,7 @@ public final class HttpProbe implements HealthProbe {
         start = end + 4; // an informational response; the final one follows
       }
       if (!received.hasRemaining()) {
-        throw new IOException("no final status in the first " + MOST_BYTES + " bytes");
+        throw new IOException("no final status in the first " + MAX_BYTES + " bytes");
       }
       read();
     }

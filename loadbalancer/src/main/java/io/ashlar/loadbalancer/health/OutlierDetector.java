@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutlierDetector {
   /** Of five values, none can be more than 1.8 deviations below the mean. */
-  private static final int LEAST_FOR_DEVIATION = 6;
+  private static final int MIN_FOR_DEVIATION = 6;
 
   /** The lowest difference to the mean: with nearly equal values, a deviation means nothing. */
-  private static final double LEAST_GAP = 0.05;
+  private static final double MIN_GAP = 0.05;
 
-  private static final int LEAST_FOR_MEDIAN = 3;
+  private static final int MIN_FOR_MEDIAN = 3;
 
   private final OutlierRules rules;
 
@@ -60,7 +60,7 @@ public final class OutlierDetector {
       return window.failed() + " of " + window.calls() + " calls failed, more than elsewhere";
     }
     if (window.succeeded() > 0 && window.meanLatencyNanos() > mostLatency) {
-      return "answers take "
+      return "responses take "
           + Math.round(window.meanLatencyNanos() / 1e6)
           + " ms, more than "
           + rules.latencyFactor()
@@ -70,19 +70,19 @@ public final class OutlierDetector {
   }
 
   private double leastSuccess(List<CallTotals> windows) {
-    if (rules.deviations() == 0 || windows.size() < LEAST_FOR_DEVIATION) {
+    if (rules.deviations() == 0 || windows.size() < MIN_FOR_DEVIATION) {
       return 0;
     }
     double[] shares = sorted(windows, CallTotals::successShare);
     double mean = Arrays.stream(shares).average().orElse(0);
     double variance =
         Arrays.stream(shares).map(share -> (share - mean) * (share - mean)).average().orElse(0);
-    return mean - Math.max(LEAST_GAP, rules.deviations() * Math.sqrt(variance));
+    return mean - Math.max(MIN_GAP, rules.deviations() * Math.sqrt(variance));
   }
 
   private double mostLatency(List<CallTotals> windows) {
     List<CallTotals> answering = windows.stream().filter(window -> window.succeeded() > 0).toList();
-    if (rules.latencyFactor() == 0 || answering.size() < LEAST_FOR_MEDIAN) {
+    if (rules.latencyFactor() == 0 || answering.size() < MIN_FOR_MEDIAN) {
       return Double.POSITIVE_INFINITY;
     }
     double[] latencies = sorted(answering, CallTotals::meanLatencyNanos);

@@ -72,13 +72,11 @@ public record OutlierRules(
   }
 
   /**
-   * Returns the default rules. An endpoint is ejected after five consecutive failures, if half of
+   * {@return the default rules} An endpoint is ejected after five consecutive failures, if half of
    * at least 20 calls in 10 seconds fail, or if its share of successes is 1.9 deviations below the
    * mean. The first ejection lasts 30 seconds, the longest 5 minutes. At most 30 % of the endpoints
    * are ejected, or one if there are fewer than seven. A trial has 3 calls. There is no rule for
    * latencies, because a slow endpoint may simply be a small one.
-   *
-   * @return rules with these defaults
    */
   public static OutlierRules ofDefaults() {
     return new OutlierRules(

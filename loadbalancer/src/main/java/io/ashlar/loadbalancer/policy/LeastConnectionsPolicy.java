@@ -18,11 +18,11 @@ import java.util.function.IntPredicate;
  * slow for a while is not compensated later. This is the virtual time of fair queueing (Goyal, Vin
  * and Cheng, 1996) in addition to least connections. Equally busy members take turns.
  *
- * <p><b>Limit.</b> Of more than {@value #MOST_COMPARED} members, as many are compared, beginning
+ * <p><b>Limit.</b> Of more than {@value #MAX_COMPARED} members, as many are compared, beginning
  * with a random one.
  */
 final class LeastConnectionsPolicy implements BalancingPolicy {
-  static final int MOST_COMPARED = 64;
+  static final int MAX_COMPARED = 64;
 
   private final PolicyContext context;
 
@@ -97,14 +97,14 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
     @Override
     public int pick(long hash, IntPredicate refused) {
       int size = choice.size();
-      int start = size > MOST_COMPARED ? context.random().get().nextInt(size) : 0;
+      int start = size > MAX_COMPARED ? context.random().get().nextInt(size) : 0;
       double now = mean.time;
       int best = NOBODY;
       double least = Double.POSITIVE_INFINITY;
       double accepted = 0; // weight, in multiples of the mean
       int refusals = 0;
       int tried = 0;
-      for (; tried < size && (tried < MOST_COMPARED || best == NOBODY); tried++) {
+      for (; tried < size && (tried < MAX_COMPARED || best == NOBODY); tried++) {
         int place = start + tried < size ? start + tried : start + tried - size;
         if (refused.test(choice.index(place))) {
           refusals++;

@@ -11,11 +11,11 @@ import java.util.random.RandomGenerator;
  * <p>This suits a single balancer that sees all calls. Several balancers would all send their calls
  * to the same best member; two random choices with the same cost serve them better.
  *
- * <p><b>Limit.</b> Of more than {@value #MOST_COMPARED} members, as many are compared, beginning
+ * <p><b>Limit.</b> Of more than {@value #MAX_COMPARED} members, as many are compared, beginning
  * with a random one.
  */
 final class LeastTimePolicy implements BalancingPolicy {
-  private static final int MOST_COMPARED = 64;
+  private static final int MAX_COMPARED = 64;
 
   private final PolicyContext context;
 
@@ -53,7 +53,7 @@ final class LeastTimePolicy implements BalancingPolicy {
       }
       int best = NOBODY;
       double least = Double.POSITIVE_INFINITY;
-      for (int tried = 0; tried < size && (tried < MOST_COMPARED || best == NOBODY); tried++) {
+      for (int tried = 0; tried < size && (tried < MAX_COMPARED || best == NOBODY); tried++) {
         int place = start + tried < size ? start + tried : start + tried - size;
         double cost = Cost.LATENCY.of(choice.member(place), choice.load(place));
         if (cost < Cost.CLEARLY * least && !refused.test(choice.index(place))) {
@@ -66,7 +66,7 @@ final class LeastTimePolicy implements BalancingPolicy {
 
     @Override
     public String reason(int index) {
-      return "expected to answer first";
+      return "expected to respond first";
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 final class Lottery {
   /** After as many draws of the same place, another one is taken without regard to weights. */
-  private static final int MOST_DRAWS = 4;
+  private static final int MAX_DRAWS = 4;
 
   private final int size;
 
@@ -73,7 +73,7 @@ final class Lottery {
    */
   int drawOther(int first, long luck, RandomGenerator random) {
     if (own.length > 0) {
-      for (int draws = 0; draws < MOST_DRAWS; draws++) {
+      for (int draws = 0; draws < MAX_DRAWS; draws++) {
         int place = draw(random.nextLong());
         if (place != first) {
           return place;

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  */
 final class Substitutes {
   /** After as many refused draws, only few members are accepted, and all are examined once. */
-  private static final int MOST_DRAWS = 8;
+  private static final int MAX_DRAWS = 8;
 
   private Substitutes() {}
 
@@ -32,7 +32,7 @@ final class Substitutes {
       IntToDoubleFunction weight,
       IntPredicate refused,
       RandomGenerator random) {
-    for (int draws = 0; draws < MOST_DRAWS && size > 0; draws++) {
+    for (int draws = 0; draws < MAX_DRAWS && size > 0; draws++) {
       int place = places.getAsInt();
       if (!refused.test(place)) {
         return place;

@@ -32,7 +32,7 @@ final class TwoChoicesPolicy implements BalancingPolicy {
   private record TwoChoicesPicker(Choice choice, Lottery lottery, Cost cost, PolicyContext context)
       implements Picker {
     /** How often to sample before one is taken whose calls fail. */
-    private static final int MOST_PAIRS = 3;
+    private static final int MAX_PAIRS = 3;
 
     @Override
     public int pick() {
@@ -41,7 +41,7 @@ final class TwoChoicesPolicy implements BalancingPolicy {
       }
       RandomGenerator random = context.random().get();
       int place = better(random);
-      for (int pairs = 1; pairs < MOST_PAIRS && mostlyFails(place); pairs++) {
+      for (int pairs = 1; pairs < MAX_PAIRS && mostlyFails(place); pairs++) {
         place = cheaper(place, better(random));
       }
       return choice.index(place);

@@ -20,7 +20,7 @@ class AnchorTableTest {
   /** The promise of this placement: ten million keys, and a random one leaves. */
   @Test
   @Tag("ci")
-  void hasEqualSharesAndMovesNothingNeedlesslyWhoeverLeaves() {
+  void hasEqualSharesAndMovesNothingNeedlesslyWhicheverMemberLeaves() {
     long[] keys = hashes(10_000_000, 1);
     List<KeyOwner<String>> members = members(100);
     AnchorTable<String> before = AnchorTable.of(members, 200);
@@ -57,7 +57,7 @@ class AnchorTableTest {
   }
 
   @Test
-  void givesKeysBackToWhoReturnsFirst() {
+  void givesKeysBackToAnEndpointThatReturnsFirst() {
     List<KeyOwner<String>> members = members(10);
     AnchorTable<String> before = AnchorTable.of(members, 16);
 
@@ -69,7 +69,7 @@ class AnchorTableTest {
   }
 
   @Test
-  void letsAllBeReplacedAtOnce() {
+  void allowsReplacingAllMembersTogether() {
     AnchorTable<String> table = AnchorTable.of(members(3), 3).with(List.of(member("new", 1)));
 
     assertThat(table.owner(1)).isEqualTo("new");
@@ -77,7 +77,7 @@ class AnchorTableTest {
   }
 
   @Test
-  void refusesWhatItCannotSeat() {
+  void rejectsWhatItCannotSeat() {
     assertThatThrownBy(() -> AnchorTable.of(members(3), 2)).hasMessageContaining("members=3");
     assertThatThrownBy(() -> AnchorTable.of(members(3), 0)).hasMessageContaining("capacity=0");
     assertThatThrownBy(() -> AnchorTable.of(List.of(member("a", 1), member("b", 2)), 2))

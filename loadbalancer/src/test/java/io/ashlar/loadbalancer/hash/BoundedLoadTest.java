@@ -40,7 +40,7 @@ class BoundedLoadTest {
 
   /** Red when a ring in which all look full returns -1. */
   @Test
-  void stillFindsSomebodyWhenTheTotalIsOutOfDate() {
+  void stillFindsAnEndpointWhenTheTotalIsOutOfDate() {
     BoundedLoad bounded = new BoundedLoad(ring, 1.25);
 
     int owner = bounded.ownerIndex(1, index -> index == 13 ? 99 : 100, 0);
@@ -49,7 +49,7 @@ class BoundedLoadTest {
   }
 
   @Test
-  void passesOverWhoCannotServe() {
+  void passesOverAnEndpointThatCannotServe() {
     BoundedLoad bounded = new BoundedLoad(ring, 1.25);
 
     assertThat(bounded.ownerIndex(1, index -> index == 5 ? 1_000 : -1, 1_000)).isEqualTo(5);
@@ -57,7 +57,7 @@ class BoundedLoadTest {
   }
 
   @Test
-  void refusesABoundThatNobodyCanKeep() {
+  void rejectsAnImpossibleBound() {
     assertThatThrownBy(() -> new BoundedLoad(ring, 1)).hasMessageContaining("factor=1.0");
   }
 }

@@ -113,7 +113,7 @@ class HashRingTest {
   }
 
   @Test
-  void movesOnlyTheKeysOfWhoLeaves() {
+  void movesOnlyTheKeysOfAnEndpointThatLeaves() {
     List<KeyOwner<String>> members = members(100);
     long[] keys = hashes(1_000_000, 1);
     HashRing<String> before = HashRing.of(members, 150);
@@ -143,7 +143,7 @@ class HashRingTest {
 
   /** Red when somebody builds a ring of the healthy ones with other points for each. */
   @Test
-  void passesOverWhoIsOutJustAsIfHeHadLeft() {
+  void skipsAnUnavailableMemberAsIfItHadLeft() {
     List<KeyOwner<String>> members = members(20);
     HashRing<String> all = HashRing.of(members, 40);
     HashRing<String> others = HashRing.of(without(members, "n7"), 40);
@@ -204,7 +204,7 @@ class HashRingTest {
   }
 
   @Test
-  void givesNothingToWhoHasNoWeight() {
+  void givesNothingToAnEndpointThatHasNoWeight() {
     List<KeyOwner<String>> members = List.of(member("a", 1), member("b", 0), member("c", 2));
 
     for (Placement<String> placement :
@@ -233,7 +233,7 @@ class HashRingTest {
   }
 
   @Test
-  void refusesWhatIsNoRing() {
+  void rejectsWhatIsNoRing() {
     assertThatThrownBy(() -> HashRing.of(List.of(), 1)).hasMessageContaining("at least one");
     assertThatThrownBy(() -> HashRing.of(List.of(member("a", 0)), 1))
         .hasMessageContaining("at least one of a weight above 0");

@@ -49,7 +49,7 @@ class JumpHashTest {
   }
 
   @Test
-  void refusesToHaveNoBucket() {
+  void rejectsToHaveNoBucket() {
     assertThatThrownBy(() -> JumpHash.bucket(1, 0)).hasMessageContaining("buckets=0");
   }
 }

@@ -87,7 +87,7 @@ class KetamaTest {
   }
 
   @Test
-  void refusesAWeightThatWouldGetNoPoints() {
+  void rejectsAWeightThatWouldGetNoPoints() {
     assertThatThrownBy(() -> Ketama.ring(List.of(member("a", 1), member("b", 1_000))))
         .hasMessageContaining("weight=1.0 of a is too small");
   }

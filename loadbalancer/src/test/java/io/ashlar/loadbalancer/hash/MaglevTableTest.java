@@ -78,7 +78,7 @@ class MaglevTableTest {
   }
 
   @Test
-  void passesOverWhoIsOutWithoutMovingOthers() {
+  void passesOverAnEndpointThatIsOutWithoutMovingOthers() {
     MaglevTable<String> table = MaglevTable.of(members(5), 521);
 
     for (long hash : hashes(10_000, 4)) {
@@ -98,7 +98,7 @@ class MaglevTableTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 7, 65_536, 100_000_007})
-  void refusesATableThatIsTooSmallTooLargeOrNotPrime(int slots) {
+  void rejectsATableThatIsTooSmallTooLargeOrNotPrime(int slots) {
     assertThatThrownBy(() -> MaglevTable.of(members(10), slots))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("slots=" + slots);

@@ -32,7 +32,7 @@ class RendezvousTest {
   }
 
   @Test
-  void movesOnlyKeysOfWhoChanges() {
+  void movesOnlyKeysOfAnEndpointThatChanges() {
     List<KeyOwner<String>> members = members(20);
     long[] keys = hashes(100_000, 2);
     Rendezvous<String> before = Rendezvous.of(members);
@@ -44,7 +44,7 @@ class RendezvousTest {
   }
 
   @Test
-  void passesOverWhoIsOutJustAsIfHeHadLeft() {
+  void skipsAnUnavailableMemberAsIfItHadLeft() {
     List<KeyOwner<String>> members = members(20);
     Rendezvous<String> all = Rendezvous.of(members);
     Rendezvous<String> others = Rendezvous.of(without(members, "n7"));

@@ -45,7 +45,7 @@ class RingAnalyzerTest {
   }
 
   @Test
-  void tellsWhatMovesFromWhomToWhom() {
+  void reportsWhichKeysMoveBetweenMembers() {
     List<KeyOwner<String>> members = members(10);
     HashRing<String> all = HashRing.of(members, 150);
     HashRing<String> others = HashRing.of(without(members, "n3"), 150);
@@ -95,7 +95,7 @@ class RingAnalyzerTest {
 
   /** Red when an arc may be a whole circle: then nothing would be drawn. */
   @Test
-  void drawsTheRingOfOneWhoOwnsAll() {
+  void drawsTheRingOfASingleOwner() {
     String svg = RingSvg.render("One", HashRing.of(members(1), 1));
 
     assertThat(svg)

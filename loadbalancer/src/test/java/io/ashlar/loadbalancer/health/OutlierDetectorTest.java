@@ -13,18 +13,18 @@ class OutlierDetectorTest {
       new OutlierDetector(OutlierRules.ofDefaults().latency(3));
 
   @Test
-  void findsWhoFailsHalfOfHisCalls() {
+  void findsAnEndpointThatFailsHalfOfItsCalls() {
     assertThat(detector.reasons(List.of(window(10, 10, 5), window(11, 9, 5))))
         .containsExactly("10 of 20 calls failed", null);
   }
 
   @Test
-  void judgesNobodyByAFewCalls() {
+  void judgesNoEndpointByAFewCalls() {
     assertThat(detector.reasons(List.of(window(0, 19, 5)))).containsOnlyNulls();
   }
 
   @Test
-  void findsWhoFailsMoreThanTheOthers() {
+  void findsAnEndpointThatFailsMoreThanTheOthers() {
     List<CallTotals> windows = same(9, window(99, 1, 5));
     windows.add(window(75, 25, 5));
 
@@ -35,7 +35,7 @@ class OutlierDetectorTest {
 
   /** Red without the least gap: among those that hardly ever fail, one failure stands out. */
   @Test
-  void blamesNobodyForASingleFailure() {
+  void blamesNoEndpointForASingleFailure() {
     List<CallTotals> windows = same(9, window(100, 0, 5));
     windows.add(window(99, 1, 5));
 
@@ -43,18 +43,18 @@ class OutlierDetectorTest {
   }
 
   @Test
-  void findsWhoIsMuchSlower() {
+  void findsAnEndpointThatIsMuchSlower() {
     List<CallTotals> windows = same(4, window(50, 0, 10));
     windows.add(window(50, 0, 31));
     windows.add(window(50, 0, 29));
 
-    assertThat(detector.reasons(windows).get(4)).startsWith("answers take 31 ms");
+    assertThat(detector.reasons(windows).get(4)).startsWith("responses take 31 ms");
     assertThat(detector.reasons(windows).get(5)).isNull();
     assertThat(new OutlierDetector(OutlierRules.ofDefaults()).reasons(windows)).containsOnlyNulls();
   }
 
   @Test
-  void refusesRulesThatMakeNoSense() {
+  void rejectsRulesThatMakeNoSense() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> OutlierRules.ofDefaults().latency(0.5))
         .withMessage("latencyFactor=0.5 is out of range");

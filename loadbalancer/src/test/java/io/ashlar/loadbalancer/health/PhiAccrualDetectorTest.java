@@ -15,7 +15,7 @@ class PhiAccrualDetectorTest {
       new PhiAccrualDetector(Duration.ofSeconds(1), Duration.ZERO);
 
   @Test
-  void suspectsNobodyItHasNeverHeard() {
+  void suspectsNoEndpointItHasNeverHeard() {
     assertThat(detector.phi(1_000 * SECOND)).isZero();
   }
 
@@ -44,7 +44,7 @@ class PhiAccrualDetectorTest {
   }
 
   @Test
-  void isMorePatientWithWhoWasAlwaysIrregular() {
+  void isMorePatientWithAnEndpointThatWasAlwaysIrregular() {
     PhiAccrualDetector other = new PhiAccrualDetector(Duration.ofSeconds(1), Duration.ZERO);
     SplittableRandom random = new SplittableRandom(1);
     long last = beat(random, 200, 0.1);

@@ -61,7 +61,7 @@ class LayersTest {
 
   /** Red when the first priority is asked why one of the second was picked: 0 of its turns. */
   @Test
-  void explainsAChoiceByWhoMadeIt() {
+  void explainsAChoiceByThePolicyThatMadeIt() {
     List<Endpoint> endpoints = Picks.endpoints(1, 1, 1, 1);
     endpoints.replaceAll(e -> e.withPriority(e.id().compareTo("c") < 0 ? 0 : 1));
     LoadBalancer balancer = Picks.balancer("round-robin", new EndpointFeed(endpoints));
@@ -97,7 +97,7 @@ class LayersTest {
   }
 
   @Test
-  void leavesAZoneInWhichNobodyIs() {
+  void leavesAnEmptyZone() {
     Calls calls =
         new Calls(
             "zone-aware",
@@ -134,7 +134,7 @@ class LayersTest {
   }
 
   @Test
-  void usesAllWhenNobodyOfTheSubsetIsLeft() {
+  void usesAllWhenNoEndpointOfTheSubsetIsLeft() {
     int[] weights = IntStream.generate(() -> 1).limit(26).toArray();
     LoadBalancer balancer =
         LoadBalancer.builder()

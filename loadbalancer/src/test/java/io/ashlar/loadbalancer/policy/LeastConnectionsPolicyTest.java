@@ -24,7 +24,7 @@ class LeastConnectionsPolicyTest {
   }
 
   @Test
-  void sendsLessToWhoFinishesLess() {
+  void sendsLessToAnEndpointThatFinishesLess() {
     Calls calls = calls(1, 1, 1);
     List<Lease> slow = new ArrayList<>();
     for (int i = 0; i < 30; i++) {

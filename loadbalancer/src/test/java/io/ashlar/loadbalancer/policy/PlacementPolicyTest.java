@@ -37,7 +37,7 @@ class PlacementPolicyTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"ring", "bounded-ring", "ketama", "maglev", "rendezvous", "jump", "anchor"})
-  void movesTheKeysOfWhoFallsIllAndNoOthers(String policy) {
+  void movesOnlyTheKeysOfAnUnhealthyEndpoint(String policy) {
     LoadBalancer balancer = balancer(policy, new EndpointFeed(endpoints(10)));
     List<String> before = owners(balancer);
 
@@ -68,7 +68,7 @@ class PlacementPolicyTest {
     "anchor, 0.10",
     "ketama, 0.10"
   })
-  void movesFewKeysWhenSomebodyLeavesInTheMiddle(String policy, double share) {
+  void movesFewKeysWhenAnEndpointLeavesInTheMiddle(String policy, double share) {
     List<Endpoint> endpoints = endpoints(10);
     EndpointFeed feed = new EndpointFeed(endpoints);
     LoadBalancer balancer = balancer(policy, feed);
@@ -202,7 +202,7 @@ class PlacementPolicyTest {
 
   /** Red when the shares of an endpoint that is out stay free: then all others look full, and keys go anywhere. */
   @Test
-  void boundsByTheSharesOfWhoIsThere() {
+  void boundsByTheSharesOfAvailableEndpoints() {
     EndpointFeed feed = new EndpointFeed(endpoints(4));
     LoadBalancer bounded = balancer("bounded-ring", feed);
     LoadBalancer unbounded = balancer("ring", feed);

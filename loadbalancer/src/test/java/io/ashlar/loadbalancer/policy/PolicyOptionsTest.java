@@ -111,7 +111,7 @@ class PolicyOptionsTest {
 
   /** A retry avoids the endpoint that has failed. Red if its neighbour gets all of its calls. */
   @Test
-  void sharesTheCallsOfARefusedEndpointAmongAllOthers() {
+  void sharesTheCallsOfARejectedEndpointAmongAllOthers() {
     Map<String, Integer> counts = counts("round-robin", 5, endpoint -> !endpoint.id().equals("b"));
 
     assertThat(counts).containsOnlyKeys("a", "c", "d", "e");

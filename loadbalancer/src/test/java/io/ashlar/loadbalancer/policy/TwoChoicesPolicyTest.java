@@ -34,7 +34,7 @@ class TwoChoicesPolicyTest {
   /** Red when the member with the lower index is taken if both cost the same. */
   @ParameterizedTest
   @ValueSource(strings = {"two-choices", "peak-ewma", "least-connections", "least-response-time"})
-  void prefersNobodyWhenAllAreAlike(String policy) {
+  void prefersNoEndpointWhenAllAreAlike(String policy) {
     Calls calls = calls(policy, 1, 1, 1, 1).oneByOne(8_000, Map.of());
 
     assertThat(calls.share("a")).isCloseTo(0.25, within(0.03));
@@ -50,7 +50,7 @@ class TwoChoicesPolicyTest {
   }
 
   @Test
-  void sendsLittleToWhoIsSlow() {
+  void sendsLittleToAnEndpointThatIsSlow() {
     Calls calls = calls("peak-ewma", 1, 1, 1, 1);
 
     calls.oneByOne(4_000, Map.of("a", 50));
@@ -61,7 +61,7 @@ class TwoChoicesPolicyTest {
   /** A server that was slow for a while, and is well again: no endpoint may starve. */
   @ParameterizedTest
   @ValueSource(strings = {"peak-ewma", "least-response-time"})
-  void returnsToWhoWasSlow(String policy) {
+  void returnsToAnEndpointThatWasSlow(String policy) {
     Calls calls = calls(policy, 1, 1, 1, 1);
     calls.oneByOne(4_000, Map.of("a", 500, "b", 10, "c", 10, "d", 10));
 

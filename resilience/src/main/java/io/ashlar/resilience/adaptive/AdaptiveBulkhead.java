@@ -71,7 +71,7 @@ public final class AdaptiveBulkhead implements Guard {
 
   // With more samples in a window than this, only some calls are timed: down to one in eight.
   private static final long PLENTY = 10_000;
-  private static final int LEAST_TIMED = 8;
+  private static final int MIN_TIMED = 8;
 
   static {
     try {
@@ -127,11 +127,10 @@ public final class AdaptiveBulkhead implements Guard {
   }
 
   /**
-   * Returns a bulkhead with default options: {@link ConcurrencyLimit#vegas}, from 1 to 1,000
-   * permits, starting with 20.
+   * {@return a bulkhead with default options: {@link ConcurrencyLimit#vegas}, from 1 to 1,000
+   * permits, starting with 20}
    *
    * @param name the name of the service, for metrics and messages
-   * @return a new bulkhead
    * @throws IllegalArgumentException if the name is blank
    */
   public static AdaptiveBulkhead ofDefaults(String name) {
@@ -152,18 +151,14 @@ public final class AdaptiveBulkhead implements Guard {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
   }
 
   /**
-   * Returns the current number of permits.
-   *
-   * @return from 1 to 65,535
+   * {@return the current number of permits, from 1 to 65,535}
    */
   public int limit() {
     return limit;
@@ -343,9 +338,9 @@ public final class AdaptiveBulkhead implements Guard {
 
   private int timedEach(long samplesInWindow) {
     if (samplesInWindow > PLENTY) {
-      return Math.min(2 * timedEach, LEAST_TIMED);
+      return Math.min(2 * timedEach, MIN_TIMED);
     }
-    return samplesInWindow < PLENTY / LEAST_TIMED ? 1 : timedEach;
+    return samplesInWindow < PLENTY / MIN_TIMED ? 1 : timedEach;
   }
 
   private void notifyListener(IntConsumer listener, int after) {

@@ -8,9 +8,7 @@ package io.ashlar.resilience.adaptive;
  */
 public interface ConcurrencyLimit {
   /**
-   * Returns the current limit.
-   *
-   * @return at least 1
+   * {@return the current limit, at least 1}
    */
   int limit();
 

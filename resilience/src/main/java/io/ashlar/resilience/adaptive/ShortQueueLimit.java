@@ -37,7 +37,7 @@ package io.ashlar.resilience.adaptive;
 final class ShortQueueLimit implements ConcurrencyLimit {
   private static final double FIRST_LIMIT = 20;
   private static final double QUEUE = 5;
-  private static final double MOST_PER_WORKER = 3;
+  private static final double MAX_PER_WORKER = 3;
 
   /** Share of the workers that is used while the queue is drained. */
   private static final double DRAINED = 0.9;
@@ -132,7 +132,7 @@ final class ShortQueueLimit implements ConcurrencyLimit {
     double waiting = throughput * Math.max(sample.rttNanos() - serviceNanos, 0);
     double missing = Math.min(QUEUE, workers + 1) - waiting;
     limit += SMOOTHING * Math.max(-limit / 4, Math.min(missing, limit / 2));
-    limit = Math.max(workers + 1, Math.min(limit, MOST_PER_WORKER * workers));
+    limit = Math.max(workers + 1, Math.min(limit, MAX_PER_WORKER * workers));
     if (changed || sinceDrainNanos > BETWEEN_DRAINS_NANOS) {
       draining = WINDOWS_OF_A_DRAIN;
     }

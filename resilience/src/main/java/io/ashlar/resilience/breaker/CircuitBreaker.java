@@ -126,27 +126,21 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Returns a builder.
-   *
-   * @return a builder whose options all have defaults
+   * {@return a builder, with the default options}
    */
   public static CircuitBreakerBuilder builder() {
     return new CircuitBreakerBuilder();
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
   }
 
   /**
-   * Returns the state. An open circuit becomes half-open with the first call after its wait.
-   *
-   * @return the current state
+   * {@return the state} An open circuit becomes half-open with the first call after its wait.
    */
   public CircuitState state() {
     return phase.state;
@@ -579,9 +573,7 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Returns the counts.
-   *
-   * @return a new object
+   * {@return the counts}
    */
   public CircuitStats stats() {
     Phase present = phase;
@@ -605,9 +597,7 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Returns the options and the counts, one per line. For people; the wording may change.
-   *
-   * @return several lines
+   * {@return the options and the counts, one per line} For people; the wording may change.
    */
   public String describe() {
     CircuitBreakerBuilder.Options options = phase.options;

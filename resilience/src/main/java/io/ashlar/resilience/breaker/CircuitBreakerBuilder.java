@@ -23,8 +23,8 @@ public final class CircuitBreakerBuilder {
   private static final int LARGEST_WINDOW = 1_000_000;
   private static final int DEFAULT_WINDOW = 100;
   private static final int DEFAULT_MINIMUM = 5;
-  private static final int MOST_SLICES = 1_000;
-  private static final int MOST_PROBES = 1_000;
+  private static final int MAX_SLICES = 1_000;
+  private static final int MAX_PROBES = 1_000;
   private static final int UNSET = -1;
   private static final Duration LONGEST = Duration.ofDays(366);
   private static final Duration SHORTEST_LEASE = Duration.ofSeconds(10);
@@ -191,7 +191,7 @@ public final class CircuitBreakerBuilder {
     if (nanos < 1_000_000) {
       throw new IllegalArgumentException("timeWindow=" + window + ", must be >= 1 ms");
     }
-    this.slices = inRange("slices", slices, MOST_SLICES);
+    this.slices = inRange("slices", slices, MAX_SLICES);
     this.windowNanos = nanos;
     return this;
   }
@@ -246,7 +246,7 @@ public final class CircuitBreakerBuilder {
    * @throws IllegalArgumentException if the number is out of range
    */
   public CircuitBreakerBuilder probes(int calls) {
-    probes = inRange("probes", calls, MOST_PROBES);
+    probes = inRange("probes", calls, MAX_PROBES);
     return this;
   }
 

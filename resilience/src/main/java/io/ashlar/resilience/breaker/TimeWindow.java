@@ -32,7 +32,7 @@ final class TimeWindow extends CallWindow {
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
   /** In a slice. With more threads than stripes some always meet, and shuffling is not free. */
-  private static final int MOST_SHUFFLES = 16;
+  private static final int MAX_SHUFFLES = 16;
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -182,7 +182,7 @@ final class TimeWindow extends CallWindow {
   private void part(long number) {
     Ring[] all = stripes;
     if (all.length >= mostStripes) {
-      if (shuffled != number || shuffles < MOST_SHUFFLES) {
+      if (shuffled != number || shuffles < MAX_SHUFFLES) {
         shuffles = shuffled == number ? shuffles + 1 : 1;
         shuffled = number;
         factor *= GOLDEN_RATIO;

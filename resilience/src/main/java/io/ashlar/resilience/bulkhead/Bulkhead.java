@@ -161,18 +161,14 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
   }
 
   /**
-   * Returns the number of permits.
-   *
-   * @return at least 1
+   * {@return the number of permits, at least 1}
    */
   public int limit() {
     return limit;
@@ -188,9 +184,7 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Returns the number of waiting callers.
-   *
-   * @return from 0 to the capacity of the queue
+   * {@return the number of waiting callers, from 0 to the capacity of the queue}
    */
   public int waiting() {
     return waiting(state);

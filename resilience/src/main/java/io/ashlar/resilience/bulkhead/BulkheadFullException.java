@@ -38,9 +38,7 @@ public final class BulkheadFullException extends CallRejectedException {
   }
 
   /**
-   * Returns the number of permits.
-   *
-   * @return at least 0
+   * {@return the number of permits, at least 0}
    */
   public int limit() {
     return limit;

@@ -110,18 +110,14 @@ public final class PartitionedBulkhead {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
   }
 
   /**
-   * Returns the number of permits of all partitions.
-   *
-   * @return at least 1
+   * {@return the number of permits of all partitions, at least 1}
    */
   public int limit() {
     lock.lock();
@@ -164,10 +160,9 @@ public final class PartitionedBulkhead {
   }
 
   /**
-   * Returns the number of permits that belong to a partition.
+   * {@return the number of permits that belong to a partition, from 0 to the limit}
    *
    * @param partition its name
-   * @return from 0 to the limit
    * @throws IllegalArgumentException if there is no such partition
    */
   public int share(String partition) {

@@ -86,9 +86,7 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
@@ -104,9 +102,7 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * Returns the number of callers that wait for a thread.
-   *
-   * @return from 0 to the capacity of the queue
+   * {@return the number of callers that wait for a thread, from 0 to the capacity of the queue}
    */
   public int waiting() {
     return permits.waiting();

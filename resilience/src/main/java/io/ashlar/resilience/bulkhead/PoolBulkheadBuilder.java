@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of a {@link PoolBulkhead}. Not thread-safe. */
 public final class PoolBulkheadBuilder {
-  private static final int MOST_THREADS = 10_000;
-  private static final Duration LONGEST_CLOSING = Duration.ofDays(1);
+  private static final int MAX_THREADS = 10_000;
+  private static final Duration MAX_CLOSING = Duration.ofDays(1);
 
   final int threads;
   final BulkheadBuilder permits;
@@ -20,9 +20,9 @@ public final class PoolBulkheadBuilder {
   private @Nullable ThreadFactory threadFactory;
 
   PoolBulkheadBuilder(int threads) {
-    if (threads < 1 || threads > MOST_THREADS) {
+    if (threads < 1 || threads > MAX_THREADS) {
       throw new IllegalArgumentException(
-          "threads=" + threads + ", must be from 1 to " + MOST_THREADS);
+          "threads=" + threads + ", must be from 1 to " + MAX_THREADS);
     }
     this.threads = threads;
     this.permits = new BulkheadBuilder(threads).name(name);
@@ -76,9 +76,9 @@ public final class PoolBulkheadBuilder {
    */
   public PoolBulkheadBuilder closeTimeout(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
-    if (timeout.isNegative() || timeout.compareTo(LONGEST_CLOSING) > 0) {
+    if (timeout.isNegative() || timeout.compareTo(MAX_CLOSING) > 0) {
       throw new IllegalArgumentException(
-          "closeTimeout=" + timeout + ", must be from 0 to " + LONGEST_CLOSING);
+          "closeTimeout=" + timeout + ", must be from 0 to " + MAX_CLOSING);
     }
     this.closeTimeout = timeout;
     return this;

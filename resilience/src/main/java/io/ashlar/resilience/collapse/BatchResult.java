@@ -29,11 +29,10 @@ public final class BatchResult<V extends @Nullable Object> {
   }
 
   /**
-   * Returns a result with an exception for this key alone.
+   * {@return a result with an exception for this key alone}
    *
    * @param failure the exception
    * @param <V> the type of the missing value
-   * @return the response
    */
   @SuppressWarnings("NullAway") // the value is not read
   public static <V extends @Nullable Object> BatchResult<V> failure(Throwable failure) {

@@ -63,19 +63,16 @@ public final class EventStream implements Consumer<ResilienceEvent> {
   }
 
   /**
-   * Returns a stream with queues of 1,024 events.
-   *
-   * @return a new stream
+   * {@return a stream with queues of 1,024 events}
    */
   public static EventStream ofDefaults() {
     return of(DEFAULT_CAPACITY);
   }
 
   /**
-   * Returns a stream whose listeners run in daemon threads, one for each listener with work.
+   * {@return a stream whose listeners run in daemon threads, one for each listener with work}
    *
    * @param capacity the number of events that wait for one listener, from 1 to 16,777,216
-   * @return a new stream
    * @throws IllegalArgumentException if the capacity is out of range
    */
   public static EventStream of(int capacity) {
@@ -83,12 +80,11 @@ public final class EventStream implements Consumer<ResilienceEvent> {
   }
 
   /**
-   * Returns a stream whose listeners run in the threads of an executor.
+   * {@return a stream whose listeners run in the threads of an executor}
    *
    * @param capacity the number of events that wait for one listener, from 1 to 16,777,216
    * @param executor runs tasks in other threads; never shut down here. If it rejects a task, events
    *     wait for the next one
-   * @return a new stream
    * @throws IllegalArgumentException if the capacity is out of range
    */
   public static EventStream of(int capacity, Executor executor) {
@@ -127,9 +123,7 @@ public final class EventStream implements Consumer<ResilienceEvent> {
   }
 
   /**
-   * Returns the number of events that arrived while there was a listener.
-   *
-   * @return the number since the stream was created
+   * {@return the number of events that arrived while there was a listener since the stream was created}
    */
   public long accepted() {
     return accepted.sum();

@@ -104,27 +104,21 @@ public final class Subscription implements AutoCloseable {
   }
 
   /**
-   * Returns the number of events that were passed to the listener.
-   *
-   * @return the number so far
+   * {@return the number of events that were passed to the listener}
    */
   public long delivered() {
     return delivered.get();
   }
 
   /**
-   * Returns the number of events that were lost because the queue was full.
-   *
-   * @return the number so far
+   * {@return the number of events that were lost because the queue was full}
    */
   public long lost() {
     return lost.get();
   }
 
   /**
-   * Returns how often the listener failed or there was no thread for it.
-   *
-   * @return the number so far
+   * {@return how often the listener failed or there was no thread for it}
    */
   public long failures() {
     return failures.get();

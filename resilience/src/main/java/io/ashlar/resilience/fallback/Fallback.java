@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fallback<T extends @Nullable Object> {
   /** An exception that is thrown again and again must not grow indefinitely. */
-  private static final int MOST_SUPPRESSED = 32;
+  private static final int MAX_SUPPRESSED = 32;
 
   private final List<Step<T>> steps;
   private final LongAdder degraded = new LongAdder();
@@ -61,9 +61,7 @@ public final class Fallback<T extends @Nullable Object> {
   }
 
   /**
-   * Returns the number of calls for which a step supplied the result.
-   *
-   * @return the number since the fallback was built
+   * {@return the number of calls for which a step supplied the result since the fallback was built}
    */
   public long degraded() {
     return degraded.sum();
@@ -155,7 +153,7 @@ public final class Fallback<T extends @Nullable Object> {
 
   @SuppressWarnings("ReferenceEquality") // an exception cannot be suppressed by itself
   private static void suppress(Throwable failure, Throwable broken) {
-    if (broken != failure && failure.getSuppressed().length < MOST_SUPPRESSED) {
+    if (broken != failure && failure.getSuppressed().length < MAX_SUPPRESSED) {
       failure.addSuppressed(broken);
     }
   }

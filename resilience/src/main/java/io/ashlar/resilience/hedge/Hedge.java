@@ -208,36 +208,28 @@ public final class Hedge implements Guard {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return options.name();
   }
 
   /**
-   * Returns the number of extra attempts.
-   *
-   * @return the number since the hedge was built
+   * {@return the number of extra attempts since the hedge was built}
    */
   public long extraAttempts() {
     return extra.sum();
   }
 
   /**
-   * Returns the number of calls that were served by an extra attempt.
-   *
-   * @return the number since the hedge was built
+   * {@return the number of calls that were served by an extra attempt since the hedge was built}
    */
   public long wonByExtra() {
     return won.sum();
   }
 
   /**
-   * Returns how often an extra attempt was not made because the budget was empty.
-   *
-   * @return the number since the hedge was built
+   * {@return how often an extra attempt was not made because the budget was empty since the hedge was built}
    */
   public long unaffordable() {
     return unaffordable.sum();

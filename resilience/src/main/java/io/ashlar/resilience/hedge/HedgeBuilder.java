@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The options of a {@link Hedge}. All shares are numbers from 0 to 1. Not thread-safe. */
 public final class HedgeBuilder {
   private static final Duration LONGEST = Duration.ofDays(1);
-  private static final int MOST_ATTEMPTS = 10;
+  private static final int MAX_ATTEMPTS = 10;
   private static final double LOWEST_SHARE = 0.001;
   private static final int LARGEST_RESERVE = 1_000_000;
 
@@ -84,9 +84,9 @@ public final class HedgeBuilder {
    * @throws IllegalArgumentException if the number is out of range
    */
   public HedgeBuilder maxAttempts(int attempts) {
-    if (attempts < 2 || attempts > MOST_ATTEMPTS) {
+    if (attempts < 2 || attempts > MAX_ATTEMPTS) {
       throw new IllegalArgumentException(
-          "maxAttempts=" + attempts + ", must be from 2 to " + MOST_ATTEMPTS);
+          "maxAttempts=" + attempts + ", must be from 2 to " + MAX_ATTEMPTS);
     }
     maxAttempts = attempts;
     return this;

@@ -95,9 +95,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
@@ -264,19 +262,15 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns the number of rejected requests.
-   *
-   * @return the number since the limiter was built
+   * {@return the number of rejected requests since the limiter was built}
    */
   public long rejected() {
     return rejected.sum();
   }
 
   /**
-   * Returns how many requests of new keys found no space and had to use a shared bucket. If this
+   * {@return how many requests of new keys found no space and had to use a shared bucket since the limiter was built} If this
    * number grows, there are more busy keys than the limiter was built for.
-   *
-   * @return the number since the limiter was built
    */
   public long overflowRequests() {
     return table.crowded();
@@ -331,20 +325,18 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns the guard of a key. It rejects calls with a {@link RateLimitedException}.
+   * {@return the guard of a key} It rejects calls with a {@link RateLimitedException}.
    *
    * @param key the key; equal texts are the same key
-   * @return a new guard
    */
   public Guard forKey(CharSequence key) {
     return forHash(hash.hash(key), key.toString());
   }
 
   /**
-   * Returns the guard of a key. It rejects calls with a {@link RateLimitedException}.
+   * {@return the guard of a key} It rejects calls with a {@link RateLimitedException}.
    *
    * @param key the key
-   * @return a new guard
    */
   public Guard forKey(long key) {
     return forHash(hash.hash(key), Long.toString(key));

@@ -13,8 +13,8 @@ public final class KeyedLimiterBuilder {
   /** The keys planned for a set, of the seven that it can hold: they are distributed at random. */
   private static final int KEYS_IN_A_SET = 4;
 
-  private static final int MOST_SETS = 1 << 22;
-  private static final int MOST_KEYS = MOST_SETS * KEYS_IN_A_SET;
+  private static final int MAX_SETS = 1 << 22;
+  private static final int MAX_KEYS = MAX_SETS * KEYS_IN_A_SET;
 
   private final Limit limit;
   private String name = "limiter";
@@ -55,8 +55,8 @@ public final class KeyedLimiterBuilder {
    * @throws IllegalArgumentException if the number is out of range
    */
   public KeyedLimiterBuilder capacity(int keys) {
-    if (keys < 1 || keys > MOST_KEYS) {
-      throw new IllegalArgumentException("capacity=" + keys + ", must be from 1 to " + MOST_KEYS);
+    if (keys < 1 || keys > MAX_KEYS) {
+      throw new IllegalArgumentException("capacity=" + keys + ", must be from 1 to " + MAX_KEYS);
     }
     capacity = keys;
     return this;

@@ -35,7 +35,7 @@ public final class FairLimiter {
   /** The largest burst, so that products fit into a long. */
   static final long MOST = 1L << 40;
 
-  private static final int MOST_WEIGHT = 1_000_000;
+  private static final int MAX_WEIGHT = 1_000_000;
 
   private final String name;
   private final Gate gate;
@@ -74,9 +74,7 @@ public final class FairLimiter {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
@@ -95,8 +93,8 @@ public final class FairLimiter {
    */
   public HierarchicalLimiter share(String name, int weight, long burst, Limit... limits) {
     String checked = RateLimiterBuilder.checkName(name);
-    if (weight < 1 || weight > MOST_WEIGHT) {
-      throw new IllegalArgumentException("weight=" + weight + ", must be from 1 to " + MOST_WEIGHT);
+    if (weight < 1 || weight > MAX_WEIGHT) {
+      throw new IllegalArgumentException("weight=" + weight + ", must be from 1 to " + MAX_WEIGHT);
     }
     long nowNanos = gate.waiting.ticker().getAsLong();
     gate.lock.lock();

@@ -29,8 +29,8 @@ public final class Limit {
   /** The default number of slices of {@link #slidingWindow(Rate)}. */
   private static final int DEFAULT_SLICES = 64;
 
-  private static final int MOST_SLICES = 10_000;
-  private static final int LONGEST_LOG = 1 << 20;
+  private static final int MAX_SLICES = 10_000;
+  private static final int MAX_LOG = 1 << 20;
 
   private enum Kind {
     TOKEN_BUCKET,
@@ -109,9 +109,9 @@ public final class Limit {
    * @throws IllegalArgumentException if the rate has more permits
    */
   public static Limit slidingLog(Rate rate) {
-    if (rate.permits() > LONGEST_LOG) {
+    if (rate.permits() > MAX_LOG) {
       throw new IllegalArgumentException(
-          "permits=" + rate.permits() + ", a log holds at most " + LONGEST_LOG);
+          "permits=" + rate.permits() + ", a log holds at most " + MAX_LOG);
     }
     return new Limit(Kind.SLIDING_LOG, rate, 0);
   }
@@ -136,9 +136,9 @@ public final class Limit {
    *     nanoseconds of the period
    */
   public static Limit slidingWindow(Rate rate, int slices) {
-    if (slices < 1 || slices > MOST_SLICES || slices > rate.periodNanos()) {
+    if (slices < 1 || slices > MAX_SLICES || slices > rate.periodNanos()) {
       throw new IllegalArgumentException(
-          "slices=" + slices + ", must be from 1 to " + MOST_SLICES + " and fit into " + rate);
+          "slices=" + slices + ", must be from 1 to " + MAX_SLICES + " and fit into " + rate);
     }
     return new Limit(Kind.SLIDING_WINDOW, rate, slices);
   }

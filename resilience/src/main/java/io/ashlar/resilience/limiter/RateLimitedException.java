@@ -34,9 +34,7 @@ public final class RateLimitedException extends CallRejectedException {
   }
 
   /**
-   * Returns the requested number of permits.
-   *
-   * @return at least 1
+   * {@return the requested number of permits, at least 1}
    */
   public long permits() {
     return permits;

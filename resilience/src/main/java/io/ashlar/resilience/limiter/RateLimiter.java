@@ -34,11 +34,10 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   long NEVER = Long.MAX_VALUE;
 
   /**
-   * Returns a limiter with default options: callers do not wait, except for a {@link
-   * Limit#leakyBucket}.
+   * {@return a limiter with default options: callers do not wait, except for a {@link
+   * Limit#leakyBucket}}
    *
    * @param limits one or several limits, all of which are kept
-   * @return a new limiter
    * @throws IllegalStateException if there is no limit
    */
   static RateLimiter of(Limit... limits) {
@@ -57,9 +56,7 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   String name();
 

@@ -26,7 +26,7 @@ record Spacing(long unitsPerNano, long units) {
   static final long MAX_UNITS = 1L << 60;
 
   private static final long MAX_UNITS_PER_NANO = 1L << 30;
-  private static final long LEAST_UNITS_WHEN_ROUNDED = 1L << 20;
+  private static final long MIN_UNITS_WHEN_ROUNDED = 1L << 20;
 
   /** Returns the spacing of a rate of which up to {@code burst} permits can be counted. */
   static Spacing of(Rate rate, long burst) {
@@ -46,7 +46,7 @@ record Spacing(long unitsPerNano, long units) {
             .min(BigInteger.valueOf(MAX_UNITS_PER_NANO));
     BigInteger[] rounded = period.multiply(finest).divideAndRemainder(permits);
     BigInteger units = rounded[1].signum() == 0 ? rounded[0] : rounded[0].add(BigInteger.ONE);
-    if (units.compareTo(BigInteger.valueOf(LEAST_UNITS_WHEN_ROUNDED)) < 0) {
+    if (units.compareTo(BigInteger.valueOf(MIN_UNITS_WHEN_ROUNDED)) < 0) {
       throw new IllegalArgumentException(
           "rate=" + rate + " with burst=" + burst + " cannot be counted in 64 bits: lower either");
     }

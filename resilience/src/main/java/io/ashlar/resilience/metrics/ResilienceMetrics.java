@@ -260,7 +260,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
                 .counter(
                     "rejected",
                     Tags.of("exception", rejected.exception),
-                    "Calls that a pipeline refused",
+                    "Calls that a pipeline rejected",
                     LongAdder::sum)));
   }
 
@@ -328,7 +328,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
           new Meters<>("redislimiter.", limiter.name(), limiter, registry);
       meters.counter("rejected", Tags.empty(), "Requests rejected", RedisLimiter::rejected);
       meters.counter(
-          "local", Tags.empty(), "Requests answered without Redis", RedisLimiter::decidedLocally);
+          "local", Tags.empty(), "Requests decided without Redis", RedisLimiter::decidedLocally);
     });
     return this;
   }
@@ -409,9 +409,9 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
       @Nullable ToDoubleFunction<M> waiting) {
     bindings.add(registry -> {
       Meters<M> meters = new Meters<>(kind, name, mechanism, registry);
-      meters.gauge("inflight", Tags.empty(), "Calls under way", inFlight);
+      meters.gauge("inflight", Tags.empty(), "Calls in flight", inFlight);
       if (limit != null) {
-        meters.gauge("limit", Tags.empty(), "How many may be under way", limit);
+        meters.gauge("limit", Tags.empty(), "How many may be in flight", limit);
       }
       if (waiting != null) {
         meters.gauge("queue", Tags.empty(), "Callers that wait", waiting);
@@ -560,7 +560,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
     Objects.requireNonNull(fallback, "fallback");
     bindings.add(registry ->
         new Meters<Fallback<?>>("fallback.", name, fallback, registry)
-            .counter("degraded", Tags.empty(), "Calls answered by a fallback", Fallback::degraded));
+            .counter("degraded", Tags.empty(), "Calls served by a fallback", Fallback::degraded));
     return this;
   }
 

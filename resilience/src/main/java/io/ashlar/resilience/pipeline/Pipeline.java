@@ -73,10 +73,8 @@ public final class Pipeline implements Guard {
   }
 
   /**
-   * Returns the parts and their state, one per line, from the outside to the inside. For people;
+   * {@return the parts and their state, one per line, from the outside to the inside} For people;
    * the wording may change.
-   *
-   * @return several lines
    */
   public String describe() {
     StringBuilder text = new StringBuilder();

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  */
 record Charge(String file, String space, long most, List<String> terms) {
   /** Sums of two such numbers are exact in Lua, whose numbers are doubles. */
-  private static final BigInteger MOST_EXACT = BigInteger.ONE.shiftLeft(52);
+  private static final BigInteger MAX_EXACT = BigInteger.ONE.shiftLeft(52);
 
-  private static final int MOST_SLICES = 100;
+  private static final int MAX_SLICES = 100;
 
   /** Returns the arguments for a limit. */
   static Charge of(Limit limit) {
@@ -41,7 +41,7 @@ record Charge(String file, String space, long most, List<String> terms) {
     BigInteger parts = divisor.divide(divisor.gcd(nanos));
     BigInteger cost = cost(nanos, parts, divisor);
     BigInteger bucket = BigInteger.valueOf(burst);
-    while (parts.max(cost.multiply(bucket)).compareTo(MOST_EXACT) > 0) {
+    while (parts.max(cost.multiply(bucket)).compareTo(MAX_EXACT) > 0) {
       if (parts.equals(BigInteger.ONE)) {
         throw new IllegalArgumentException(
             "burst=" + burst + " at " + rate + " is too large: must refill within 142 years");
@@ -64,13 +64,13 @@ record Charge(String file, String space, long most, List<String> terms) {
   /** Returns the arguments of a sliding window. Its slices are rounded up to microseconds. */
   static Charge slidingWindow(Rate rate, int slices) {
     long nanos = rate.period().toNanos();
-    if (slices < 1 || slices > MOST_SLICES || slices * 1_000L > nanos) {
+    if (slices < 1 || slices > MAX_SLICES || slices * 1_000L > nanos) {
       throw new IllegalArgumentException(
-          "slices=" + slices + ", must be from 1 to " + MOST_SLICES + " microseconds of " + rate);
+          "slices=" + slices + ", must be from 1 to " + MAX_SLICES + " microseconds of " + rate);
     }
-    if (rate.permits() > MOST_EXACT.longValue()) {
+    if (rate.permits() > MAX_EXACT.longValue()) {
       throw new IllegalArgumentException(
-          "permits=" + rate.permits() + ", must be <= " + MOST_EXACT);
+          "permits=" + rate.permits() + ", must be <= " + MAX_EXACT);
     }
     long micros = (nanos + slices * 1_000L - 1) / (slices * 1_000L);
     return new Charge(

@@ -87,9 +87,7 @@ public final class RedisLimiter {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
@@ -234,29 +232,24 @@ public final class RedisLimiter {
   }
 
   /**
-   * Returns the number of rejected requests.
-   *
-   * @return the number since the limiter was built
+   * {@return the number of rejected requests since the limiter was built}
    */
   public long rejected() {
     return rejected.sum();
   }
 
   /**
-   * Returns the number of requests that the local limit decided because Redis did not respond.
-   *
-   * @return the number since the limiter was built
+   * {@return the number of requests that the local limit decided because Redis did not respond since the limiter was built}
    */
   public long decidedLocally() {
     return local.sum();
   }
 
   /**
-   * Returns the guard of a key. It rejects calls with a {@link RateLimitedException}. Its {@code
+   * {@return the guard of a key} It rejects calls with a {@link RateLimitedException}. Its {@code
    * callAsync} does not block: the call starts in another thread when Redis has responded.
    *
    * @param key the key
-   * @return a new guard
    */
   public Guard forKey(String key) {
     Objects.requireNonNull(key, "key");

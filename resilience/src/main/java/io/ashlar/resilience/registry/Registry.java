@@ -49,11 +49,10 @@ public final class Registry<T> {
   }
 
   /**
-   * Returns an empty registry.
+   * {@return an empty registry}
    *
    * @param byDefault creates the guard of a name without a definition
    * @param <T> the type of the guards
-   * @return a new registry
    */
   public static <T> Registry<T> of(Function<? super String, ? extends T> byDefault) {
     return new Registry<>(byDefault);

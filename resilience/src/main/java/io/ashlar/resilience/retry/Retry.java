@@ -94,29 +94,24 @@ public final class Retry implements Guard {
   }
 
   /**
-   * Returns a retry with default options: 3 attempts, random waits from 100 milliseconds to 5
-   * seconds, and a budget of its own.
+   * {@return a retry with default options: 3 attempts, random waits from 100 milliseconds to 5
+   * seconds, and a budget of its own}
    *
    * @param name the name of the service, for metrics and messages
-   * @return a new retry
    */
   public static Retry ofDefaults(String name) {
     return builder().name(name).build();
   }
 
   /**
-   * Returns a builder.
-   *
-   * @return a builder whose options all have defaults
+   * {@return a builder, with the default options}
    */
   public static RetryBuilder builder() {
     return new RetryBuilder();
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return options.name();
@@ -256,7 +251,7 @@ public final class Retry implements Guard {
       LOG.atWarn()
           .addKeyValue("retry", options.name())
           .log(
-              "the budget of retry {} is empty, {} calls were not repeated so far",
+              "the budget of retry {} is empty, {} calls were not retried so far",
               options.name(),
               count);
     }
@@ -423,9 +418,7 @@ public final class Retry implements Guard {
   }
 
   /**
-   * Returns the counts.
-   *
-   * @return a new object
+   * {@return the counts}
    */
   public RetryStats stats() {
     return new RetryStats(

@@ -64,18 +64,14 @@ public final class RetryBudget {
   }
 
   /**
-   * Returns a budget with default options: one retry for ten successes.
-   *
-   * @return a new budget
+   * {@return a budget with default options: one retry for ten successes}
    */
   public static RetryBudget ofDefaults() {
     return builder().build();
   }
 
   /**
-   * Returns a builder.
-   *
-   * @return a builder whose options all have defaults
+   * {@return a builder, with the default options}
    */
   public static RetryBudgetBuilder builder() {
     return new RetryBudgetBuilder();
@@ -120,9 +116,7 @@ public final class RetryBudget {
   }
 
   /**
-   * Returns the number of retries that the budget can pay for.
-   *
-   * @return from 0 to the capacity
+   * {@return the number of retries that the budget can pay for, from 0 to the capacity}
    */
   public double balance() {
     return (double) balance / RETRY;

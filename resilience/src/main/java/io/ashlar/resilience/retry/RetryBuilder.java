@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of a {@link Retry}. All have defaults. Not thread-safe. */
 public final class RetryBuilder {
-  private static final int MOST_ATTEMPTS = 1_000;
+  private static final int MAX_ATTEMPTS = 1_000;
   private static final int DEFAULT_ATTEMPTS = 3;
   private static final int UNSET = 0;
   private static final int DEFAULT_CAPACITY = 100;
@@ -93,9 +93,9 @@ public final class RetryBuilder {
    * @throws IllegalArgumentException if the number is out of range
    */
   public RetryBuilder maxAttempts(int attempts) {
-    if (attempts < 1 || attempts > MOST_ATTEMPTS) {
+    if (attempts < 1 || attempts > MAX_ATTEMPTS) {
       throw new IllegalArgumentException(
-          "maxAttempts=" + attempts + ", must be from 1 to " + MOST_ATTEMPTS);
+          "maxAttempts=" + attempts + ", must be from 1 to " + MAX_ATTEMPTS);
     }
     maxAttempts = attempts;
     return this;
@@ -276,7 +276,7 @@ public final class RetryBuilder {
     if (maxAttempts != UNSET) {
       return maxAttempts;
     }
-    return maxElapsedNanos > 0 ? MOST_ATTEMPTS : DEFAULT_ATTEMPTS;
+    return maxElapsedNanos > 0 ? MAX_ATTEMPTS : DEFAULT_ATTEMPTS;
   }
 
   /**

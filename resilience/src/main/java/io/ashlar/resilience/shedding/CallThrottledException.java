@@ -21,9 +21,7 @@ final class CallThrottledException extends CallRejectedException {
   }
 
   /**
-   * Returns the probability of the rejection.
-   *
-   * @return from 0 to 1
+   * {@return the probability of the rejection, from 0 to 1}
    */
   double probability() {
     return probability;

@@ -80,10 +80,9 @@ public final class ClientThrottle implements Guard {
   }
 
   /**
-   * Returns a throttle with default options: K = 2 and a window of 2 minutes, as in the book.
+   * {@return a throttle with default options: K = 2 and a window of 2 minutes, as in the book}
    *
    * @param name the name of the service, for metrics and messages
-   * @return a new throttle
    * @throws IllegalArgumentException if the name is blank
    */
   public static ClientThrottle ofDefaults(String name) {
@@ -98,9 +97,7 @@ public final class ClientThrottle implements Guard {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
@@ -156,9 +153,7 @@ public final class ClientThrottle implements Guard {
   }
 
   /**
-   * Returns the probability that the next request is rejected.
-   *
-   * @return from 0 to below 1
+   * {@return the probability that the next request is rejected, from 0 to below 1}
    */
   public double rejectionProbability() {
     return probability(slice());

@@ -174,18 +174,14 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;
   }
 
   /**
-   * Returns the number of permits.
-   *
-   * @return at least 1
+   * {@return the number of permits, at least 1}
    */
   public int limit() {
     return limit;
@@ -201,20 +197,17 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Returns the number of waiting requests.
-   *
-   * @return from 0 to the capacity of the queue
+   * {@return the number of waiting requests, from 0 to the capacity of the queue}
    */
   public int waiting() {
     return waiting(state);
   }
 
   /**
-   * Returns the number of rejected requests. Takes the lock for a moment.
+   * {@return the number of rejected requests since the shedder was built} Takes the lock for a moment.
    *
    * @param criticality the class of the requests
    * @param reason the reason of the rejections
-   * @return the number since the shedder was built
    */
   public long shed(Criticality criticality, ShedReason reason) {
     Objects.requireNonNull(criticality, "criticality");

@@ -18,7 +18,7 @@ final class SlicedCount {
   private static final long COUNT_MASK = (1L << NUMBER_SHIFT) - 1;
 
   /** More slices than this are not a delay: the numbers have wrapped around. */
-  private static final int MOST_LATE = 1 << 16;
+  private static final int MAX_LATE = 1 << 16;
 
   private final AtomicLongArray slices;
 
@@ -31,7 +31,7 @@ final class SlicedCount {
     while (true) {
       long present = slices.get(index);
       int later = number - (int) (present >>> NUMBER_SHIFT);
-      boolean tooLate = later < 0 && later >= -MOST_LATE;
+      boolean tooLate = later < 0 && later >= -MAX_LATE;
       if (tooLate || (later == 0 && (present & COUNT_MASK) == COUNT_MASK)) {
         return;
       }

@@ -76,10 +76,9 @@ public final class TimeLimiter implements Guard {
   }
 
   /**
-   * Returns a limiter with default options.
+   * {@return a limiter with default options}
    *
    * @param limit how long a call may take, from 1 nanosecond to 366 days
-   * @return a new limiter
    * @throws IllegalArgumentException if the limit is out of range
    */
   public static TimeLimiter of(Duration limit) {
@@ -97,9 +96,7 @@ public final class TimeLimiter implements Guard {
   }
 
   /**
-   * Returns the name.
-   *
-   * @return the name given to the builder
+   * {@return the name given to the builder}
    */
   public String name() {
     return name;

@@ -331,7 +331,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void noticesAPlaceThatIsGivenBackTwice() {
+  void detectsADoubleRelease() {
     long permit = bulkhead.tryAcquire();
     bulkhead.release(permit, Outcome.NONE);
 
@@ -456,7 +456,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     AdaptiveBulkheadBuilder builder = builder(recorder);
     assertThatThrownBy(() -> AdaptiveBulkhead.builder(null)).hasMessage("algorithm");
     assertThatThrownBy(() -> builder.name(" ")).hasMessageContaining("blank");

@@ -131,7 +131,7 @@ class ConcurrencyLimitTest {
   }
 
   @Test
-  void refuseOptionsThatMakeNoSense() {
+  void rejectOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> ConcurrencyLimit.aimd().minLimit(0))
         .hasMessage("minLimit=0, must be from 1 to 65535");
     assertThatThrownBy(() -> ConcurrencyLimit.aimd().maxLimit(65_536))

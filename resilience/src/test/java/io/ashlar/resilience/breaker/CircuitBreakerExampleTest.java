@@ -29,7 +29,7 @@ class CircuitBreakerExampleTest {
   }
 
   @Test
-  void opensWhenTooManyCallsFailAndRefusesAtOnce() {
+  void opensWhenTooManyCallsFailAndRejectsImmediately() {
     CircuitBreaker breaker =
         CircuitBreaker.builder().name("stock").countWindow(4).waitJitter(0).ticker(clock).build();
 

@@ -21,7 +21,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void refusesWindowsThatCannotBe() {
+  void rejectsWindowsThatCannotBe() {
     assertRefused("countWindow=0, must be from 1 to 1000000", () -> builder.countWindow(0));
     assertRefused("countWindow=1000001", () -> builder.countWindow(1_000_001));
     assertRefused("timeWindow=PT0.000999S", () -> builder.timeWindow(Duration.ofNanos(999_000), 1));
@@ -32,7 +32,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void refusesSharesThatAreNone() {
+  void rejectsSharesThatAreNone() {
     for (double share : new double[] {0, -1, 1.1, 50, Double.NaN}) {
       assertRefused("failureRate=" + share, () -> builder.failureRate(share));
       assertRefused("slowCallRate=" + share, () -> builder.slowCallRate(share, SECOND));
@@ -44,7 +44,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void refusesTimesAndNumbersThatMakeNoSense() {
+  void rejectsTimesAndNumbersThatMakeNoSense() {
     assertRefused("probes=0", () -> builder.probes(0));
     assertRefused("probes=1001", () -> builder.probes(1_001));
     assertRefused("probeLease=PT0S", () -> builder.probeLease(Duration.ZERO));
@@ -60,7 +60,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void refusesNull() {
+  void rejectsNull() {
     assertThatThrownBy(() -> builder.name(null)).hasMessage("name");
     assertThatThrownBy(() -> builder.ticker(null)).hasMessage("ticker");
     assertThatThrownBy(() -> builder.random(null)).hasMessage("random");

@@ -65,7 +65,7 @@ class CircuitBreakerTrapTest {
 
   /** Red when {@code admit} does not look for leases that are over: rejected indefinitely. */
   @Test
-  void isNotHalfOpenForEverWhenCallersDie() {
+  void isNotHalfOpenIndefinitelyWhenCallersDie() {
     CircuitBreaker breaker = builder().build();
     halfOpen(breaker);
     breaker.tryAcquire();
@@ -185,7 +185,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void startsAnewAtAResetWithCallsUnderWay() {
+  void startsAgainAtAResetWithCallsInProgress() {
     CircuitBreaker breaker = builder().build();
     long underWay = breaker.tryAcquire();
     fail(breaker, 1);
@@ -200,7 +200,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void refusesAMinimumOfCallsThatItsWindowNeverHas() {
+  void rejectsAMinimumOfCallsThatItsWindowNeverHas() {
     CircuitBreakerBuilder builder = builder().countWindow(10).minimumCalls(11);
 
     assertThatThrownBy(builder::build)

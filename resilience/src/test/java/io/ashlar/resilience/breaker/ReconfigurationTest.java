@@ -46,7 +46,7 @@ class ReconfigurationTest {
 
   /** Red when a change begins an empty window, or with another generation of permits. */
   @Test
-  void keepsTheWindowAndThePermitsOfCallsUnderWay() {
+  void keepsTheWindowAndThePermitsOfCallsInProgress() {
     CircuitBreaker breaker = builder().build();
     report(breaker, true);
     report(breaker, false);
@@ -97,7 +97,7 @@ class ReconfigurationTest {
 
   /** Red when the slots are made again: more probes than allowed, and their outcomes lost. */
   @Test
-  void keepsTheProbesThatAreUnderWay() {
+  void keepsTheProbesThatAreInProgress() {
     CircuitBreaker breaker = builder().build();
     breaker.transitionTo(CircuitState.HALF_OPEN);
     long first = breaker.tryAcquire();
@@ -247,7 +247,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void changesNothingWhenTheNewOptionsAreRefused() {
+  void changesNothingWhenTheNewOptionsAreRejected() {
     CircuitBreaker breaker = builder().build();
     String before = breaker.describe();
 

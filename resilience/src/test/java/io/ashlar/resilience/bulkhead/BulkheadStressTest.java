@@ -28,7 +28,7 @@ class BulkheadStressTest {
   private static final int HIGHEST_LIMIT = 3;
 
   @Test
-  void losesNoPlaceAndAdmitsNoneTooMany() throws Exception {
+  void losesNoPermitAndAdmitsNoneTooMany() throws Exception {
     Bulkhead bulkhead = Bulkhead.builder(2).queue(3).build();
     AtomicInteger inside = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

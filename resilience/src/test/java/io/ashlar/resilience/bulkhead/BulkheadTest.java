@@ -44,7 +44,7 @@ class BulkheadTest {
   }
 
   @Test
-  void givesThePlaceBackWhenTheCallThrows() {
+  void releasesThePermitWhenTheCallThrows() {
     Bulkhead bulkhead = Bulkhead.builder(1).build();
 
     assertThatThrownBy(() ->
@@ -63,7 +63,7 @@ class BulkheadTest {
 
   /** Red when {@code release} frees the place instead of handing it over: a later one takes it. */
   @Test
-  void handsAPlaceToTheFirstWhoWaits() {
+  void handsAPermitToTheFirstWaiter() {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(2).build();
     bulkhead.tryAcquire();
     Background<Boolean> first = waiter(bulkhead, LONG);
@@ -83,7 +83,7 @@ class BulkheadTest {
   }
 
   @Test
-  void refusesAtOnceWhenTheQueueIsFull() throws Exception {
+  void rejectsImmediatelyWhenTheQueueIsFull() throws Exception {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(1).build();
     bulkhead.tryAcquire();
     Background<Boolean> first = waiter(bulkhead, LONG);
@@ -161,7 +161,7 @@ class BulkheadTest {
   }
 
   @Test
-  void admitsThoseWhoWaitWhenTheLimitIsRaised() {
+  void admitsWaitersWhenTheLimitIsRaised() {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(5).build();
     bulkhead.tryAcquire();
     List<Background<Boolean>> waiters = new ArrayList<>();
@@ -186,7 +186,7 @@ class BulkheadTest {
   }
 
   @Test
-  void noticesAPlaceThatIsGivenBackTwice() {
+  void detectsADoubleRelease() {
     Bulkhead bulkhead = Bulkhead.builder(1).name("stock").build();
     bulkhead.tryAcquire();
     bulkhead.release();
@@ -208,7 +208,7 @@ class BulkheadTest {
 
   /** A clock that throws at any moment loses no place. Red when {@code await} has no finally. */
   @Test
-  void losesNoPlaceWhenTheClockFails() {
+  void losesNoPermitWhenTheClockFails() {
     VirtualTime clock = new VirtualTime();
     boolean[] broken = new boolean[1];
     Bulkhead bulkhead =
@@ -233,7 +233,7 @@ class BulkheadTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> Bulkhead.builder(0)).hasMessage("limit=0, must be >= 1");
     assertThatThrownBy(() -> Bulkhead.builder(1).queue(-1)).hasMessage("queue=-1, must be >= 0");
     assertThatThrownBy(() -> Bulkhead.builder(1).name(" ")).hasMessageContaining("blank");
@@ -250,7 +250,7 @@ class BulkheadTest {
    * Red when {@code handsOver} does not look at the calls in flight: then there are -1.
    */
   @Test
-  void noticesAPlaceThatIsGivenBackTwiceWhileSomebodyWaits() {
+  void detectsADoubleReleaseWhileACallerWaits() {
     VirtualTime time = new VirtualTime();
     AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
     Bulkhead bulkhead =

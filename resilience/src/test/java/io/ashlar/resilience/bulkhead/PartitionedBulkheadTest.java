@@ -75,7 +75,7 @@ class PartitionedBulkheadTest {
   }
 
   @Test
-  void refusesWithATypedException() {
+  void rejectsWithATypedException() {
     PartitionedBulkhead bulkhead = bulkhead(4, 0);
     takeAll(bulkhead, "batch");
 
@@ -86,7 +86,7 @@ class PartitionedBulkheadTest {
   }
 
   @Test
-  void givesThePlaceBackWhenTheCallThrows() {
+  void releasesThePermitWhenTheCallThrows() {
     PartitionedBulkhead bulkhead = bulkhead(4, 1);
 
     assertThatThrownBy(() ->
@@ -112,7 +112,7 @@ class PartitionedBulkheadTest {
   }
 
   @Test
-  void noticesAPlaceThatIsGivenBackTwice() {
+  void detectsADoubleRelease() {
     PartitionedBulkhead bulkhead = bulkhead(4, 1);
     bulkhead.tryAcquire("batch");
 
@@ -187,7 +187,7 @@ class PartitionedBulkheadTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> PartitionedBulkhead.builder(0)).hasMessage("limit=0, must be >= 1");
     PartitionedBulkheadBuilder builder = PartitionedBulkhead.builder(1);
     assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);

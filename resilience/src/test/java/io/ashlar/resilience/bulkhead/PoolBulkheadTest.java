@@ -93,7 +93,7 @@ class PoolBulkheadTest {
   }
 
   @Test
-  void refusesCallsWhenTheQueueIsFull() {
+  void rejectsCallsWhenTheQueueIsFull() {
     CompletableFuture<String> hanging = occupy(pool);
     CompletableFuture<Integer> waiting = answer(pool, 2);
 
@@ -260,7 +260,7 @@ class PoolBulkheadTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> PoolBulkhead.builder(0))
         .hasMessage("threads=0, must be from 1 to 10000");
     assertThatThrownBy(() -> PoolBulkhead.builder(10_001)).hasMessageContaining("10001");

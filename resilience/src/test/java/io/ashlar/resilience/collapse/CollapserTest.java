@@ -65,7 +65,7 @@ class CollapserTest {
   }
 
   @Test
-  void answersSlowTailsAndSmallQuestions() {
+  void cutsTailLatencyAndBatchesSmallRequests() {
     ScheduledExecutorService scheduler = simulation.executor();
     // snippet: hedge and collapse
     Hedge hedge = Hedge.builder(scheduler).build(); // after the 95th percentile, 5 % extra calls
@@ -84,7 +84,7 @@ class CollapserTest {
   }
 
   @Test
-  void answersAFullBatchByOneCall() {
+  void servesAFullBatchWithOneCall() {
     Collapser<Integer, Integer> squares = collapser(3, Duration.ofHours(1));
 
     CompletableFuture<Integer> one = squares.get(1);
@@ -101,7 +101,7 @@ class CollapserTest {
   }
 
   @Test
-  void answersWhenTheWindowIsOver() {
+  void completesWhenTheWindowEnds() {
     Collapser<Integer, Integer> squares = collapser(100, Duration.ofMillis(1));
 
     assertThat(squares.get(5)).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(25);
@@ -148,7 +148,7 @@ class CollapserTest {
   }
 
   @Test
-  void failsTheBatchThatNobodyWillSend() {
+  void failsABatchThatCannotBeSent() {
     Collapser<Integer, Integer> collapser =
         Collapser.builder(this::squares, timer)
             .maxBatch(1)
@@ -174,7 +174,7 @@ class CollapserTest {
   }
 
   @Test
-  void asksForNothingThatNobodyWaitsForAnyMore() {
+  void requestsNoKeyWithoutAWaiter() {
     Collapser<Integer, Integer> squares = collapser(2, Duration.ofHours(1));
 
     squares.get(1).cancel(true);
@@ -264,7 +264,7 @@ class CollapserTest {
 
   /** A scheduler that runs its task immediately, in the caller's thread. */
   @Test
-  void sendsABatchWhoseTimerComesAtOnce() {
+  void sendsABatchWhoseTimerComesImmediately() {
     ScheduledThreadPoolExecutor hasty =
         new ScheduledThreadPoolExecutor(1) {
           @Override
@@ -280,7 +280,7 @@ class CollapserTest {
   }
 
   @Test
-  void failsTheBatchThatNobodyTimes() {
+  void failsABatchWithoutATimer() {
     timer.shutdownNow();
     Collapser<Integer, Integer> squares = collapser(2, Duration.ofHours(1));
 
@@ -320,7 +320,7 @@ class CollapserTest {
 
   /** Results that throw when they are queried for key 2. */
   @Test
-  void failsTheKeyAloneOfWhichTheAnswersThrow() {
+  void failsOnlyTheKeyWhoseResultThrows() {
     Collapser<Integer, Integer> picky =
         Collapser.<Integer, Integer>builder(
                 keys ->
@@ -366,7 +366,7 @@ class CollapserTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     CollapserBuilder<Integer, Integer> builder = Collapser.builder(this::squares, timer);
 
     assertThatThrownBy(() -> Collapser.builder(null, timer)).hasMessage("call");
@@ -383,7 +383,7 @@ class CollapserTest {
 
   /** Red when an error of the map leaves requests without a result. */
   @Test
-  void failsTheKeysAtWhichTheMapOfAnswersFails() {
+  void failsTheKeysForWhichTheResultMapThrows() {
     Map<Integer, BatchResult<Integer>> broken =
         new HashMap<>() {
           @Override

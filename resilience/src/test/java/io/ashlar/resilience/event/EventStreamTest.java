@@ -75,7 +75,7 @@ class EventStreamTest {
 
   /** Red when anything is done, or counted, for no caller. */
   @Test
-  void doesNothingWhenNobodyListens() {
+  void doesNothingWithoutListeners() {
     EventStream events = EventStream.of(8, tasks::add);
 
     events.accept(new Numbered(1));
@@ -126,7 +126,7 @@ class EventStreamTest {
 
   /** Red when a listener is told in the caller's thread, or two share one. */
   @Test
-  void letsASlowListenerHinderNobody() throws Exception {
+  void isolatesASlowListener() throws Exception {
     EventStream events = EventStream.of(4);
     CountDownLatch end = new CountDownLatch(1);
     Subscription stuck =
@@ -174,7 +174,7 @@ class EventStreamTest {
 
   /** Red when an executor's rejection reaches the caller, or no thread is sent for the rest. */
   @Test
-  void waitsForTheNextEventWhenTheExecutorRefuses() {
+  void waitsForTheNextEventWhenTheExecutorRejects() {
     AtomicInteger sent = new AtomicInteger();
     EventStream events =
         EventStream.of(
@@ -248,7 +248,7 @@ class EventStreamTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void rejectsWhatMakesNoSense() {
     assertThatThrownBy(() -> EventStream.of(0)).hasMessageStartingWith("capacity=0");
     assertThatThrownBy(() -> EventStream.of(1 << 25)).hasMessageStartingWith("capacity=33554432");
     assertThatThrownBy(() -> EventStream.of(1, null)).hasMessage("executor");

@@ -23,7 +23,7 @@ class FallbackTest {
   }
 
   @Test
-  void answersByTheFirstStepThatCan() {
+  void usesTheFirstStepThatSucceeds() {
     Fallback<String> fallback =
         Fallback.<String>builder()
             .to(failure -> alsoDown())
@@ -66,7 +66,7 @@ class FallbackTest {
 
   /** Red when a fallback keeps the last result: it may belong to another user. */
   @Test
-  void answersNoCallWithTheResultOfAnother() {
+  void givesNoCallTheResultOfAnother() {
     Fallback<String> fallback = Fallback.<String>builder().toValue("unknown").build();
 
     assertThat(fallback.call(() -> "the balance of Alice")).isEqualTo("the balance of Alice");
@@ -108,7 +108,7 @@ class FallbackTest {
 
   /** Red when a step's own failure takes the place of the call's. */
   @Test
-  void givesTheCallsOwnFailureWhenNoStepAnswers() {
+  void throwsTheCallsOwnFailureWhenNoStepSucceeds() {
     Fallback<String> fallback =
         Fallback.<String>builder()
             .to(failure -> alsoDown())
@@ -136,7 +136,7 @@ class FallbackTest {
   }
 
   @Test
-  void answersNoInterruptAndNoErrorOfTheMachine() {
+  void handlesNoInterruptAndNoVirtualMachineError() {
     Fallback<String> fallback = Fallback.<String>builder().toValue("never").build();
 
     assertThatThrownBy(() ->
@@ -168,7 +168,7 @@ class FallbackTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     FallbackBuilder<String> builder = Fallback.builder();
 
     assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);

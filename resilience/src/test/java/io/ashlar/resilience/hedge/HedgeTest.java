@@ -322,7 +322,7 @@ class HedgeTest {
   }
 
   @Test
-  void isAnsweredAtOnceByACallThatIs() {
+  void completesImmediatelyIfTheCallDoes() {
     Hedge hedge = hedge(Duration.ZERO, 2);
 
     assertThat(hedge.callAsync(() -> CompletableFuture.completedFuture("now")).join())
@@ -433,7 +433,7 @@ class HedgeTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     HedgeBuilder builder = Hedge.builder(timer);
 
     assertThatThrownBy(() -> Hedge.builder(null)).hasMessage("scheduler");

@@ -29,7 +29,7 @@ class KeyedConcurrencyTest {
    * findOrIdle} does not look for the key again, under the lock.
    */
   @Test
-  void givesANewKeyOneBurstWhoeverComesFirst() throws Exception {
+  void givesANewKeyOneBurstWhicheverThreadIsFirst() throws Exception {
     KeyedLimiter limiter =
         KeyedLimiter.builder(Limit.tokenBucket(Rate.of(BURST, Duration.ofDays(1)), BURST))
             .capacity(1_000_000)

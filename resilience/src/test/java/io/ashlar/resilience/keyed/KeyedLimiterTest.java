@@ -265,7 +265,7 @@ class KeyedLimiterTest {
   }
 
   @Test
-  void refusesChangesThatItsTicksCannotCount() {
+  void rejectsChangesThatItsTicksCannotCount() {
     KeyedLimiter limiter = limiter(Rate.perSecond(1), 1, 10);
 
     assertThatThrownBy(() -> limiter.setLimit(Limit.tokenBucket(Rate.perSecond(1), 0)))
@@ -278,7 +278,7 @@ class KeyedLimiterTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     KeyedLimiterBuilder builder = KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1));
 
     assertThatThrownBy(() -> KeyedLimiter.builder(null)).hasMessage("limit");

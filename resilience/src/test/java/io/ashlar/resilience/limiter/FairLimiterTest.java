@@ -90,7 +90,7 @@ class FairLimiterTest {
 
   /** Red when a rejection of its own limit has taken a permit of the share already. */
   @Test
-  void takesNothingFromAShareWhoseChildRefuses() {
+  void takesNothingFromAShareWhoseChildRejects() {
     FairLimiter limiter = limiter(Rate.perSecond(10), 10);
     HierarchicalLimiter share = limiter.share("share", 1, 5, Limit.fixedWindow(Rate.perSecond(3)));
 
@@ -298,7 +298,7 @@ class FairLimiterTest {
   }
 
   @Test
-  void refusesNumbersOutOfRange() {
+  void rejectsNumbersOutOfRange() {
     FairLimiter limiter = limiter(Rate.perSecond(10), 10);
     FairLimiterBuilder builder = FairLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 10));
 

@@ -57,7 +57,7 @@ class HierarchicalLimiterTest {
 
   /** Red when the tenant is charged before the user is asked, or the other way round. */
   @Test
-  void takesNothingFromEitherWhenOneRefuses() {
+  void takesNothingFromEitherWhenOneRejects() {
     HierarchicalLimiter tenant = tenant(Limit.fixedWindow(Rate.of(10, DAY)));
     RateLimiter ann = tenant.child("Ann", Limit.fixedWindow(Rate.of(3, DAY)));
     RateLimiter bob = tenant.child("Bob", Limit.fixedWindow(Rate.of(8, DAY)));
@@ -183,7 +183,7 @@ class HierarchicalLimiterTest {
   }
 
   @Test
-  void refusesAChildWithoutAName() {
+  void rejectsAChildWithoutAName() {
     HierarchicalLimiter tenant = tenant(Limit.fixedWindow(Rate.of(10, DAY)));
 
     assertThatThrownBy(() -> tenant.child(" ")).hasMessageContaining("must not be blank");

@@ -175,7 +175,7 @@ class LimiterConcurrencyTest {
 
   /** Red when a request boxes anything or allocates a state. */
   @Test
-  void allocatesNothingForAGrantOrARefusal() {
+  void allocatesNothingForAGrantOrARejection() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     RateLimiter bucket =
         RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 100_000)).build();

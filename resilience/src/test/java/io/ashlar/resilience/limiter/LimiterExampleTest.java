@@ -76,7 +76,7 @@ class LimiterExampleTest {
   }
 
   @Test
-  void keepsSeveralLimitsAtOnce() {
+  void enforcesSeveralLimitsTogether() {
     // snippet: limits
     RateLimiterBuilder builder =
         RateLimiter.builder()

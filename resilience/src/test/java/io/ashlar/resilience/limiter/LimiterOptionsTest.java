@@ -18,7 +18,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void refusesRatesThatAreNone() {
+  void rejectsRatesThatAreNone() {
     assertRefused("permits=0, must be >= 1", () -> Rate.perSecond(0));
     assertRefused("period=PT0S", () -> Rate.of(1, Duration.ZERO));
     assertRefused("period=PT-1S", () -> Rate.of(1, Duration.ofSeconds(-1)));
@@ -27,14 +27,14 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void refusesBucketsThatHoldNothing() {
+  void rejectsBucketsThatHoldNothing() {
     assertRefused("burst=0", () -> RateLimiter.builder().limit(Limit.tokenBucket(RATE, 0)));
     assertRefused("burst=0", () -> Limit.tokenBucket(RATE, 0));
     assertRefused("capacity=-1", () -> RateLimiter.builder().limit(Limit.leakyBucket(RATE, -1)));
   }
 
   @Test
-  void refusesWindowsThatCannotBe() {
+  void rejectsWindowsThatCannotBe() {
     assertRefused("slices=0", () -> Limit.slidingWindow(RATE, 0));
     assertRefused("slices=10001", () -> Limit.slidingWindow(RATE, 10_001));
     assertRefused("slices=5", () -> Limit.slidingWindow(Rate.of(1, Duration.ofNanos(4)), 5));
@@ -44,7 +44,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void refusesLimitsThatALimiterCannotKeep() {
+  void rejectsLimitsThatALimiterCannotKeep() {
     Limit bucket = Limit.tokenBucket(RATE, 5);
     RateLimiter limiter = RateLimiter.of(bucket);
     FairLimiter fair = FairLimiter.builder(bucket).maxWait(Duration.ofSeconds(1)).build();
@@ -73,7 +73,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void refusesABlankName() {
+  void rejectsABlankName() {
     assertRefused(
         "name=\" \"",
         () -> RateLimiter.builder().limit(Limit.tokenBucket(RATE, RATE.permits())).name(" "));
@@ -83,7 +83,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void refusesNull() {
+  void rejectsNull() {
     assertThatThrownBy(() -> Limit.tokenBucket(null, 1)).hasMessage("rate");
     assertThatThrownBy(() -> RateLimiter.builder().limit(Limit.leakyBucket(null, 100)))
         .hasMessage("rate");

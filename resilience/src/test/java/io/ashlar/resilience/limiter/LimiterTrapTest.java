@@ -184,7 +184,7 @@ class LimiterTrapTest {
   }
 
   @Test
-  void refusesACapacityThatCannotBeCounted() {
+  void rejectsACapacityThatCannotBeCounted() {
     Rate rate = Rate.perSecond(1_000_000_000);
 
     assertThatThrownBy(() -> RateLimiter.of(Limit.tokenBucket(rate, Long.MAX_VALUE)))
@@ -217,7 +217,7 @@ class LimiterTrapTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void refusesAWeightAboveTheLimitForEverAndAtOnce(Kind kind) throws InterruptedException {
+  void rejectsAWeightAboveTheLimitPermanentlyAndImmediately(Kind kind) throws InterruptedException {
     RateLimiter limiter = kind.build(clock);
     long begin = clock.now();
 
@@ -250,7 +250,7 @@ class LimiterTrapTest {
   /** Red when {@code acquire} waits before it decides. */
   @ParameterizedTest
   @MethodSource("kinds")
-  void refusesAHopelessWaitAtOnce(Kind kind) throws InterruptedException {
+  void rejectsAHopelessWaitImmediately(Kind kind) throws InterruptedException {
     RateLimiter limiter = kind.build(clock);
     limiter.tryAcquire(10);
     long begin = clock.now();
@@ -327,7 +327,7 @@ class LimiterTrapTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void refusesToGrantLessThanOnePermit(Kind kind) {
+  void rejectsToGrantLessThanOnePermit(Kind kind) {
     RateLimiter limiter = kind.build(clock);
 
     assertThatThrownBy(() -> limiter.tryAcquire(0)).hasMessage("permits=0, must be >= 1");

@@ -36,7 +36,7 @@ class WaitingCallersTest {
   /** Red when single permits are granted while a caller waits for several. */
   @ParameterizedTest
   @MethodSource("limits")
-  void grantsManyPermitsBesideAStreamOfSingleOnes(List<Limit> limits) throws Exception {
+  void grantsManyPermitsAlongsideAStreamOfSingleOnes(List<Limit> limits) throws Exception {
     RateLimiter limiter = RateLimiter.of(limits.toArray(Limit[]::new));
     AtomicBoolean stop = new AtomicBoolean();
     Thread others =
@@ -148,7 +148,7 @@ class WaitingCallersTest {
   /** Red when a leaky bucket alongside other limits has a line without end. */
   @ParameterizedTest
   @MethodSource("companies")
-  void refusesCallersWhenTheLineOfALeakyBucketIsFull(Function<Limit, List<Limit>> company) {
+  void rejectsCallersWhenTheLineOfALeakyBucketIsFull(Function<Limit, List<Limit>> company) {
     VirtualTime time = new VirtualTime();
     Limit bucket = Limit.leakyBucket(Rate.perSecond(1), 3);
     RateLimiter limiter = limiter(time, company.apply(bucket));
@@ -202,7 +202,7 @@ class WaitingCallersTest {
 
   /** Red when callers keep waiting for what cannot come in time. */
   @Test
-  void refusesWaitingCallersThatALoweredLimitDelaysForTooLong() {
+  void rejectsWaitingCallersThatALoweredLimitDelaysForTooLong() {
     VirtualTime time = new VirtualTime();
     RateLimiter limiter =
         RateLimiter.builder()
@@ -269,7 +269,7 @@ class WaitingCallersTest {
   }
 
   @Test
-  void refusesAWaitThatWouldBeTooLongImmediately() {
+  void rejectsAWaitThatWouldBeTooLongImmediately() {
     VirtualTime time = new VirtualTime();
     RateLimiter limiter =
         RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 10)).ticker(time).build();

@@ -135,7 +135,7 @@ class ResilienceMetricsTest {
   }
 
   @Test
-  void measuresWhatHoldsPlaces() throws Exception {
+  void measuresWhatHoldsPermits() throws Exception {
     LoadShedder door =
         LoadShedder.builder(1).name("door").queue(1).maxWait(Duration.ZERO).ticker(clock).build();
     AdaptiveBulkhead adaptive = AdaptiveBulkhead.ofDefaults("adaptive");
@@ -199,7 +199,7 @@ class ResilienceMetricsTest {
 
   /** Red when only those are bound that have rejected before. */
   @Test
-  void countsWhatPipelinesRefuse() {
+  void countsWhatPipelinesReject() {
     ResilienceMetrics metrics = new ResilienceMetrics();
     Pipeline pipeline =
         Pipeline.builder()
@@ -265,7 +265,7 @@ class ResilienceMetricsTest {
 
   /** Red when a second guard of a name has no meters, and no one notices. */
   @Test
-  void refusesTwoGuardsOfOneName() {
+  void rejectsTwoGuardsOfOneName() {
     ResilienceMetrics metrics =
         new ResilienceMetrics()
             .breaker(CircuitBreaker.ofDefaults("stock"))
@@ -275,7 +275,7 @@ class ResilienceMetricsTest {
   }
 
   @Test
-  void refusesNull() {
+  void rejectsNull() {
     ResilienceMetrics metrics = new ResilienceMetrics();
 
     assertThatThrownBy(() -> metrics.breaker(null)).hasMessage("breaker");

@@ -49,7 +49,7 @@ class CommandExampleTest {
   // end
 
   @Test
-  void answersAtOnceWhateverTheServiceDoes() throws IOException {
+  void respondsImmediatelyWhateverTheServiceDoes() throws IOException {
     try (Command<Integer> stock = new Command<>("stock", 2, Duration.ofSeconds(20), 0)) {
       Call<Integer, IOException> down =
           () -> {
@@ -73,7 +73,7 @@ class CommandExampleTest {
 
   /** Red with a pool whose queue has no limit: the third call waits behind the hanging ones. */
   @Test
-  void refusesCallsWhileItsThreadsHang() {
+  void rejectsCallsWhileItsThreadsHang() {
     CompletableFuture<String> never = new CompletableFuture<>();
     AtomicInteger begun = new AtomicInteger();
     try (Command<String> slow = new Command<>("slow", 2, Duration.ofMillis(100), "later")) {

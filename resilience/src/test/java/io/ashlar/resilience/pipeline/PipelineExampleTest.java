@@ -45,7 +45,7 @@ class PipelineExampleTest {
   }
 
   @Test
-  void repeatsACallAndSparesAFailingService() {
+  void retriesACallAndSparesAFailingService() {
     // snippet: first example
     Retry retry = Retry.ofDefaults("stock");
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
@@ -106,7 +106,7 @@ class PipelineExampleTest {
 
   /** Red when the patience is not cut to what the deadline leaves. */
   @Test
-  void waitsForAPlaceNoLongerThanItsDeadline() throws Exception {
+  void waitsForAPermitNoLongerThanItsDeadline() throws Exception {
     VirtualTime clock = new VirtualTime();
     LoadShedder shedder = LoadShedder.builder(1).queue(1).maxWait(HOUR).ticker(clock).build();
     Pipeline pipeline =
@@ -130,7 +130,7 @@ class PipelineExampleTest {
   }
 
   @Test
-  void holdsAPlaceOfAnAdaptiveLimitUntilTheStageHasEnded() {
+  void holdsAPermitOfAnAdaptiveLimitUntilTheStageHasEnded() {
     AdaptiveBulkhead bulkhead = AdaptiveBulkhead.ofDefaults("stock");
     Pipeline pipeline = Pipeline.builder().bulkhead(bulkhead).build();
     CompletableFuture<Integer> users = new CompletableFuture<>();

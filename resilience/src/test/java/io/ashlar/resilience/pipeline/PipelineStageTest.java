@@ -71,7 +71,7 @@ class PipelineStageTest {
   }
 
   @Test
-  void holdsAPlaceUntilTheStageHasEnded() {
+  void holdsAPermitUntilTheStageHasEnded() {
     CompletableFuture<Integer> users = new CompletableFuture<>();
     CompletableFuture<Integer> answer = pipeline.callAsync(() -> users);
 
@@ -104,7 +104,7 @@ class PipelineStageTest {
    * A stage that runs on when it is cancelled keeps its place. Red when the place is given back.
    */
   @Test
-  void keepsThePlaceOfAStageThatRunsOn() {
+  void keepsThePermitOfAStageThatRunsOn() {
     CompletableFuture<Integer> stubborn =
         new CompletableFuture<>() {
           @Override
@@ -122,7 +122,7 @@ class PipelineStageTest {
   }
 
   @Test
-  void givesThePlaceBackWhenTheCallDoesNotBegin() {
+  void releasesThePermitWhenTheCallDoesNotBegin() {
     assertThatThrownBy(() ->
             pipeline
                 .callAsync(() -> {
@@ -137,7 +137,7 @@ class PipelineStageTest {
   }
 
   @Test
-  void refusesWithoutThrowing() {
+  void rejectsWithoutThrowing() {
     RateLimiter bucket =
         RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 1)).ticker(clock).build();
     Pipeline limited = Pipeline.builder().rateLimiter(bucket).ticker(clock).build();

@@ -83,7 +83,7 @@ class PipelineTest {
   }
 
   @Test
-  void takesNoPermitForWhatTheBreakerRefusesAndNoRefusalForAFailure() {
+  void takesNoPermitForWhatTheBreakerRejectsAndNoRejectionForAFailure() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(1).ticker(clock).build();
     RateLimiter bucket =
         RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 1)).ticker(clock).build();
@@ -103,7 +103,7 @@ class PipelineTest {
 
   /** Red when the bulkhead is outside of the time limiter: its place is free too early. */
   @Test
-  void keepsThePlaceOfACallThatItsCallerHasGivenUp() throws Exception {
+  void keepsThePermitOfACallThatItsCallerHasGivenUp() throws Exception {
     Bulkhead bulkhead = Bulkhead.builder(1).build();
     CountDownLatch end = new CountDownLatch(1);
     Pipeline pipeline =
@@ -265,7 +265,7 @@ class PipelineTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     PipelineBuilder builder = Pipeline.builder();
 
     assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);

@@ -136,7 +136,7 @@ class FlashSaleTest {
   }
 
   @Test
-  void refusesOptionsOutOfRange() {
+  void rejectsOptionsOutOfRange() {
     FlashSale sale = sale("x");
 
     assertThatIllegalArgumentException().isThrownBy(() -> sale.open(0, HOUR));

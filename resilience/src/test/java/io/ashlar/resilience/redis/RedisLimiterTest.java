@@ -77,7 +77,7 @@ class RedisLimiterTest {
   }
 
   @Test
-  void grantsAKeyNoMoreThanItsLimitWhoeverAsks() {
+  void grantsAKeyNoMoreThanItsLimitAcrossCallers() {
     for (RedisLimiter limiter : List.of(bucket("hot", 100).build(), window("hot w", 100).build())) {
       List<Background<Integer>> callers = new ArrayList<>();
       for (int i = 0; i < 8; i++) {
@@ -106,7 +106,7 @@ class RedisLimiterTest {
   }
 
   @Test
-  void refusesForEverWhatIsAboveTheBurst() {
+  void permanentlyRejectsRequestsAboveTheBurst() {
     assertThat(bucket("weight", 5).build().request("key", 6)).isEqualTo(RateLimiter.NEVER);
     assertThat(window("weight w", 5).build().request("key", 6)).isEqualTo(RateLimiter.NEVER);
   }
@@ -143,7 +143,7 @@ class RedisLimiterTest {
    * {@code sliding-window.lua} adds nothing to the time.
    */
   @Test
-  void shutsNobodyOutLongerThanABucketTakesWhenTimeGoesBack() {
+  void blocksNoKeyLongerThanARefillWhenTimeGoesBack() {
     Duration minute = Duration.ofMinutes(1);
     RedisLimiter bucket =
         RedisLimiter.builder(connection.async(), "back", Limit.tokenBucket(Rate.of(10, minute), 10))
@@ -367,7 +367,7 @@ class RedisLimiterTest {
   }
 
   @Test
-  void refusesOptionsOutOfRange() {
+  void rejectsOptionsOutOfRange() {
     RedisLimiterBuilder builder = bucket("x", 1);
 
     assertThatIllegalArgumentException()

@@ -73,7 +73,7 @@ class ScriptModelTest {
 
   /** Red when {@code token-bucket.lua} writes its time by {@code ..} instead of {@code format}. */
   @Seeds(6)
-  void answerAsTheLocalLimitersDo(SeededRandom random) {
+  void decideAsTheLocalLimitersDo(SeededRandom random) {
     long permits = 1 + random.nextLong(20);
     Duration period = Duration.ofMillis(10 * (1 + random.nextLong(500)));
     Rate rate = Rate.of(permits, period);

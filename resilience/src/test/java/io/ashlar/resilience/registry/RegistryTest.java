@@ -54,7 +54,7 @@ class RegistryTest {
 
   /** Red when two threads make two for one name. */
   @Test
-  void makesOneForManyWhoAskAtOnce() throws Exception {
+  void createsOneForConcurrentCallers() throws Exception {
     Set<String> got = ConcurrentHashMap.newKeySet();
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -77,7 +77,7 @@ class RegistryTest {
 
   /** Red when the thread that has waited for another's making makes one too. */
   @Test
-  void givesWhoWaitedWhatTheOtherMade() throws Exception {
+  void givesAWaiterTheGuardThatAnotherThreadCreated() throws Exception {
     CountDownLatch making = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);
     registry.define(
@@ -149,7 +149,7 @@ class RegistryTest {
   }
 
   @Test
-  void refusesNull() {
+  void rejectsNull() {
     assertThatThrownBy(() -> Registry.of(null)).hasMessage("byDefault");
     assertThatThrownBy(() -> registry.get(null)).hasMessage("name");
     assertThatThrownBy(() -> registry.find(null)).hasMessage("name");

@@ -71,7 +71,7 @@ class BackoffTest {
   }
 
   @Test
-  void refusesTimesThatMakeNoSense() {
+  void rejectsTimesThatMakeNoSense() {
     assertThatThrownBy(() -> Backoff.fixed(Duration.ofNanos(-1)))
         .hasMessageStartingWith("wait=PT-0.000000001S");
     assertThatThrownBy(() -> Backoff.exponential(Duration.ofDays(367), MOST))

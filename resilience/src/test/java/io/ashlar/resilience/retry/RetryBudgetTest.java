@@ -85,7 +85,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> RetryBudget.builder().perSuccess(0)).hasMessageContaining("=0.0");
     assertThatThrownBy(() -> RetryBudget.builder().perSuccess(1.1)).hasMessageContaining("=1.1");
     assertThatThrownBy(() -> RetryBudget.builder().perSuccess(Double.NaN))

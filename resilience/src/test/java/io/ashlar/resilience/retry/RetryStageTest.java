@@ -114,7 +114,7 @@ class RetryStageTest {
 
   /** Red when a cancellation does not look at the attempt in progress. */
   @Test
-  void cancelsTheAttemptUnderWay() {
+  void cancelsTheAttemptInProgress() {
     CompletableFuture<String> answer = builder().build().callAsync(Call.cancellable(this::begin));
 
     answer.cancel(true);
@@ -140,7 +140,7 @@ class RetryStageTest {
   }
 
   @Test
-  void givesUpWhenNobodyTimesTheWait() {
+  void givesUpWhenTheWaitCannotBeScheduled() {
     ScheduledExecutorService closed = Executors.newSingleThreadScheduledExecutor();
     closed.shutdown();
     IOException failure = new IOException("down");

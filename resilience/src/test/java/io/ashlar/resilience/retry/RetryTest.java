@@ -106,7 +106,7 @@ class RetryTest {
 
   /** Red when the default predicate is "all": three attempts and a lost flag. */
   @Test
-  void neverRepeatsAnInterrupt() {
+  void neverRetriesAnInterrupt() {
     Retry retry = builder().retryIf(failure -> true).build();
 
     assertThatThrownBy(() -> retry.call(failing(9, new InterruptedException("ours"))))
@@ -118,7 +118,7 @@ class RetryTest {
   }
 
   @Test
-  void neverRepeatsAnErrorOfTheMachineAndOthersOnlyWhenAsked() {
+  void neverRetriesAnErrorOfTheMachineAndOthersOnlyWhenAsked() {
     Retry asked = builder().retryIf(failure -> true).build();
 
     assertThatThrownBy(() -> asked.call(() -> fail(new StackOverflowError())))
@@ -138,7 +138,7 @@ class RetryTest {
   }
 
   @Test
-  void neverRepeatsARefusal() {
+  void neverRetriesARejection() {
     CircuitOpenException rejection =
         new CircuitOpenException("inner", CircuitState.OPEN, 9 * SECOND.toNanos());
     assertThatThrownBy(() -> builder().build().call(failing(9, rejection))).isSameAs(rejection);
@@ -307,7 +307,7 @@ class RetryTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> Retry.builder().maxAttempts(0)).hasMessageContaining("maxAttempts=0");
     assertThatThrownBy(() -> Retry.builder().maxAttempts(1001)).hasMessageContaining("=1001");
     assertThatThrownBy(() -> Retry.builder().maxElapsed(Duration.ZERO))

@@ -35,7 +35,7 @@ class ClientThrottleTest {
 
   /** max(0, (requests - K * accepts) / (requests + 1)). */
   @Test
-  void refusesWithTheProbabilityOfTheBook() {
+  void rejectsWithTheProbabilityOfTheBook() {
     for (int i = 0; i < 30; i++) {
       throttle.tryAcquire();
       if (i % 3 == 0) {
@@ -66,7 +66,7 @@ class ClientThrottleTest {
   }
 
   @Test
-  void countsARequestThatItRefusesItself() {
+  void countsARequestThatItRejectsItself() {
     for (int i = 0; i < 1_000; i++) {
       throttle.tryAcquire();
     }
@@ -75,7 +75,7 @@ class ClientThrottleTest {
   }
 
   @Test
-  void refusesNothingBeforeItHasSeenEnough() {
+  void rejectsNothingBeforeItHasSeenEnough() {
     ClientThrottle patient = builder().minimumRequests(100).build();
 
     for (int i = 0; i < 100; i++) {
@@ -158,7 +158,7 @@ class ClientThrottleTest {
   }
 
   @Test
-  void refusesWithATypedException() {
+  void rejectsWithATypedException() {
     ClientThrottle shy = builder().name("shy").random(() -> 0).build();
     shy.tryAcquire();
 
@@ -244,7 +244,7 @@ class ClientThrottleTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     ClientThrottleBuilder builder = ClientThrottle.builder();
     assertThatThrownBy(() -> builder.name("")).hasMessageContaining("blank");
     assertThatThrownBy(() -> builder.multiplier(0.9))

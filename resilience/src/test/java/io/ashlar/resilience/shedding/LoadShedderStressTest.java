@@ -41,7 +41,7 @@ class LoadShedderStressTest {
   private final AtomicInteger admitted = new AtomicInteger();
 
   @Test
-  void losesNoPlaceAndAdmitsNoneTooMany() throws Exception {
+  void losesNoPermitAndAdmitsNoneTooMany() throws Exception {
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     List<Future<?>> all = new ArrayList<>();
 

@@ -62,7 +62,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void admitsAtOnceWhileThereIsRoomAndReadsNoClock() throws Exception {
+  void admitsImmediatelyBelowCapacityAndReadsNoClock() throws Exception {
     long reads = clock.reads();
 
     shedder.acquire(NORMAL);
@@ -78,7 +78,7 @@ class LoadShedderTest {
 
   /** Red when {@code release} frees the place instead of handing it over: a later one takes it. */
   @Test
-  void handsAPlaceToTheOneWhoseTurnItIs() {
+  void handsAPermitToTheNextWaiter() {
     shedder.tryAcquire();
     Background<Boolean> normal = waiter(NORMAL, LONG);
     Background<Boolean> critical = waiter(CRITICAL, LONG);
@@ -95,7 +95,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void refusesWhoDoesNotWantToWait() {
+  void rejectsACallerThatDoesNotWait() {
     shedder.tryAcquire();
 
     assertThatThrownBy(
@@ -116,7 +116,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void tellsTheOneWhoIsDisplaced() {
+  void notifiesTheDisplacedWaiter() {
     LoadShedder small =
         LoadShedder.builder(1).maxWait(Duration.ofHours(1)).queue(1).ticker(clock).build();
     small.tryAcquire();
@@ -226,7 +226,7 @@ class LoadShedderTest {
 
   /** Red when {@code FutureWaiter.tell} does not look whether the future took it. */
   @Test
-  void takesThePlaceBackFromOneCancelledWhileItIsAdmitted() {
+  void takesThePermitBackFromOneCancelledWhileItIsAdmitted() {
     shedder.tryAcquire();
     CompletableFuture<Void> first = Admissions.admit(shedder, NORMAL, LONG, clock);
     CompletableFuture<Void> second = Admissions.admit(shedder, NORMAL, LONG, clock);
@@ -243,7 +243,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void admitsThoseWhoWaitWhenTheLimitIsRaised() {
+  void admitsWaitersWhenTheLimitIsRaised() {
     shedder.tryAcquire();
     List<CompletableFuture<Void>> waiters = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -302,7 +302,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void givesThePlaceBackWhenTheCallThrows() {
+  void releasesThePermitWhenTheCallThrows() {
     assertThatThrownBy(() ->
             shedder
                 .forCriticality(NORMAL)
@@ -323,7 +323,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void holdsThePlaceOfAStageUntilItEnds() {
+  void holdsThePermitOfAStageUntilItEnds() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
     CompletableFuture<Integer> answer = shedder.forCriticality(NORMAL).callAsync(() -> inner);
     CompletableFuture<Integer> next =
@@ -395,7 +395,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void noticesAPlaceThatIsGivenBackTwice() {
+  void detectsADoubleRelease() {
     shedder.tryAcquire();
     shedder.release();
 
@@ -406,7 +406,7 @@ class LoadShedderTest {
 
   /** A clock that throws at any moment loses no place. Red when {@code time} does not catch. */
   @Test
-  void losesNoPlaceWhenTheClockFails() {
+  void losesNoPermitWhenTheClockFails() {
     boolean[] broken = new boolean[1];
     LoadShedder fragile =
         LoadShedder.builder(1)
@@ -438,7 +438,7 @@ class LoadShedderTest {
    * got exactly one result.
    */
   @Seeds(300)
-  void losesNobody(SeededRandom random) {
+  void losesNoRequest(SeededRandom random) {
     int limit = 1 + random.nextInt(3);
     LoadShedder door =
         LoadShedder.builder(limit)
@@ -484,7 +484,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> LoadShedder.builder(0).maxWait(Duration.ofHours(1)))
         .hasMessage("limit=0, must be >= 1");
     LoadShedderBuilder builder = LoadShedder.builder(1).maxWait(Duration.ofHours(1));
@@ -507,7 +507,7 @@ class LoadShedderTest {
 
   /** Red when {@code handsOver} does not look at the calls in flight: then there are -1. */
   @Test
-  void noticesAPlaceThatIsGivenBackTwiceWhileSomebodyWaits() {
+  void detectsADoubleReleaseWhileACallerWaits() {
     AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
     LoadShedder door =
         LoadShedder.builder(1)
@@ -567,7 +567,7 @@ class LoadShedderTest {
 
   /** Red when the result is left out because the place was given back by another caller. */
   @Test
-  void answersAlsoWhenThePlaceWasGivenBackTwice() {
+  void completesEvenAfterADoubleRelease() {
     CompletableFuture<String> inner = new CompletableFuture<>();
     CompletableFuture<String> answer = shedder.forCriticality(NORMAL).callAsync(() -> inner);
     shedder.release();

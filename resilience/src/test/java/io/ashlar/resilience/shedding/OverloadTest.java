@@ -274,7 +274,7 @@ class OverloadTest {
   /** Chance alone keeps workers busy for a while, and the lowest class is last then. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void refusesLittleOfTheLowestClassAndNothingElseBelowTheCapacity(long seed) {
+  void rejectsLittleOfTheLowestClassAndNothingElseBelowTheCapacity(long seed) {
     Run run = shedding(seed, 0.2, 0.4, 0.2);
 
     print("four fifths of the capacity", seed, run);

@@ -93,7 +93,7 @@ class WaitingRoomTest {
 
   /** Red when {@code overdue} finds no caller. */
   @Test
-  void shedsWhoHasWaitedLongerThanTheTargetInAStandingQueue() {
+  void shedsRequestsThatWaitLongerThanTheTargetInAStandingQueue() {
     Waiter old = come(NORMAL, 0);
     Waiter fresh = come(NORMAL, 97 * MILLI);
     Waiter fresher = come(NORMAL, 98 * MILLI);
@@ -175,7 +175,7 @@ class WaitingRoomTest {
   }
 
   @Test
-  void refusesANewcomerWhenItIsFull() {
+  void rejectsANewcomerWhenItIsFull() {
     List<Waiter> there = fill(NORMAL, 0);
     Waiter late = come(NORMAL, MILLI);
 
@@ -229,7 +229,7 @@ class WaitingRoomTest {
 
   /** Red when {@code tidy} does not look at the deadlines. */
   @Test
-  void admitsNobodyWhoseDeadlineHasPassed() {
+  void admitsNoRequestWhoseDeadlineHasPassed() {
     Waiter late = come(NORMAL, 0, 10 * MILLI);
     Waiter inTime = come(NORMAL, 0, 11 * MILLI);
 
@@ -251,7 +251,7 @@ class WaitingRoomTest {
   }
 
   @Test
-  void forgetsWhoLeaves() {
+  void removesAWaiterThatLeaves() {
     Waiter first = come(NORMAL, 0);
     Waiter middle = come(NORMAL, 0);
     Waiter last = come(NORMAL, 0);

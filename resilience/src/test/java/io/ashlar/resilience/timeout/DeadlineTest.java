@@ -44,7 +44,7 @@ class DeadlineTest {
 
   /** Red when the inner deadline replaces the outer one. */
   @Test
-  void givesNobodyInsideMoreTime() throws Exception {
+  void neverExtendsAnEnclosingDeadline() throws Exception {
     Deadline outer = Deadline.after(SECOND, clock);
     Deadline later = Deadline.after(SECOND.multipliedBy(2), clock);
     Deadline sooner = Deadline.after(SECOND.dividedBy(2), clock);
@@ -191,7 +191,7 @@ class DeadlineTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void rejectsWhatMakesNoSense() {
     assertThatThrownBy(() -> Deadline.after(Duration.ZERO)).hasMessageStartingWith("time=PT0S");
     assertThatThrownBy(() -> Deadline.after(null)).hasMessage("time");
     assertThatThrownBy(() -> Deadline.at(0, null)).hasMessage("ticker");

@@ -68,7 +68,7 @@ class TimeLimiterTest {
    * The call heeds no interrupt and ends when the test says so. Red when the caller waits for it.
    */
   @Test
-  void answersWhenTheTimeIsOverWhateverTheCallDoes() throws Exception {
+  void timesOutWhateverTheCallDoes() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     AtomicReference<Object> late = new AtomicReference<>();
     TimeLimiter limiter = TimeLimiter.builder(SHORT).name("stock").onUnclaimed(late::set).build();
@@ -271,7 +271,7 @@ class TimeLimiterTest {
 
   /** Red when cancelling the outside leaves the inside running. */
   @Test
-  void cancelsTheStageWhenItsAnswerIsCancelled() {
+  void cancelsTheStageWhenItsResultIsCancelled() {
     TimeLimiter limiter = TimeLimiter.of(LONG);
     CompletableFuture<Integer> users = new CompletableFuture<>();
     CompletableFuture<Integer> answer = limiter.callAsync(Call.cancellable(() -> users));
@@ -397,7 +397,7 @@ class TimeLimiterTest {
 
   /** The executor never begins the call. Red when that is counted as a slow service. */
   @Test
-  void refusesACallThatHasNotBegunInTime() {
+  void rejectsACallThatHasNotBegunInTime() {
     TimeLimiter limiter = TimeLimiter.builder(SHORT).executor(task -> {}).build();
     TimeLimiter patient = TimeLimiter.builder(LONG).executor(task -> {}).build();
 
@@ -409,7 +409,7 @@ class TimeLimiterTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsOptionsThatMakeNoSense() {
     assertThatThrownBy(() -> TimeLimiter.of(Duration.ofSeconds(-1)))
         .hasMessageStartingWith("limit=PT-1S");
     assertThatThrownBy(() -> TimeLimiter.of(Duration.ZERO)).hasMessageStartingWith("limit=PT0S");

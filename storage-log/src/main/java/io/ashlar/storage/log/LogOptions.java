@@ -64,10 +64,9 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
   }
 
   /**
-   * Returns these options with another segment size, and with steps that do not exceed it.
+   * {@return these options with another segment size, and with steps that do not exceed it}
    *
    * @param bytes from 512 bytes to 2 GiB, or {@link #NO_ROLLING}
-   * @return the new options
    * @throws IllegalArgumentException if the size is out of range
    */
   public LogOptions withSegmentBytes(long bytes) {

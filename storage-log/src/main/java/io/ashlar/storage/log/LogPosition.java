@@ -19,10 +19,9 @@ public final class LogPosition {
   }
 
   /**
-   * Returns the segment of a position.
+   * {@return the segment of a position}
    *
    * @param position a position in a log
-   * @return the segment's number
    */
   public static long segment(long position) {
     return position >>> 32;

@@ -609,7 +609,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
   /**
    * Closes the log without making further records durable. It first writes a note of what is
-   * durable. Corruption to the last records is then not mistaken for a torn tail. Disk space that the
+   * durable. Corruption of the last records is then not mistaken for a torn tail. Disk space that the
    * records do not need is freed. Idempotent.
    */
   @Override

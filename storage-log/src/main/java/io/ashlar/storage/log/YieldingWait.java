@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe.
  */
 final class YieldingWait {
-  static final int MOST_YIELDS = 64;
+  static final int MAX_YIELDS = 64;
 
   /** Longer than the yields among waiting threads take, and shorter than a time slice. */
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -33,7 +33,7 @@ final class YieldingWait {
   static final int ENOUGH_FAST_WAITS = 32;
 
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LongSupplier ticker;
   private final Runnable yielding;
@@ -65,7 +65,7 @@ final class YieldingWait {
     if (start - pausedUntil < 0) {
       return;
     }
-    for (int i = 0; i < MOST_YIELDS && !condition.getAsBoolean(); i++) {
+    for (int i = 0; i < MAX_YIELDS && !condition.getAsBoolean(); i++) {
       yielding.run();
       long now = ticker.getAsLong();
       if (now - start > SLOW_NANOS) {
@@ -80,7 +80,7 @@ final class YieldingWait {
     if (start - pausedUntil < 0) {
       return; // Another thread has noticed the same delay.
     }
-    long doubled = Math.max(SHORTEST_PAUSE_NANOS, Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
+    long doubled = Math.max(SHORTEST_PAUSE_NANOS, Math.min(2 * pauseNanos, MAX_PAUSE_NANOS));
     long length = fastWaits.getAndSet(0) < ENOUGH_FAST_WAITS ? doubled : 0;
     pauseNanos = length;
     pausedUntil = now + length;

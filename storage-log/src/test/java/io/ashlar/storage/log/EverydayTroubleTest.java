@@ -399,7 +399,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void openingDoesNotForceSegmentsThatAreKnownToBeDurable() {
+  void openingDoesNotFsyncSegmentsThatAreKnownToBeDurable() {
     for (int i = 0; i < 30; i++) {
       try (WriteAheadLog log = open()) {
         append(log, "a");

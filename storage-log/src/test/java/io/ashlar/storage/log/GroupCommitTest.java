@@ -87,7 +87,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void forcesOnlyWhatIsNotDurableYet() {
+  void fsyncsOnlyWhatIsNotDurableYet() {
     GroupCommit commits = commits(5, () -> forces.incrementAndGet() + 9);
 
     commits.await(5);
@@ -100,7 +100,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void allWhoWaitShareOneForce() throws InterruptedException {
+  void allWaitersShareOneFsync() throws InterruptedException {
     CountDownLatch release = new CountDownLatch(1);
     GroupCommit commits = heldAtFirst(release);
     start(() -> commits.await(written.incrementAndGet()));
@@ -165,11 +165,11 @@ class GroupCommitTest {
   void waiterYieldsBeforeItParks() throws InterruptedException {
     afterAGroupOf(1);
 
-    assertThat(yields).hasValue(YieldingWait.MOST_YIELDS);
+    assertThat(yields).hasValue(YieldingWait.MAX_YIELDS);
   }
 
   @Test
-  void forceWaitsOnlyOnceForACallerThatDoesNotReturn() throws InterruptedException {
+  void fsyncWaitsOnlyOnceForACallerThatDoesNotReturn() throws InterruptedException {
     GroupCommit commits = afterAGroupOf(2);
     yields.set(0);
 
@@ -177,12 +177,12 @@ class GroupCommitTest {
     commits.await(written.incrementAndGet());
 
     assertThat(commits.synced()).isEqualTo(5);
-    assertThat(yields).hasValue(YieldingWait.MOST_YIELDS);
+    assertThat(yields).hasValue(YieldingWait.MAX_YIELDS);
   }
 
   /** Red if {@code lead} wakes the others only after an fsync that succeeded. */
   @Test
-  void groupLeaderFailingFailsAllWhoWaitAndLeavesNobodyHanging() throws InterruptedException {
+  void aFailingGroupLeaderFailsAllWaitersAndNoneHangs() throws InterruptedException {
     CountDownLatch release = new CountDownLatch(1);
     GroupCommit commits =
         commits(
@@ -212,7 +212,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void closingLetsGoOfAllWhoWait() throws InterruptedException {
+  void closingReleasesAllWaiters() throws InterruptedException {
     CountDownLatch release = new CountDownLatch(1);
     GroupCommit commits = heldAtFirst(release);
     written.set(1);
@@ -259,7 +259,7 @@ class GroupCommitTest {
    */
   @ParameterizedTest(name = "yielding: {0}")
   @ValueSource(booleans = {false, true})
-  void nobodyIsForgottenUnderLoad(boolean yielding) throws InterruptedException {
+  void noWaiterIsLostUnderLoad(boolean yielding) throws InterruptedException {
     // A ticker that runs backwards never reaches the end of a pause.
     LongSupplier ticker = yielding ? System::nanoTime : new AtomicLong()::decrementAndGet;
     GroupCommit commits = new GroupCommit(0, written::get, new YieldingWait(ticker, Thread::yield));

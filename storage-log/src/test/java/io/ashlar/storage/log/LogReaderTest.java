@@ -99,7 +99,7 @@ class LogReaderTest {
   }
 
   @Test
-  void refusesAPositionThatWasReleased() {
+  void rejectsAPositionThatWasReleased() {
     try (WriteAheadLog log = open(SMALL)) {
       long position = log.append(record(0));
       log.append(record(1));
@@ -135,7 +135,7 @@ class LogReaderTest {
 
   /** Red when the reader opens its file again, which then stays open. */
   @Test
-  void refusesToReadAfterItWasClosed() {
+  void rejectsToReadAfterItWasClosed() {
     try (WriteAheadLog log = open(SMALL)) {
       log.append(record(0));
       LogReader reader = log.read(0);
@@ -147,7 +147,7 @@ class LogReaderTest {
   }
 
   @Test
-  void reportsADamagedRecord() throws IOException {
+  void reportsACorruptedRecord() throws IOException {
     try (WriteAheadLog log = open(SMALL)) {
       log.append(record(0));
       long position = log.append(record(1));
@@ -279,7 +279,7 @@ class LogReaderTest {
 
   /** The file of a released segment is truncated if it is not reused. Red when that is corruption. */
   @Test
-  void refusesARecordThatIsReleasedWhileItReadsTheSegment() {
+  void rejectsARecordThatIsReleasedWhileItReadsTheSegment() {
     try (WriteAheadLog log = open(new LogOptions(false, 512, 0));
         LogReader reader = log.read(0)) {
       log.append(record(0));

@@ -103,7 +103,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void pointInTimeRefusesDamageBelowWhatWasDurable() {
+  void pointInTimeRejectsCorruptionBelowWhatWasDurable() {
     writeAndSyncD();
     corruption('e');
     assertThat(look(RecoveryMode.POINT_IN_TIME)).isEqualTo("abcd");
@@ -113,7 +113,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void absoluteRefusesEvenATornTail() {
+  void absoluteRejectsEvenATornTail() {
     writeUnsynced();
     corruption('f');
 
@@ -191,7 +191,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void segmentWithADamagedBeginningIsNotRead() {
+  void segmentWithACorruptedBeginningIsNotRead() {
     writeUnsynced();
     flip(2, LogLayout.HEADER_BYTES);
 
@@ -200,7 +200,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void refusesALogOfANewerVersion() throws IOException {
+  void rejectsALogOfANewerVersion() throws IOException {
     ByteBuffer file = ByteBuffer.allocate(100);
     new FragmentWriter((offset, bytes) -> file.position((int) offset), 1)
         .note(0, 0, new byte[] {2, 0, 0});
@@ -241,7 +241,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void changesNothingWhenItRefuses() throws IOException {
+  void changesNothingWhenItRejects() throws IOException {
     writeAndSyncD();
     corruption('a');
 

@@ -62,7 +62,7 @@ class WriteAheadLogTest {
   /** Red when the position is not checked: the caller then fsyncs in an endless loop. */
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void refusesToSyncBeyondTheLastRecord() {
+  void rejectsToSyncBeyondTheLastRecord() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       long position = append(log, "a");
 
@@ -155,7 +155,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void refusesOptionsOutOfRangeWithTheirValues() {
+  void rejectsOptionsOutOfRangeWithTheirValues() {
     assertThatThrownBy(() -> new LogOptions(true, 511, 0))
         .hasMessage("stepBytes=511, must be from 512 to 1073741824");
     assertThatThrownBy(() -> new LogOptions(true, (1 << 30) + 1, 0))
@@ -595,7 +595,7 @@ class WriteAheadLogTest {
 
   /** Red if {@code close} leaves no note: the last record is then taken for a torn tail. */
   @Test
-  void damageToTheLastDurableRecordIsNoticedAfterACleanClose() throws IOException {
+  void corruptionOfTheLastDurableRecordIsNoticedAfterACleanClose() throws IOException {
     long end;
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       end = append(log, "durable");

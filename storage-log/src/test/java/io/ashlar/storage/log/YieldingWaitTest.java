@@ -1,7 +1,7 @@
 package io.ashlar.storage.log;
 
 import static io.ashlar.storage.log.YieldingWait.ENOUGH_FAST_WAITS;
-import static io.ashlar.storage.log.YieldingWait.MOST_YIELDS;
+import static io.ashlar.storage.log.YieldingWait.MAX_YIELDS;
 import static io.ashlar.storage.log.YieldingWait.SLOW_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,8 +38,8 @@ class YieldingWaitTest {
 
   @Test
   void givesUpAfterALimitedNumberOfYields() {
-    assertThat(yieldsUntil(NEVER)).isEqualTo(MOST_YIELDS);
-    assertThat(yieldsUntil(NEVER)).as("no pause follows").isEqualTo(MOST_YIELDS);
+    assertThat(yieldsUntil(NEVER)).isEqualTo(MAX_YIELDS);
+    assertThat(yieldsUntil(NEVER)).as("no pause follows").isEqualTo(MAX_YIELDS);
   }
 
   @Test

@@ -347,7 +347,7 @@ final class CommitPipeline {
     try {
       log.sync(position);
     } catch (Throwable e) {
-      health.fail("the log could not be forced to the disk", e);
+      health.fail("the log could not be fsynced", e);
       throw e;
     }
   }

@@ -57,12 +57,12 @@ final class Engine implements AutoCloseable {
    * The limits for the step by which a log segment grows. The space after its records is filled
    * with zeros.
    */
-  private static final int LEAST_LOG_STEP = 4 << 10;
+  private static final int MIN_LOG_STEP = 4 << 10;
 
-  private static final int MOST_LOG_STEP = 1 << 20;
+  private static final int MAX_LOG_STEP = 1 << 20;
 
   /** The number of log segments without writes at which opening the store deletes them. */
-  private static final int MOST_EMPTY_SEGMENTS = 4;
+  private static final int MAX_EMPTY_SEGMENTS = 4;
 
   /** The interval at which the store checks whether it is idle. */
   private static final long TIDY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -131,7 +131,7 @@ final class Engine implements AutoCloseable {
         parts.add((AutoCloseable) () -> noteEnd(log, manifest));
       }
       List<FrozenMemTable> replayed = replay.frozen(options.comparator, nextLog);
-      if (log != null && replayed.isEmpty() && nextLog - oldestLog >= MOST_EMPTY_SEGMENTS) {
+      if (log != null && replayed.isEmpty() && nextLog - oldestLog >= MAX_EMPTY_SEGMENTS) {
         releaseEmptySegments(log, manifest);
       }
       MemTable active = memTables.create();
@@ -204,7 +204,7 @@ final class Engine implements AutoCloseable {
 
   private WriteAheadLog openLog(Manifest manifest) {
     boolean mapped = options.writeOptions.durability() != Durability.SYNC;
-    int stepBytes = (int) Math.max(LEAST_LOG_STEP, Math.min(options.memTableBytes, MOST_LOG_STEP));
+    int stepBytes = (int) Math.max(MIN_LOG_STEP, Math.min(options.memTableBytes, MAX_LOG_STEP));
     return WriteAheadLog.create(
         directory,
         Math.max(manifest.logNumber(), LogPosition.segment(manifest.logEnd()) + 1),

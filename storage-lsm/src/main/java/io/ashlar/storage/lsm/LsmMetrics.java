@@ -61,7 +61,7 @@ public final class LsmMetrics implements MeterBinder {
           Map.entry("corrupted", "Tables in which compactions found corruption"),
           Map.entry("writable", "0 if the store can only be read, as after an error"),
           Map.entry("written", "Written by users, and by flushes and compactions"),
-          Map.entry("cache", "Blocks asked for"),
+          Map.entry("cache", "Blocks requested"),
           Map.entry("filter", "Tables that lookups did not search, or searched in vain"),
           Map.entry("delayed", "Writes that had to wait for background work"),
           Map.entry("delay", "How long writes waited in all"));

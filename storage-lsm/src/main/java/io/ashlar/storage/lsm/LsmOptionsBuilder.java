@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds {@link LsmOptions}. Not thread-safe. */
 public final class LsmOptionsBuilder {
-  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
   @Nullable String name;
   KeyComparator comparator = KeyComparator.bytewise();
@@ -123,7 +123,7 @@ public final class LsmOptionsBuilder {
    * @return this builder
    */
   public LsmOptionsBuilder memoryBytes(long bytes) {
-    memoryBytes = check("memoryBytes", bytes, MemoryBudget.LEAST_BYTES, Long.MAX_VALUE);
+    memoryBytes = check("memoryBytes", bytes, MemoryBudget.MIN_BYTES, Long.MAX_VALUE);
     memory = null;
     return this;
   }
@@ -343,9 +343,9 @@ public final class LsmOptionsBuilder {
    * @return this builder
    */
   public LsmOptionsBuilder closeTimeout(Duration longest) {
-    if (longest.isNegative() || longest.compareTo(LONGEST_TIMEOUT) > 0) {
+    if (longest.isNegative() || longest.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
-          "closeTimeout=" + longest + ", must be from 0 to " + LONGEST_TIMEOUT);
+          "closeTimeout=" + longest + ", must be from 0 to " + MAX_TIMEOUT);
     }
     closeTimeout = longest;
     return this;

@@ -125,10 +125,8 @@ public record LsmStats(
   }
 
   /**
-   * Returns an upper bound for the ratio of the tables' size to the size of the live data. In the
+   * {@return an upper bound for the ratio of the tables' size to the size of the live data, at least 1} In the
    * worst case, everything above the largest level is a newer version of data in that level.
-   *
-   * @return at least 1
    */
   public double spaceAmplification() {
     long largest = levels.stream().mapToLong(Level::bytes).max().orElse(0);

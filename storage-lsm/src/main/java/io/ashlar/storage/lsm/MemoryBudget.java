@@ -28,7 +28,7 @@ import io.ashlar.storage.lsm.table.BlockCache;
  * each key of the output table. The log is written through memory of the operating system.
  */
 public final class MemoryBudget {
-  static final long LEAST_BYTES = 1 << 20;
+  static final long MIN_BYTES = 1 << 20;
 
   private final long bytes;
   private final BlockCache cache;
@@ -51,8 +51,8 @@ public final class MemoryBudget {
    * @return the budget, to be passed to {@link LsmOptionsBuilder#memory}
    */
   public static MemoryBudget ofBytes(long bytes) {
-    if (bytes < LEAST_BYTES) {
-      throw new IllegalArgumentException("bytes=" + bytes + ", must be >= " + LEAST_BYTES);
+    if (bytes < MIN_BYTES) {
+      throw new IllegalArgumentException("bytes=" + bytes + ", must be >= " + MIN_BYTES);
     }
     return new MemoryBudget(bytes);
   }

@@ -52,15 +52,19 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * {@return a codec that leaves bytes as they are}
+   * Returns a codec that leaves bytes as they are.
+   *
+   * @return the codec
    */
   static StorageCodec<byte[]> bytes() {
     return of(Function.identity(), Function.identity());
   }
 
   /**
-   * {@return a codec for text in UTF-8, which is sorted by code points} It rejects text with an
+   * Returns a codec for text in UTF-8, which is sorted by code points. It refuses text with an
    * unpaired surrogate, which UTF-8 cannot represent, with an {@link IllegalArgumentException}.
+   *
+   * @return the codec
    */
   static StorageCodec<String> strings() {
     return of(StorageCodec::utf8, bytes -> new String(bytes, UTF_8));
@@ -79,8 +83,10 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * {@return a codec for whole numbers in eight bytes} It rejects to decode bytes of another length,
+   * Returns a codec for whole numbers in eight bytes. It refuses to decode bytes of another length,
    * which another codec has written, with an {@link IllegalArgumentException}.
+   *
+   * @return the codec
    */
   static StorageCodec<Long> longs() {
     return of(
@@ -90,8 +96,10 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * {@return a codec for whole numbers in four bytes} It rejects to decode bytes of another length,
+   * Returns a codec for whole numbers in four bytes. It refuses to decode bytes of another length,
    * as {@link #longs} does.
+   *
+   * @return the codec
    */
   static StorageCodec<Integer> ints() {
     return of(

@@ -44,20 +44,18 @@ public record WriteOptions(Durability durability, StallPolicy onStall) {
   }
 
   /**
-   * Returns the same options with another durability.
+   * {@return the same options with another durability}
    *
    * @param other the durability
-   * @return new options
    */
   public WriteOptions with(Durability other) {
     return new WriteOptions(other, onStall);
   }
 
   /**
-   * Returns the same options with another stall policy.
+   * {@return the same options with another stall policy}
    *
    * @param other the policy
-   * @return new options
    */
   public WriteOptions with(StallPolicy other) {
     return new WriteOptions(durability, other);

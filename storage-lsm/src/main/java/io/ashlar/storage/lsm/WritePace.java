@@ -45,7 +45,7 @@ final class WritePace {
   private static final double GREATEST_PRESSURE = 0.98;
 
   /** The interval at which a waiting thread checks whether it still has to wait. */
-  private static final long LONGEST_SLEEP_NANOS = 10_000_000;
+  private static final long MAX_SLEEP_NANOS = 10_000_000;
 
   private final LongSupplier nanoTime;
 
@@ -168,7 +168,7 @@ final class WritePace {
     double delay = delayBefore;
     long now = nanoTime.getAsLong();
     while (end - now > 0 && !Thread.currentThread().isInterrupted()) {
-      sleeper.accept(Math.min(end - now, LONGEST_SLEEP_NANOS));
+      sleeper.accept(Math.min(end - now, MAX_SLEEP_NANOS));
       now = nanoTime.getAsLong();
       double latest = delayNanos;
       if (latest < delay) {

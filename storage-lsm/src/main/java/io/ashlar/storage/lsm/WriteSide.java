@@ -49,7 +49,7 @@ final class WriteSide implements AutoCloseable {
   /**
    * The compaction debt at which writers are throttled most, as a multiple of that level's size.
    */
-  private static final int MOST_DEBT = 25;
+  private static final int MAX_DEBT = 25;
 
   /** Changes in the size of flushes are ignored if they are smaller than one part in this many. */
   private static final int LARGE_CHANGE = 4;
@@ -99,7 +99,7 @@ final class WriteSide implements AutoCloseable {
             () -> strategy,
             options.compactionStyle != CompactionStyle.FIFO,
             LsmOptions.MEMTABLES,
-            MOST_DEBT * baseBytes);
+            MAX_DEBT * baseBytes);
     WriteLimiter limiter =
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
     CompactionJob flush = job(options, limiter::count); // Not delayed: writers wait for flushes.

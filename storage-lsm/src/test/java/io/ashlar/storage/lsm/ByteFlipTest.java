@@ -29,7 +29,7 @@ class ByteFlipTest {
       Integer.getInteger("ashlar.lsm.flips.step", Tier.select(20, 5, 1));
 
   @Seeds(1)
-  void neverGivesAWrongAnswer(SeededRandom random) throws IOException {
+  void neverReturnsAWrongResult(SeededRandom random) throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
     List<String> expected = fill(disk, random);
     int flips = 0;

@@ -76,7 +76,7 @@ class ConditionalWriteTest {
 
   /** Red when the sequence numbers of two stores are compared: the change is overlooked. */
   @Test
-  void refusesASnapshotOfAnotherStore() {
+  void rejectsASnapshotOfAnotherStore() {
     WriteBatch batch = new WriteBatch().put(KEY, NEW);
     try (LsmStore other = open(LsmOptions.builder())) {
       for (int i = 0; i < 10; i++) {
@@ -273,7 +273,7 @@ class ConditionalWriteTest {
 
   /** Red when a codec reads the first half of a longer number: the count would be 0. */
   @Test
-  void aNumberOfAnotherTypeIsRefusedAndNotMisread() {
+  void aNumberOfAnotherTypeIsRejectedAndNotMisread() {
     store.typed(StorageCodec.strings(), StorageCodec.longs()).put("count", 7L);
 
     assertThatIllegalArgumentException()

@@ -155,7 +155,7 @@ class DeadRunTest {
 
   /** A caller that reads while another one notes that nothing is there must see what it has written. */
   @Test
-  void aValueIsSeenByWhoeverComesAfterIt(@TempDir Path directory) throws Exception {
+  void aValueIsVisibleToEveryLaterReader(@TempDir Path directory) throws Exception {
     LsmOptions options = small().memTableBytes(200 << 10).build();
     AtomicBoolean done = new AtomicBoolean();
     try (LsmStore store = LsmStore.open(directory, options)) {

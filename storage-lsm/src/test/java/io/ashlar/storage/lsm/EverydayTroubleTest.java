@@ -95,7 +95,7 @@ class EverydayTroubleTest {
 
   /** Red when closing does not wait for small merges: none of them would ever begin. */
   @Test
-  void aStoreThatIsAlwaysClosedAtOnceHasFewTables() {
+  void aStoreThatIsAlwaysClosedImmediatelyHasFewTables() {
     LsmOptions options = LsmOptions.builder().memoryBytes(1 << 20).build();
     for (int i = 0; i < 100; i++) {
       try (LsmStore store = LsmStore.open(directory, options)) {
@@ -365,7 +365,7 @@ class EverydayTroubleTest {
   /** Red when a write needs less memory than its flush, which then fails in every later run. */
   @Test
   @Tag("ci")
-  void aValueThatCannotBeFlushedIsRefused(@TempDir Path real) {
+  void aValueThatCannotBeFlushedIsRejected(@TempDir Path real) {
     try (ChildJvm child =
         ChildJvm.builder(GrowingValues.class)
             .jvmArguments("-Xmx64m", "-XX:+UseG1GC")

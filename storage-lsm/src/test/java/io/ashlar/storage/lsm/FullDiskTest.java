@@ -110,7 +110,7 @@ class FullDiskTest {
 
   /** Red when the pause is waited for. */
   @Test
-  void flushesAtOnceWhenAskedTo() {
+  void flushesImmediatelyWhenAskedTo() {
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options(SeededRandom.of(1)))) {
       store.put(bytes(1), bytes(1));
       disk.inject(

@@ -50,7 +50,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void refusesEverythingAfterClose() {
+  void rejectsEverythingAfterClose() {
     LsmStore store = LsmStore.open(directory, small().build());
     store.put(KEY, VALUE);
     LsmIterator iterator = store.iterator();
@@ -227,7 +227,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void isReadOnlyAfterAFailedForce() {
+  void isReadOnlyAfterAFailedFsync() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
       store.put(KEY, VALUE);
       disk.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
@@ -417,7 +417,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void givesSpaceBackWhenNobodyWrites() {
+  void reclaimsSpaceWhileIdle() {
     Engine engine = new Engine(directory, small().build());
     WriteSide writeSide = engine.writeSide();
     for (int i = 0; i < 100; i++) {
@@ -466,7 +466,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void refusesWhatItCannotHold() {
+  void rejectsWhatItCannotHold() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> store.put(new byte[WriteBatch.MAXIMUM_KEY_LENGTH + 1], VALUE))

@@ -68,7 +68,7 @@ class LsmOptionsTest {
 
   /** Red when a store is made with an order whose name no caller can give again. */
   @Test
-  void refusesWhatHasNoName() {
+  void rejectsWhatHasNoName() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LsmOptions.builder().comparator(new Unnamed()))
         .withMessage("comparator has no name()");
@@ -96,7 +96,7 @@ class LsmOptionsTest {
 
   /** Red when blocks are written that are read by another codec of the same number. */
   @Test
-  void refusesACodecThatTakesTheNumberOfABuiltInOne() {
+  void rejectsACodecThatTakesTheNumberOfABuiltInOne() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LsmOptions.builder().compression(new Numbered(1)))
         .withMessage("id of the codec=1, must be from 64 to 127");

@@ -163,7 +163,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void deletesARangeAtOnce() {
+  void deletesARangeInOneWrite() {
     try (LsmStore store = LsmStore.open(directory)) {
       for (char c = 'a'; c <= 'e'; c++) {
         store.put(bytes("" + c), bytes("x"));
@@ -189,7 +189,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void refusesToBeOpenedTwice() {
+  void rejectsToBeOpenedTwice() {
     try (LsmStore store = LsmStore.open(directory)) {
       assertThatThrownBy(() -> LsmStore.open(directory)).hasMessageContaining(directory.toString());
       store.put(bytes("still"), bytes("works"));

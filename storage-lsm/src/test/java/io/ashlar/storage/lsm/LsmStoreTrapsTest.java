@@ -284,7 +284,7 @@ class LsmStoreTrapsTest {
    * this test when corrupted tables are not busy; it is red when nothing is merged above them.
    */
   @Test
-  void aDamagedTableIsNotCompactedAgainAndAgain() throws IOException {
+  void aCorruptedTableIsNotCompactedAgainAndAgain() throws IOException {
     store.close();
     LsmOptions options = small().compression(Compression.none()).compactionThreads(1).build();
     store = LsmStore.open(directory, options);
@@ -430,7 +430,7 @@ class LsmStoreTrapsTest {
   /** Red when a memtable is flushed only when it is full. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aSeekDoesNotWalkThroughADeletedRangeForEver(boolean isWritten) {
+  void aSeekDoesNotScanADeletedRangeIndefinitely(boolean isWritten) {
     CountingOrder order = new CountingOrder();
     Engine engine =
         new Engine(

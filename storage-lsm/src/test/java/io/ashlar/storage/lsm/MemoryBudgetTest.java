@@ -112,7 +112,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void refusesAStoreThatLeavesNothingToTheCache() {
+  void rejectsAStoreThatLeavesNothingToTheCache() {
     LsmOptions greedy =
         LsmOptions.builder()
             .memory(memory)

@@ -34,7 +34,7 @@ class RepairTest {
   }
 
   @Test
-  void savesWhatIsIntactOfADamagedStore() throws IOException {
+  void savesWhatIsIntactOfACorruptedStore() throws IOException {
     try (LsmStore store = LsmStore.open(damaged)) {
       for (int i = 0; i < 1000; i++) {
         store.put(new byte[] {9, (byte) (i >> 8), (byte) i}, new byte[100]);

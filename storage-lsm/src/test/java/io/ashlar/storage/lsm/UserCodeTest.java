@@ -88,7 +88,7 @@ class UserCodeTest {
 
   /** Red when a key is not compared before it is in the log: no caller can open the store again. */
   @Test
-  void aKeyThatTheOrderCannotCompareIsRefused() {
+  void aKeyThatTheComparatorCannotCompareIsRejected() {
     LsmOptions options = small().comparator(new ByNumber()).build();
     try (LsmStore store = LsmStore.open(directory, options)) {
       store.put(number(1), number(1));

@@ -71,7 +71,7 @@ class WriteBatchTest {
   }
 
   @Test
-  void refusesKeysThatAreTooLong() {
+  void rejectsKeysThatAreTooLong() {
     byte[] key = new byte[WriteBatch.MAXIMUM_KEY_LENGTH + 1];
 
     assertThatIllegalArgumentException()
@@ -83,7 +83,7 @@ class WriteBatchTest {
    * The reader is also used on what a log holds; a wrong length must not make it read elsewhere.
    */
   @Seeds(200)
-  void neverReadsBeyondADamagedBatch(SeededRandom random) {
+  void neverReadsBeyondACorruptedBatch(SeededRandom random) {
     WriteBatch batch = new WriteBatch();
     for (int i = random.nextInt(5); i >= 0; i--) {
       batch.put(new byte[random.nextInt(20)], new byte[random.nextInt(200)]);
@@ -106,7 +106,7 @@ class WriteBatchTest {
   }
 
   @Test
-  void refusesABatchWithoutHeader() {
+  void rejectsABatchWithoutHeader() {
     assertThatThrownBy(() -> new BatchReader().reset(new byte[11], 0, 11))
         .isInstanceOf(CorruptionException.class);
   }

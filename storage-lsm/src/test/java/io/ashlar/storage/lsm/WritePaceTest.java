@@ -49,7 +49,7 @@ class WritePaceTest {
   }
 
   @Test
-  void holdsNobodyUpWithoutPressure() {
+  void stallsNoWriterWithoutPressure() {
     learnTheCost();
     pace.press(0);
 
@@ -97,7 +97,7 @@ class WritePaceTest {
 
   /** Red when what was reserved under pressure stays reserved when that is gone. */
   @Test
-  void holdsNobodyUpLongerThanThePressureLasts() {
+  void stallsNoWriterLongerThanThePressureLasts() {
     WritePace[] self = new WritePace[1];
     self[0] =
         new WritePace(
@@ -136,7 +136,7 @@ class WritePaceTest {
 
   /** Red when a compaction counts as a whole where it ends: writers were slowed down 60 times. */
   @Test
-  void spreadsTheCostOfALongCompactionOverAllWhoWriteMeanwhile() {
+  void spreadsTheCostOfALongCompactionOverConcurrentWriters() {
     learnTheCost();
     pace.begin();
     for (int i = 0; i < 100; i++) {
@@ -152,7 +152,7 @@ class WritePaceTest {
 
   /** Red when the first thread that writes after a long compaction of an idle store has to pay for it. */
   @Test
-  void hardlyCountsWhatWasCompactedWhileNobodyWrote() {
+  void hardlyCountsWhatWasCompactedWhileIdle() {
     learnTheCost();
     pace.begin();
     now += 1000L * MEGABYTE;

@@ -75,9 +75,7 @@ public abstract class ModuleArchitecture {
   }
 
   /**
-   * Returns the classes of the module without its tests, for further rules.
-   *
-   * @return the imported classes
+   * {@return the classes of the module without its tests, for further rules}
    */
   protected final JavaClasses mainClasses() {
     JavaClasses classes = mainClasses;

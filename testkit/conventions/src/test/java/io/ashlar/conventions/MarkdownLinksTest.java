@@ -37,7 +37,7 @@ class MarkdownLinksTest {
   }
 
   @Test
-  void refusesAPageWithoutLinks() {
+  void rejectsAPageWithoutLinks() {
     assertThatThrownBy(() -> check("[elsewhere](https://example.org)"))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("has no links");

@@ -125,7 +125,7 @@ class MarkdownSnippetsTest {
 
   /** Red when the check for an empty list of blocks is left out. */
   @Test
-  void refusesADocumentWithoutJavaBecauseItsTestWouldSayNothing() throws IOException {
+  void rejectsADocumentWithoutJavaBecauseItsTestWouldSayNothing() throws IOException {
     Files.writeString(readme, "# Words only\n");
 
     assertThatThrownBy(this::check)
@@ -134,7 +134,7 @@ class MarkdownSnippetsTest {
   }
 
   @Test
-  void refusesARegionWithoutEnd() throws IOException {
+  void rejectsARegionWithoutEnd() throws IOException {
     Files.writeString(readme, "```java\nint bye = 0;\n```\n");
     Files.writeString(sources.resolve("OpenTest.java"), "// snippet: open\nint x;\n");
 
@@ -144,7 +144,7 @@ class MarkdownSnippetsTest {
   }
 
   @Test
-  void refusesTwoRegionsOfOneName() throws IOException {
+  void rejectsTwoRegionsOfOneName() throws IOException {
     Files.writeString(readme, "```java\nint bye = 0;\n```\n");
     Files.writeString(sources.resolve("TwiceTest.java"), "// snippet: farewell\nint x;\n// end\n");
 

@@ -12,7 +12,7 @@ class SourcePatchTest {
   }
 
   @Test
-  void loadsThePatchedClassBesideTheOriginal() throws ReflectiveOperationException {
+  void loadsThePatchedClassAlongsideTheOriginal() throws ReflectiveOperationException {
     SourcePatch patch = patch("REGION_END = \"// end\"", "REGION_END = \"patched\"");
 
     Field field = patch.load("MarkdownSnippets").getDeclaredField("REGION_END");

@@ -33,7 +33,7 @@ class TestedTrapsTest {
   }
 
   @Test
-  void refusesATestThatDoesNotExist() {
+  void rejectsATestThatDoesNotExist() {
     assertThatThrownBy(() -> check("| one is lost | `QueueTest.keepsAll` |"))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("`QueueTest.keepsAll` does not exist")
@@ -43,14 +43,14 @@ class TestedTrapsTest {
   }
 
   @Test
-  void refusesARowWithoutTest() {
+  void rejectsARowWithoutTest() {
     assertThatThrownBy(() -> check("| one is lost | we are careful |"))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("no test is named");
   }
 
   @Test
-  void refusesAPageWithoutRows() {
+  void rejectsAPageWithoutRows() {
     assertThatThrownBy(() -> check(""))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("has no table");

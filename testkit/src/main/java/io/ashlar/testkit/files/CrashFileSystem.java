@@ -121,9 +121,7 @@ public final class CrashFileSystem extends FileSystem {
   }
 
   /**
-   * Returns a builder for a new file system.
-   *
-   * @return a builder holding the defaults
+   * {@return a builder for a new file system, with the default options}
    */
   public static Builder builder() {
     return new Builder();

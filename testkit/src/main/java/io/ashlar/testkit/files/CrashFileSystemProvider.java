@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CrashFileSystemProvider extends FileSystemProvider {
   /** Of the bytes of a name in UTF-8, as on ext4, XFS and APFS. */
-  private static final int LONGEST_NAME = 255;
+  private static final int MAX_NAME = 255;
 
   static final String SCHEME = "crash";
 
@@ -143,8 +143,8 @@ final class CrashFileSystemProvider extends FileSystemProvider {
   /** Rejects names that no common file system takes. */
   private static void requireShort(CrashPath path) throws FileSystemException {
     for (String name : path.absoluteNames()) {
-      if (name.length() > LONGEST_NAME / 4
-          && name.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
+      if (name.length() > MAX_NAME / 4
+          && name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME) {
         throw new FileSystemException(path.toString(), null, "File name too long");
       }
     }

@@ -26,43 +26,36 @@ public final class FileFault {
   }
 
   /**
-   * Returns EIO: the operation throws an {@link java.io.IOException} and does nothing. A {@code
+   * {@return EIO: the operation throws an {@link java.io.IOException} and does nothing} A {@code
    * force} that fails so drops the bytes and names it should have made durable: reads go on showing
    * them, the next {@code force} succeeds, and a power loss takes them all the same. A file that
    * was cut short remains so: the next {@code force} makes the cut durable.
-   *
-   * @return the fault
    */
   public static FileFault ioError() {
     return new FileFault("Input/output error", 0, Integer.MAX_VALUE, -1, false);
   }
 
   /**
-   * Returns ENOSPC: like {@link #ioError()}, because the disk is full. A real disk mostly takes a
+   * {@return ENOSPC: like {@link #ioError()}, because the disk is full} A real disk mostly takes a
    * part of the write first; {@link #shortTransfer} on the operation before says that.
-   *
-   * @return the fault
    */
   public static FileFault noSpace() {
     return new FileFault("No space left on device", 0, Integer.MAX_VALUE, -1, false);
   }
 
   /**
-   * Returns EMFILE: a file cannot be opened or created, because the process has too many open
-   * files. Real file systems report it only for {@link OperationKind#OPEN}, {@link
+   * {@return EMFILE: a file cannot be opened or created, because the process has too many open
+   * files} Real file systems report it only for {@link OperationKind#OPEN}, {@link
    * OperationKind#CREATE} and {@link OperationKind#LIST}.
-   *
-   * @return the fault
    */
   public static FileFault tooManyOpenFiles() {
     return new FileFault("Too many open files", 0, Integer.MAX_VALUE, -1, false);
   }
 
   /**
-   * Returns a read or write of fewer bytes than requested.
+   * {@return a read or write of fewer bytes than requested}
    *
    * @param bytes the most that are transferred, at least 1
-   * @return the fault
    */
   public static FileFault shortTransfer(int bytes) {
     if (bytes < 1) {
@@ -72,10 +65,9 @@ public final class FileFault {
   }
 
   /**
-   * Returns a read with one wrong bit; the file itself stays as it is.
+   * {@return a read with one wrong bit; the file itself stays as it is}
    *
    * @param bit which bit of those read, at least 0, taken modulo their number
-   * @return the fault
    */
   public static FileFault bitFlip(long bit) {
     if (bit < 0) {
@@ -85,11 +77,10 @@ public final class FileFault {
   }
 
   /**
-   * Returns a delay, such as a slow {@code force}. The file system's sleeper waits (see {@link
+   * {@return a delay, such as a slow {@code force}} The file system's sleeper waits (see {@link
    * CrashFileSystem.Builder#sleeper}); other threads go on meanwhile.
    *
    * @param duration how long, at least 0
-   * @return the fault
    */
   public static FileFault delay(Duration duration) {
     if (Objects.requireNonNull(duration, "duration").isNegative()) {
@@ -99,12 +90,10 @@ public final class FileFault {
   }
 
   /**
-   * Returns an interrupt of the calling thread in the middle of the operation. As the contract of
+   * {@return an interrupt of the calling thread in the middle of the operation} As the contract of
    * {@link java.nio.channels.InterruptibleChannel} wants it, the channel is closed, the thread's
    * interrupt status set, and {@link java.nio.channels.ClosedByInterruptException} thrown. An
    * operation without a channel only sets the status.
-   *
-   * @return the fault
    */
   public static FileFault interrupt() {
     return new FileFault("", 0, Integer.MAX_VALUE, -1, true);

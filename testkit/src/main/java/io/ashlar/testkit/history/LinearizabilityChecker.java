@@ -114,13 +114,12 @@ public final class LinearizabilityChecker<S, I, O> {
   }
 
   /**
-   * Returns a builder of a checker.
+   * {@return a builder of a checker, with the default options}
    *
    * @param model the specification
    * @param <S> a state of the model
    * @param <I> what a caller asks for
    * @param <O> what a caller is told
-   * @return a builder with the defaults
    */
   public static <S, I, O> Builder<S, I, O> builder(Model<S, I, O> model) {
     return new Builder<>(model);

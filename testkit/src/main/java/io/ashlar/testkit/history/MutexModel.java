@@ -160,7 +160,7 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
 
   private static void requireName(String owner) {
     if (owner.isEmpty()) {
-      throw new IllegalArgumentException("owner is empty, which means that nobody holds the lock");
+      throw new IllegalArgumentException("owner is empty, which means that the lock is free");
     }
   }
 }

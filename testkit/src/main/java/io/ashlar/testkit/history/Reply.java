@@ -55,11 +55,10 @@ public final class Reply<V> {
   }
 
   /**
-   * Returns the reply of an operation that has a condition.
+   * {@return the reply of an operation that has a condition}
    *
    * @param held whether the condition held
    * @param <V> the type of value
-   * @return done or rejected
    */
   public static <V> Reply<V> doneIf(boolean held) {
     return held ? done() : rejected();

@@ -32,7 +32,7 @@ record TimelineLayout(
   private static final int SHOWN_AFTER_THE_END = 3;
   private static final int SMALLEST_GAP = 14;
   private static final int CHARACTER_WIDTH = 8;
-  private static final int LONGEST_LABEL = 30;
+  private static final int MAX_LABEL = 30;
 
   /** The part an operation plays. */
   enum Role {
@@ -154,9 +154,9 @@ record TimelineLayout(
 
     private String label(Operation<I, O> operation) {
       String told = operation.output() == null ? "?" : visible(operation.output());
-      String text = shorten(operation.input().toString(), LONGEST_LABEL);
+      String text = shorten(operation.input().toString(), MAX_LABEL);
       String mark = obstacles.contains(operation) ? "✗ " : "";
-      return mark + text + " → " + shorten(told, LONGEST_LABEL);
+      return mark + text + " → " + shorten(told, MAX_LABEL);
     }
 
     TimelineLayout plan() {

@@ -24,9 +24,7 @@ public sealed interface Verdict<S, I, O> {
   }
 
   /**
-   * Returns which verdict this is.
-   *
-   * @return the kind
+   * {@return which verdict this is}
    */
   Kind kind();
 
@@ -86,7 +84,7 @@ public sealed interface Verdict<S, I, O> {
       long steps)
       implements Verdict<S, I, O> {
     private static final int STEPS_TOLD = 8;
-    private static final int LONGEST_STATE = 200;
+    private static final int MAX_STATE = 200;
 
     @Override
     public Kind kind() {
@@ -129,7 +127,7 @@ public sealed interface Verdict<S, I, O> {
     }
 
     private static String shortened(Object state) {
-      return TimelineLayout.shorten(state.toString(), LONGEST_STATE);
+      return TimelineLayout.shorten(state.toString(), MAX_STATE);
     }
   }
 

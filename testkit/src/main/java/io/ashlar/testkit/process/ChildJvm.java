@@ -34,7 +34,7 @@ import java.util.concurrent.TimeoutException;
  * <p>Used by one thread at a time.
  */
 public final class ChildJvm implements AutoCloseable {
-  private static final int MOST_ERROR_LINES = 400;
+  private static final int MAX_ERROR_LINES = 400;
   private static final int LINES_TOLD = 20;
 
   /** The exit code of a killed process: of signal 9 on Unix, of TerminateProcess on Windows. */
@@ -67,7 +67,7 @@ public final class ChildJvm implements AutoCloseable {
     String name = "child JVM " + process.pid();
     feeder = oneThread(name + " input");
     output = new LineCollector(process.getInputStream(), name + " output", Integer.MAX_VALUE);
-    errors = new LineCollector(process.getErrorStream(), name + " errors", MOST_ERROR_LINES);
+    errors = new LineCollector(process.getErrorStream(), name + " errors", MAX_ERROR_LINES);
   }
 
   /** One daemon thread, which ends by itself when there is nothing to do. */
@@ -103,9 +103,7 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Returns whether the child runs.
-   *
-   * @return whether it does
+   * {@return whether the child runs}
    */
   public boolean isAlive() {
     return process.isAlive();

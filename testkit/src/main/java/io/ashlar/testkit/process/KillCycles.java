@@ -33,11 +33,10 @@ public final class KillCycles {
   }
 
   /**
-   * Returns a builder of a run.
+   * {@return a builder of a run, with the default options}
    *
    * @param child the writer; started once in each cycle
    * @param random decides after how many acknowledgements it is killed
-   * @return a builder with the defaults
    */
   public static Builder builder(ChildJvm.Builder child, RandomGenerator random) {
     return new Builder(child, random);

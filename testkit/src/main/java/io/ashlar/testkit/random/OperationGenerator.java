@@ -30,10 +30,9 @@ public final class OperationGenerator<T> {
   }
 
   /**
-   * Returns a builder without alternatives.
+   * {@return a builder without alternatives}
    *
    * @param <T> the type of an operation
-   * @return a new builder
    */
   public static <T> Builder<T> builder() {
     return new Builder<>();

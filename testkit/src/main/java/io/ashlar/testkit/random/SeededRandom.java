@@ -47,10 +47,9 @@ public final class SeededRandom implements RandomGenerator {
   }
 
   /**
-   * Returns a generator that starts at the given seed.
+   * {@return a generator that starts at the given seed}
    *
    * @param seed any number; each gives a different stream
-   * @return a new generator
    */
   public static SeededRandom of(long seed) {
     return new SeededRandom(seed);
@@ -84,21 +83,19 @@ public final class SeededRandom implements RandomGenerator {
   }
 
   /**
-   * Returns an independent stream for the part of a test that the label names. Depends on {@link
+   * {@return an independent stream for the part of a test that the label names} Depends on {@link
    * #seed()} and the label only: neither the order of forks nor earlier draws matter.
    *
    * @param label what draws from the new stream
-   * @return a new generator
    */
   public SeededRandom fork(String label) {
     return fork(Draws.hash(label));
   }
 
   /**
-   * Returns the independent stream of the given number, as {@link #fork(String)}.
+   * {@return the independent stream of the given number, as {@link #fork(String)}}
    *
    * @param index any number
-   * @return a new generator
    */
   public SeededRandom fork(long index) {
     return of(Draws.mix(seed ^ Draws.mix(index + GOLDEN_RATIO)) + GOLDEN_RATIO);

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
  */
 final class ZipfKeys implements KeyDistribution {
   /** Above this, {@code n + 0.5} is no longer exact in a double. */
-  private static final long MOST_KEYS = 1L << 52;
+  private static final long MAX_KEYS = 1L << 52;
 
   private static final double LARGEST_EXPONENT = 100;
 
@@ -48,7 +48,7 @@ final class ZipfKeys implements KeyDistribution {
 
   /** Changes the number of keys; for a key space that grows. Constant time. */
   void resize(long newKeys) {
-    if (newKeys < 1 || newKeys > MOST_KEYS) {
+    if (newKeys < 1 || newKeys > MAX_KEYS) {
       throw new IllegalArgumentException("keys=" + newKeys + ", must be in [1, 2^52]");
     }
     keys = newKeys;

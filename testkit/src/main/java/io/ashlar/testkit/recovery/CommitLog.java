@@ -20,7 +20,7 @@ import java.util.TreeMap;
 final class CommitLog {
   private static final byte[] NUMBER = {0};
   private static final int KEYS = 60;
-  private static final int LONGEST_VALUE = 100;
+  private static final int MAX_VALUE = 100;
 
   private final SeededRandom random;
   private final TreeMap<byte[], byte[]> state = new TreeMap<>(Arrays::compareUnsigned);
@@ -44,7 +44,7 @@ final class CommitLog {
         store.delete(key);
         state.remove(key);
       } else {
-        byte[] value = new byte[random.nextInt(LONGEST_VALUE)];
+        byte[] value = new byte[random.nextInt(MAX_VALUE)];
         random.nextBytes(value);
         put(store, key, value);
       }

@@ -84,9 +84,7 @@ public abstract class WriteAheadLogContract {
   protected abstract RecoverableLog open(Path directory) throws IOException;
 
   /**
-   * Returns the exception by which {@link #open} reports a corrupt log.
-   *
-   * @return its class
+   * {@return the exception by which {@link #open} reports a corrupt log}
    */
   protected abstract Class<? extends Throwable> corruption();
 

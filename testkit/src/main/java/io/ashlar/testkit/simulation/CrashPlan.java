@@ -65,7 +65,7 @@ final class CrashPlan {
     return atTimes;
   }
 
-  /** Adds a crash at the n-th disk operation from now on, in whichever life of the node. */
+  /** Adds a crash at the n-th disk operation from now on, in whichever incarnation of the node. */
   void addAtOperation(FaultInjector.Strike strike, long nth) {
     atOperations.add(new Countdown(strike, nth));
   }

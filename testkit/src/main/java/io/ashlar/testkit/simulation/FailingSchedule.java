@@ -29,7 +29,7 @@ public record FailingSchedule(
   private static final int LINES = 50;
 
   private static final int NOTES = 14;
-  private static final int LEAST_EVENTS = 12;
+  private static final int MIN_EVENTS = 12;
   private static final int WIDTH = 110;
 
   /**
@@ -64,7 +64,7 @@ public record FailingSchedule(
             minimal ? ", none can be left out" : "",
             runs));
     int noted = Math.min(NOTES, notes.size());
-    int shown = Math.min(faults.size(), LINES - noted - LEAST_EVENTS - 4);
+    int shown = Math.min(faults.size(), LINES - noted - MIN_EVENTS - 4);
     for (int i = 0; i < shown; i++) {
       line(text, faults.get(i).toString());
     }

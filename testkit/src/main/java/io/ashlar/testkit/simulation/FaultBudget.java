@@ -54,9 +54,9 @@ public record FaultBudget(
   }
 
   /**
-   * Returns the usual assumptions of a quorum protocol: a majority of nodes is up, a majority keeps
+   * {@return the usual assumptions of a quorum protocol: a majority of nodes is up, a majority keeps
    * its copy of each record, clocks drift up to 200 ppm (a poor quartz), are set off by up to one
-   * second, and never stand still.
+   * second, and never stand still}
    *
    * <p>A majority of intact copies, not one: a reader asks some majority, and only two majorities
    * are sure to meet. A record that just a majority holds cannot lose a copy therefore; the budget
@@ -64,7 +64,6 @@ public record FaultBudget(
    * RecordLedger#copied}).
    *
    * @param nodes how many nodes form the quorum system, at least 1
-   * @return the budget
    */
   public static FaultBudget ofQuorum(int nodes) {
     if (nodes < 1) {
@@ -75,30 +74,27 @@ public record FaultBudget(
   }
 
   /**
-   * Returns this budget with another number of nodes down.
+   * {@return this budget with another number of nodes down}
    *
    * @param nodes how many nodes may be down at the same time, at least 0
-   * @return the changed budget
    */
   public FaultBudget withMaxNodesDown(int nodes) {
     return new FaultBudget(nodes, minIntactReplicas, maxDriftPpm, maxClockJump, maxClockSuspension);
   }
 
   /**
-   * Returns this budget with another number of intact copies.
+   * {@return this budget with another number of intact copies}
    *
    * @param copies how many must be left of each record, at least 0
-   * @return the changed budget
    */
   public FaultBudget withMinIntactReplicas(int copies) {
     return new FaultBudget(maxNodesDown, copies, maxDriftPpm, maxClockJump, maxClockSuspension);
   }
 
   /**
-   * Returns this budget with another drift.
+   * {@return this budget with another drift}
    *
    * @param partsPerMillion how much a clock may gain or lose, 0 to 900,000
-   * @return the changed budget
    */
   public FaultBudget withMaxDriftPpm(long partsPerMillion) {
     return new FaultBudget(
@@ -106,10 +102,9 @@ public record FaultBudget(
   }
 
   /**
-   * Returns this budget with other jumps.
+   * {@return this budget with other jumps}
    *
    * @param distance how far the jumps of a wall clock may set it off in all, either way
-   * @return the changed budget
    */
   public FaultBudget withMaxClockJump(Duration distance) {
     return new FaultBudget(
@@ -117,10 +112,9 @@ public record FaultBudget(
   }
 
   /**
-   * Returns this budget with other suspensions.
+   * {@return this budget with other suspensions}
    *
    * @param duration how long a clock may stand still at a time, zero for never
-   * @return the changed budget
    */
   public FaultBudget withMaxClockSuspension(Duration duration) {
     return new FaultBudget(maxNodesDown, minIntactReplicas, maxDriftPpm, maxClockJump, duration);

@@ -100,7 +100,7 @@ final class FaultEffects {
     return ofLife(node, node::restart);
   }
 
-  /** Ends a fault of one life of a node; does nothing in a later life. */
+  /** Ends a fault of one incarnation of a node; does nothing in a later one. */
   private static Runnable ofLife(SimulatedNode node, Runnable end) {
     int life = node.incarnations();
     return () -> {

@@ -112,9 +112,7 @@ public final class FaultInjector {
   }
 
   /**
-   * Returns the ledger of acknowledged records, which limits the loss of disks.
-   *
-   * @return the only ledger
+   * {@return the ledger of acknowledged records, which limits the loss of disks}
    */
   public RecordLedger ledger() {
     return ledger;

@@ -22,21 +22,19 @@ public interface Latency {
   long nanos(RandomGenerator random);
 
   /**
-   * Returns a distribution with always the same delay.
+   * {@return a distribution with always the same delay}
    *
    * @param delay at least zero
-   * @return the law
    */
   static Latency constant(Duration delay) {
     return new ConstantLatency(Durations.nanos("delay", delay));
   }
 
   /**
-   * Returns a distribution with each delay of a range equally often.
+   * {@return a distribution with each delay of a range equally often}
    *
    * @param shortest the lower end, at least zero
    * @param longest the upper end, inclusive
-   * @return the law
    */
   static Latency uniform(Duration shortest, Duration longest) {
     long from = Durations.nanos("shortest", shortest);
@@ -48,12 +46,11 @@ public interface Latency {
   }
 
   /**
-   * Returns a shortest delay plus an exponentially distributed one: a queue on the way. Delays
+   * {@return a shortest delay plus an exponentially distributed one: a queue on the way} Delays
    * beyond twenty means are cut.
    *
    * @param shortest what the wire takes, at least zero
    * @param mean the mean of what comes on top, at least zero
-   * @return the law
    */
   static Latency exponential(Duration shortest, Duration mean) {
     return new ExponentialLatency(

@@ -58,20 +58,17 @@ public record LinkConditions(
   }
 
   /**
-   * Returns a local network on a good day: 0.2 to 1 ms, nothing lost, doubled or held back (up to
-   * 100 ms once requested), unlimited width, every second arrival on a connection split or joined.
-   *
-   * @return the conditions
+   * {@return a local network on a good day: 0.2 to 1 ms, nothing lost, doubled or held back (up to
+   * 100 ms once requested), unlimited width, every second arrival on a connection split or joined}
    */
   public static LinkConditions ofDefaults() {
     return PERFECT;
   }
 
   /**
-   * Returns these conditions with another latency.
+   * {@return these conditions with another latency}
    *
    * @param newLatency how long a message is in flight
-   * @return the changed conditions
    */
   public LinkConditions withLatency(Latency newLatency) {
     return new LinkConditions(
@@ -79,10 +76,9 @@ public record LinkConditions(
   }
 
   /**
-   * Returns these conditions with another loss.
+   * {@return these conditions with another loss}
    *
    * @param share the share of messages that vanish, 0 to 1
-   * @return the changed conditions
    */
   public LinkConditions withLoss(double share) {
     return new LinkConditions(
@@ -90,10 +86,9 @@ public record LinkConditions(
   }
 
   /**
-   * Returns these conditions with another duplication.
+   * {@return these conditions with another duplication}
    *
    * @param share the share of messages that arrive twice, 0 to 1
-   * @return the changed conditions
    */
   public LinkConditions withDuplication(double share) {
     return new LinkConditions(
@@ -101,11 +96,10 @@ public record LinkConditions(
   }
 
   /**
-   * Returns these conditions with another reordering.
+   * {@return these conditions with another reordering}
    *
    * @param share the share of messages that are held back, 0 to 1
    * @param longest how long they are held back at most
-   * @return the changed conditions
    */
   public LinkConditions withReordering(double share, Duration longest) {
     return new LinkConditions(
@@ -113,20 +107,18 @@ public record LinkConditions(
   }
 
   /**
-   * Returns these conditions with another width.
+   * {@return these conditions with another width}
    *
    * @param width bytes per second, 0 for unlimited
-   * @return the changed conditions
    */
   public LinkConditions withBytesPerSecond(long width) {
     return new LinkConditions(latency, loss, duplication, reordering, holdBack, width, splitting);
   }
 
   /**
-   * Returns these conditions with another splitting.
+   * {@return these conditions with another splitting}
    *
    * @param share the share of arrivals on a connection that are split or joined, 0 to 1
-   * @return the changed conditions
    */
   public LinkConditions withSplitting(double share) {
     return new LinkConditions(

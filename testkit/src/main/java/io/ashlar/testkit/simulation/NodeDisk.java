@@ -9,9 +9,9 @@ import java.util.random.RandomGenerator;
 /**
  * The maker of the nodes' file systems, and what becomes of them in a crash.
  *
- * <p>With {@code node -> CrashFileSystem.create()} every crash is a test of recovery: the next life
+ * <p>With {@code node -> CrashFileSystem.create()} every crash is a test of recovery: the next incarnation
  * finds what a {@link CrashFileSystem} says is left. Its listeners and injected faults belong to
- * one life, as do its locks; a {@link NodeProgram} that wants them sets them at each start.
+ * one incarnation, as do its locks; a {@link NodeProgram} that wants them sets them at each start.
  *
  * <p>Another kind of file system must say itself what a loss of power leaves of it: one that knows
  * of none would pass every test.
@@ -27,7 +27,7 @@ public interface NodeDisk {
   FileSystem create(String node);
 
   /**
-   * Returns what the node finds after a crash that leaves its disk in place.
+   * {@return what the node finds after a crash that leaves its disk in place}
    *
    * <p>By default, of a {@link CrashFileSystem} this is an image: after a {@code PROCESS_KILL} by
    * the {@link CrashPolicy} of that name, after a {@code POWER_LOSS} by one of the others, sampled
@@ -36,7 +36,6 @@ public interface NodeDisk {
    * @param before the file system as the dead process left it
    * @param kind {@link CrashKind#PROCESS_KILL} or {@link CrashKind#POWER_LOSS}
    * @param random the source of randomness
-   * @return what survived
    * @throws UnsupportedOperationException by default for a loss of power of a file system that is
    *     no {@link CrashFileSystem}
    */

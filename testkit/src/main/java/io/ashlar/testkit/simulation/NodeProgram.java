@@ -9,7 +9,7 @@ package io.ashlar.testkit.simulation;
 @FunctionalInterface
 public interface NodeProgram {
   /**
-   * Starts a new life of the node: recovers its state, registers its handlers and timers.
+   * Starts a new incarnation of the node: recovers its state, registers its handlers and timers.
    *
    * @param node the node, up, without handlers and timers
    * @throws Exception if it cannot start; fails the simulation's run

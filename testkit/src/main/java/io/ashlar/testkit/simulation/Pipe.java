@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The order is kept by construction: there is one event for the whole queue, due when its head
  * arrives. A head that meets a partition or a machine without power is sent again after a time-out
- * that doubles, and those behind it wait; after {@link #MOST_RETRIES} the sender gives up, as TCP
+ * that doubles, and those behind it wait; after {@link #MAX_RETRIES} the sender gives up, as TCP
  * does. A head that does not fit into the receiver's window stays until there is capacity.
  */
 final class Pipe extends Event {
   private static final long FIRST_RETRY_NANOS = 200_000_000;
-  private static final long LONGEST_RETRY_NANOS = 3_200_000_000L;
-  private static final int MOST_CONNECT_RETRIES = 3;
-  private static final int MOST_RETRIES = 9;
+  private static final long MAX_RETRY_NANOS = 3_200_000_000L;
+  private static final int MAX_CONNECT_RETRIES = 3;
+  private static final int MAX_RETRIES = 9;
   private static final byte[] NONE = {};
 
   /** How long a client waits for a response: as long as a request and its retries take. */
-  static final long CONNECT_PATIENCE_NANOS = FIRST_RETRY_NANOS * ((2L << MOST_CONNECT_RETRIES) - 1);
+  static final long CONNECT_PATIENCE_NANOS = FIRST_RETRY_NANOS * ((2L << MAX_CONNECT_RETRIES) - 1);
 
   enum Kind {
     CONNECT,
@@ -193,12 +193,12 @@ final class Pipe extends Event {
     }
     retries++;
     simulation.trace().link(TraceKind.RETRY, link, retries, 0);
-    if (retries > (head.kind == Kind.CONNECT ? MOST_CONNECT_RETRIES : MOST_RETRIES)) {
+    if (retries > (head.kind == Kind.CONNECT ? MAX_CONNECT_RETRIES : MAX_RETRIES)) {
       silence();
       source.end(ConnectionHandler.End.TIMED_OUT);
       return;
     }
-    long wait = Math.min(LONGEST_RETRY_NANOS, FIRST_RETRY_NANOS << (retries - 1));
+    long wait = Math.min(MAX_RETRY_NANOS, FIRST_RETRY_NANOS << (retries - 1));
     scheduled = true;
     simulation.schedule(simulation.now() + wait, this);
   }

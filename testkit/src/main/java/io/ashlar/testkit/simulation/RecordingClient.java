@@ -122,20 +122,18 @@ public final class RecordingClient<I, O> implements NodeProgram {
   }
 
   /**
-   * Returns this client with another time-out.
+   * {@return this client with another time-out}
    *
    * @param limit how long it waits for a response, over all servers that it tries
-   * @return the changed client
    */
   public RecordingClient<I, O> withTimeout(Duration limit) {
     return new RecordingClient<>(recorder, servers, protocol, operations, limit, pause);
   }
 
   /**
-   * Returns this client with another pause between two operations.
+   * {@return this client with another pause between two operations}
    *
    * @param newPause how long it pauses
-   * @return the changed client
    */
   public RecordingClient<I, O> withPause(Latency newPause) {
     return new RecordingClient<>(recorder, servers, protocol, operations, timeout, newPause);
@@ -148,7 +146,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
     life.pause();
   }
 
-  /** One life of the client's node. */
+  /** One incarnation of the client's node. */
   private final class Life {
     private final SimulatedNode node;
     private int process = recorder.newProcess();
@@ -161,7 +159,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
     Life(SimulatedNode node) {
       this.node = node;
       this.server = node.random().nextInt(servers.size());
-      // A late response to an earlier incarnation must not be taken for one to this life.
+      // A late response to an earlier incarnation must be ignored.
       this.number = (node.incarnations() - 1) * REQUESTS_OF_A_LIFE;
     }
 

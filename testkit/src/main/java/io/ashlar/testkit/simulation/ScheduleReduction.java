@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  */
 final class ScheduleReduction {
   /** All subsets of up to six kinds. */
-  private static final int MOST_SUBSETS = 64;
+  private static final int MAX_SUBSETS = 64;
 
   /** The shortest stretch is one 64th of the schedule. */
   private static final int SHORTEST_STRETCH = 64;
@@ -81,7 +81,7 @@ final class ScheduleReduction {
     List<List<Fault>> candidates = new ArrayList<>();
     for (long subset = 1; subset < (1L << all.size()) - 1; subset++) {
       // With many kinds, only single ones and pairs: the rest is left to the finer steps.
-      if (1L << all.size() <= MOST_SUBSETS || Long.bitCount(subset) <= 2) {
+      if (1L << all.size() <= MAX_SUBSETS || Long.bitCount(subset) <= 2) {
         long chosen = subset;
         candidates.add(
             failing.stream()

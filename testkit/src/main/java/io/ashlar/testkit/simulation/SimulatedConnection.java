@@ -33,7 +33,7 @@ public final class SimulatedConnection {
   private static final int LOW_WATER = 1 << 15;
 
   /** The longest wait between two pieces of one arrival. */
-  private static final int LONGEST_GAP_NANOS = 100_000;
+  private static final int MAX_GAP_NANOS = 100_000;
 
   private final Simulation simulation;
   private final SimulatedNode node;
@@ -81,9 +81,7 @@ public final class SimulatedConnection {
   }
 
   /**
-   * Returns the name of the node at the other end.
-   *
-   * @return a node's name
+   * {@return the name of the node at the other end}
    */
   public String peerName() {
     return peerNode.name();
@@ -344,7 +342,7 @@ public final class SimulatedConnection {
       return;
     }
     readerScheduled = true;
-    simulation.schedule(simulation.now() + random.nextInt(LONGEST_GAP_NANOS), reader);
+    simulation.schedule(simulation.now() + random.nextInt(MAX_GAP_NANOS), reader);
   }
 
   private double splitting() {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * in the order given. Methods that would block ({@code invokeAll}, {@code invokeAny}) are rejected;
  * {@code awaitTermination} returns immediately, because no time can pass while a task waits for it.
  *
- * <p>One object serves one life of a node: after a crash it drops all tasks, as a dead process
+ * <p>One object serves one incarnation of a node: after a crash it drops all tasks, as a dead process
  * does.
  */
 final class SimulatedExecutor extends AbstractExecutorService implements ScheduledExecutorService {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A machine with one process, its own clock and its own disk.
  *
- * <p>A node has several lives: {@link #crash} ends one, {@link #restart} begins the next with
- * nothing but the disk. Handlers, timers and tasks belong to a life and end with it. A paused node
+ * <p>A node has several incarnations: {@link #crash} ends one, {@link #restart} begins the next with
+ * nothing but the disk. Handlers, timers and tasks belong to an incarnation and end with it. A paused node
  * (a long garbage collection, a stopped process) keeps them: events that become due wait, and run
  * in order when the node resumes. Its clock continues meanwhile.
  *
@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Crashes within an event.</b> A power loss or a kill may strike during a disk operation of
  * the node. The Java code of that event continues, because nothing can stop it, but it belongs to a
  * dead process: messages it sends and handlers it registers are ignored, its connections have
- * ended, {@link #fileSystem} is the disk as it was and not the one that the next life will find,
+ * ended, {@link #fileSystem} is the disk as it was and not the one that the next incarnation will find,
  * and its exceptions are dropped.
  *
  * <p>This object is the context of a {@link NodeProgram} and the test's handle of the node; it
- * stays the same through all lives. Usable on the simulation's thread only.
+ * stays the same through all incarnations. Usable on the simulation's thread only.
  */
 public final class SimulatedNode {
   /** How many times as fast as a {@code force} an operation is that ends in the page cache. */
@@ -74,7 +74,7 @@ public final class SimulatedNode {
   /** How many callbacks of this node are in progress: a nested one is an end of a connection. */
   private int acting;
 
-  /** One life of the node, for the messages that leave it later than its events run. */
+  /** One incarnation of the node, for the messages that leave it later than its events run. */
   private static final class Life {
     long end = Long.MAX_VALUE;
   }
@@ -150,7 +150,7 @@ public final class SimulatedNode {
   /**
    * Returns the source of randomness for the node's current incarnation: election time-outs, jitter.
    *
-   * @return a stream that depends on the simulation's seed, the node's name and when this life
+   * @return a stream that depends on the simulation's seed, the node's name and when this incarnation
    *     began
    */
   public SeededRandom random() {
@@ -193,7 +193,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Sets the handler of this node's messages, for this life. Does nothing if the node is down.
+   * Sets the handler of this node's messages, for this incarnation. Does nothing if the node is down.
    *
    * @param handler replaces an earlier one
    */
@@ -205,7 +205,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Accepts connections on a port, in this life. Does nothing if the node is down.
+   * Accepts connections on a port, in this incarnation. Does nothing if the node is down.
    *
    * @param port any number above 0
    * @param acceptor replaces an earlier one of that port
@@ -242,7 +242,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Ends this life of the node. Does nothing if the node is down.
+   * Ends this incarnation of the node. Does nothing if the node is down.
    *
    * <p>Unless a listener of the file system calls this, the crash strikes between two events: the
    * disk operations of the last event are complete. A planned fault also strikes in the middle of
@@ -276,7 +276,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Begins the next life of the node at the present instant; if the node itself calls this, after
+   * Begins the next incarnation of the node at the present instant; if the node itself calls this, after
    * the running event. Does nothing if the node is up.
    */
   public void restart() {
@@ -400,7 +400,7 @@ public final class SimulatedNode {
     }
   }
 
-  /** Begins a life; its chance is keyed by the instant, so that no earlier crash affects it. */
+  /** Begins an incarnation; its randomness is keyed by the instant, so that no earlier crash affects it. */
   void boot() {
     incarnations++;
     life = new Life();
@@ -462,7 +462,7 @@ public final class SimulatedNode {
     return Durations.clamp(force ? nanos : nanos / IN_CACHE);
   }
 
-  /** Keyed by the instant, as a life is. */
+  /** Keyed by the instant, as an incarnation is. */
   private void leaveDisk(CrashKind kind) {
     NodeDisk disk = simulation.disk();
     if (disk != null && fileSystem != null) {

@@ -103,10 +103,9 @@ public final class Simulation {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param seed decides everything
-   * @return a new builder
    */
   public static Builder builder(long seed) {
     return new Builder(seed);
@@ -176,9 +175,7 @@ public final class Simulation {
   }
 
   /**
-   * Returns the network between the nodes.
-   *
-   * @return the only network
+   * {@return the network between the nodes}
    */
   public SimulatedNetwork network() {
     return network;
@@ -291,9 +288,7 @@ public final class Simulation {
   }
 
   /**
-   * Returns how much virtual time has passed.
-   *
-   * @return the time since the simulation began
+   * {@return how much virtual time has passed}
    */
   public Duration elapsed() {
     return Duration.ofNanos(now);

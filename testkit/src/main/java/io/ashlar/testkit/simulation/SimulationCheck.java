@@ -68,10 +68,9 @@ public final class SimulationCheck {
   }
 
   /**
-   * Returns this check with another bound on the runs of a reduction.
+   * {@return this check with another bound on the runs of a reduction}
    *
    * @param runs how many runs a reduction may take, at least 1
-   * @return the changed check
    */
   public SimulationCheck withMaxRuns(int runs) {
     if (runs < 1) {
@@ -81,11 +80,10 @@ public final class SimulationCheck {
   }
 
   /**
-   * Returns this check with another bound on the real time of a reduction. It decides only how
+   * {@return this check with another bound on the real time of a reduction} It decides only how
    * short the reported schedule is, never whether a run passes.
    *
    * @param limit above zero; a run that has begun is completed
-   * @return the changed check
    */
   public SimulationCheck withMaxTime(Duration limit) {
     if (limit.isNegative() || limit.isZero()) {
@@ -95,22 +93,20 @@ public final class SimulationCheck {
   }
 
   /**
-   * Returns this check with options for the simulations: a disk, an epoch.
+   * {@return this check with options for the simulations: a disk, an epoch}
    *
    * @param newOptions called for each run with a new builder
-   * @return the changed check
    */
   public SimulationCheck withOptions(Consumer<Simulation.Builder> newOptions) {
     return new SimulationCheck(scenario, newOptions, maxRuns, maxTime, demanded);
   }
 
   /**
-   * Returns this check with situations that a {@link #sweep} must reach. A test of a rare situation
+   * {@return this check with situations that a {@link #sweep} must reach} A test of a rare situation
    * that never occurs proves nothing.
    *
    * @param situations names given to {@link Simulation#reached(String)}, in addition to earlier
    *     ones
-   * @return the changed check
    */
   public SimulationCheck demanding(String... situations) {
     List<String> all = Stream.concat(demanded.stream(), Stream.of(situations)).toList();

@@ -308,7 +308,7 @@ class CrashFileChannelTest {
   }
 
   @Test
-  void aClosedChannelRefusesEverything() throws IOException {
+  void aClosedChannelRejectsEverything() throws IOException {
     FileChannel channel = open(CREATE, READ, WRITE);
     channel.close();
     channel.close();

@@ -72,7 +72,7 @@ class CrashImageTest {
 
   /** Red when Disk.processKill ignores the write in flight. */
   @Test
-  void aKillCutsTheWriteUnderWayAtAnyByte() throws IOException {
+  void aKillCutsTheWriteInProgressAtAnyByte() throws IOException {
     disk.givenDurable("/file", 1, 'a');
     Set<String> outcomes = new TreeSet<>();
     disk.fileSystem.onOperation(operation -> {

@@ -120,7 +120,7 @@ class CrashPathTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void rejectsWhatMakesNoSense() {
     assertThatThrownBy(() -> at("a\0b")).isInstanceOf(InvalidPathException.class);
     assertThatIllegalArgumentException().isThrownBy(() -> at("/a").relativize(at("a")));
     assertThatIllegalArgumentException()

@@ -58,7 +58,7 @@ class DecayTest {
 
   /** Red when Disk.decay does not ask what unsynced changes cover. */
   @Test
-  void whatIsWrittenAnewIsInMemoryAndHealsTheDiskWhenItIsForced() throws IOException {
+  void whatIsWrittenAgainIsInMemoryAndHealsTheDiskWhenItIsForced() throws IOException {
     disk.givenDurable("/file", 4, 'a');
 
     try (FileChannel file = disk.open("/file", WRITE)) {

@@ -278,7 +278,7 @@ class FaultTest {
   }
 
   @Test
-  void impossibleFaultsAreRefused() {
+  void impossibleFaultsAreRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> FileFault.shortTransfer(0))
         .withMessage("bytes=0, must be >= 1");

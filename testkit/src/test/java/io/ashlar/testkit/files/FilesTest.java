@@ -325,7 +325,7 @@ class FilesTest {
   }
 
   @Test
-  void refusesPathsOfOtherFileSystems() {
+  void rejectsPathsOfOtherFileSystems() {
     assertThatThrownBy(() -> disk.provider().delete(Path.of("/x")))
         .isInstanceOf(ProviderMismatchException.class);
     assertThatThrownBy(() -> disk.provider().delete(CrashFileSystem.create().getPath("/x")))

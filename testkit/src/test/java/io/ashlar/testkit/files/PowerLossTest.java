@@ -169,7 +169,7 @@ class PowerLossTest {
   }
 
   @Test
-  void aPrefixIsCutAtASectorOfTheWriteUnderWay() throws IOException {
+  void aPrefixIsCutAtASectorOfTheWriteInProgress() throws IOException {
     disk.givenDurable("/file", 0, 'a');
 
     try (FileChannel file = disk.open("/file", WRITE)) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 class CheckerAgreesWithDefinitionTest {
   private static final int HISTORIES = Tier.select(6_000, 6_000, 2_000_000);
-  private static final int MOST_OPERATIONS = 7;
+  private static final int MAX_OPERATIONS = 7;
 
   @Test
   void onRegisters() {
@@ -84,7 +84,7 @@ class CheckerAgreesWithDefinitionTest {
   }
 
   @Test
-  void onSeveralKeysAtOnce() {
+  void onSeveralKeysAtomically() {
     Function<Random, KeyValueModel.Input> input =
         random -> {
           String key = "k" + random.nextInt(2);
@@ -163,7 +163,7 @@ class CheckerAgreesWithDefinitionTest {
       Function<Random, I> inputs,
       BiFunction<Random, I, O> outputs) {
     List<Operation<I, O>> operations = new ArrayList<>();
-    int count = 1 + random.nextInt(MOST_OPERATIONS);
+    int count = 1 + random.nextInt(MAX_OPERATIONS);
     Map<Object, S> states = new HashMap<>();
     for (int i = 0; i < count; i++) {
       I input = inputs.apply(random);

@@ -66,7 +66,7 @@ class HistoryRecorderTest {
   }
 
   @Test
-  void aNullOutputIsRefusedWithAWayOut() {
+  void aNullOutputIsRejectedWithAWayOut() {
     assertThatThrownBy(() -> recorder.call(0, "a", () -> null))
         .hasMessageContaining("the output of a is null")
         .hasMessageContaining("Reply.done()");

@@ -340,7 +340,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void refusesAModelThatCallsAWriteARead() {
+  void rejectsAModelThatCallsAWriteARead() {
     Model<Integer, Integer, String> liar =
         new Model<>() {
           @Override
@@ -398,7 +398,7 @@ class LinearizabilityCheckerTest {
 
   /** Red when the limit is turned into nanoseconds by Duration.toNanos(), which cannot hold it. */
   @Test
-  void aTimeLimitMayBeForEver() {
+  void aTimeLimitMayBeInfinite() {
     for (int i = 0; i < 3_000; i++) {
       recorder.invoke(0, new Write<>(i)).ok(Reply.done());
     }
@@ -412,7 +412,7 @@ class LinearizabilityCheckerTest {
 
   /** A test whose server never responded was green. */
   @Test
-  void aHistoryWithoutAnswersIsNoPass() {
+  void aHistoryWithoutResponsesIsNoPass() {
     var checker = LinearizabilityChecker.ofDefaults(new RegisterModel<>(0));
 
     assertThatThrownBy(() -> checker.assertLinearizable(recorder.history()))
@@ -426,7 +426,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void refusesOptionsOutOfRangeWithTheirValue() {
+  void rejectsOptionsOutOfRangeWithTheirValue() {
     var builder = LinearizabilityChecker.builder(new RegisterModel<>(0));
 
     assertThatThrownBy(() -> builder.stepBudget(0))

@@ -37,7 +37,7 @@ class ModelsTest {
   }
 
   @Test
-  void aLockWhoseOwnerIsGoneMayBeHeldForEver() {
+  void aLockWhoseOwnerIsGoneMayBeHeldIndefinitely() {
     lock.invoke(0, new Lock("a"));
     lock.invoke(1, new TryLock("b")).ok(Reply.rejected());
 

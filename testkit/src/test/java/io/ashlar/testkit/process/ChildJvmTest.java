@@ -222,7 +222,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void aTimeLimitMayBeForEver() {
+  void aTimeLimitMayBeInfinite() {
     try (ChildJvm child = quick().timeLimit(Duration.ofSeconds(Long.MAX_VALUE)).start()) {
       child.send("say patience");
 
@@ -244,7 +244,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void refusesATimeLimitOutOfRange() {
+  void rejectsATimeLimitOutOfRange() {
     assertThatThrownBy(() -> quick().timeLimit(Duration.ofSeconds(-1)))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> quick().timeLimit(Duration.ZERO))

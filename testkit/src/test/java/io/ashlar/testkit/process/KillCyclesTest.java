@@ -106,7 +106,7 @@ class KillCyclesTest {
   }
 
   @Test
-  void refusesOptionsOutOfRangeWithTheirValues() {
+  void rejectsOptionsOutOfRangeWithTheirValues() {
     var builder = KillCycles.builder(ChildJvm.builder(AppendingWriter.class), random);
 
     assertThatThrownBy(() -> builder.cycles(0)).hasMessage("cycles=0, must be >= 1");

@@ -147,7 +147,7 @@ class KeyDistributionTest {
   }
 
   @Test
-  void refusesWhatIsNoDistribution() {
+  void rejectsWhatIsNoDistribution() {
     assertThatThrownBy(() -> KeyDistribution.zipf(0, 1)).hasMessageContaining("keys=0");
     assertThatThrownBy(() -> KeyDistribution.zipf((1L << 52) + 1, 1)).hasMessageContaining("2^52");
     assertThatThrownBy(() -> KeyDistribution.zipf(5, -1)).hasMessageContaining("exponent=-1.0");

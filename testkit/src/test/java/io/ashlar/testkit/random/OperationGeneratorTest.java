@@ -71,7 +71,7 @@ class OperationGeneratorTest {
   }
 
   @Test
-  void refusesToBeEmpty() {
+  void rejectsToBeEmpty() {
     assertThatThrownBy(() -> OperationGenerator.builder().build())
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> OperationGenerator.<String>builder().with(0, random -> "a"))

@@ -173,7 +173,7 @@ class SeededRandomTest {
   }
 
   @Test
-  void refusesEmptyRanges() {
+  void rejectsEmptyRanges() {
     SeededRandom random = SeededRandom.of(1);
 
     assertThatThrownBy(() -> random.nextLong(0)).hasMessageContaining("bound=0");

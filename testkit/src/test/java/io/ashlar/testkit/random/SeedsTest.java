@@ -81,7 +81,7 @@ class SeedsTest {
   }
 
   @Test
-  void pinnedSeedsRunFirstAndBesideTheDerivedOnes() {
+  void pinnedSeedsRunFirstAndAlongsideTheDerivedOnes() {
     List<TestTemplateInvocationContext> invocations = invocations();
 
     assertThat(invocations).hasSize(41);
@@ -121,7 +121,7 @@ class SeedsTest {
   }
 
   @Test
-  void refusesOtherParameters() throws Exception {
+  void rejectsOtherParameters() throws Exception {
     Method other = SeedsTest.class.getDeclaredMethod("takesAString", String.class);
     ParameterResolver resolver =
         (ParameterResolver) invocations().get(0).getAdditionalExtensions().get(0);

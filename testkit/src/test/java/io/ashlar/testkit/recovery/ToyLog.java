@@ -65,7 +65,7 @@ final class ToyLog implements RecoverableLog {
   private static final int PREFIX_BYTES = 8;
 
   /** Too much to ask for, and not enough for an OutOfMemoryError. */
-  private static final int MOST_BELIEVED = 128 << 20;
+  private static final int MAX_BELIEVED = 128 << 20;
 
   private final Set<Mutant> mutants;
   private final FileChannel channel;
@@ -212,7 +212,7 @@ final class ToyLog implements RecoverableLog {
       throw new CorruptLogException("the file ends within the record at " + position);
     }
     boolean plausible = length > 0 && length <= rest;
-    boolean credulous = has(Mutant.ALLOCATES_WHAT_A_LENGTH_SAYS) && length <= MOST_BELIEVED;
+    boolean credulous = has(Mutant.ALLOCATES_WHAT_A_LENGTH_SAYS) && length <= MAX_BELIEVED;
     if (!plausible && !has(Mutant.READS_LENGTH_UNCHECKED) && !(credulous && length > 0)) {
       return null;
     }

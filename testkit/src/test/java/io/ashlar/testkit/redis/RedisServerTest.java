@@ -42,7 +42,7 @@ class RedisServerTest {
   }
 
   @Test
-  void answersAsSoonAsItIsStarted() throws IOException {
+  void respondsAsSoonAsItIsStarted() throws IOException {
     try (RedisServer server = RedisServer.startOrSkip()) {
       assertThat(ask(server, "SET greeting hello")).isEqualTo("+OK");
       assertThat(ask(server, "STRLEN greeting")).isEqualTo(":5");
@@ -72,7 +72,7 @@ class RedisServerTest {
 
   @Test
   @DisabledOnOs(OS.WINDOWS)
-  void answersAfterItWasSuspended() throws IOException {
+  void respondsAfterItWasSuspended() throws IOException {
     try (RedisServer server = RedisServer.startOrSkip()) {
       server.suspend();
       server.resume();

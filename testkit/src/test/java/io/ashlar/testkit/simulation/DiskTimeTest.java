@@ -279,7 +279,7 @@ class DiskTimeTest {
   /** The situation of a case: both bugs passed all seeds when the disk took no time. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aJournalThatConfirmsBeforeItForcesIsFound(boolean inBackground) {
+  void aJournalThatAcknowledgesBeforeItForcesIsFound(boolean inBackground) {
     SimulationCheck check =
         SimulationCheck.of(world -> journal(world, inBackground))
             .withOptions(options -> options.disk(node -> CrashFileSystem.create()));

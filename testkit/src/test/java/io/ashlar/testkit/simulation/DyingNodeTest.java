@@ -70,7 +70,7 @@ class DyingNodeTest {
 
   /** Red when connect opens a connection for a dead node. */
   @Test
-  void connectsToNobodyAnyMore() {
+  void opensNoMoreConnections() {
     List<SimulatedConnection> connections = new ArrayList<>();
     dying(node -> {
       connections.add(node.connect("b", 1, (c, bytes) -> {}));

@@ -513,7 +513,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void refusesFaultsThatMakeNoSense() {
+  void rejectsFaultsThatMakeNoSense() {
     assertThatThrownBy(() -> fault(FaultKind.LOSS, "a")).hasMessageContaining("LOSS");
     assertThatThrownBy(() -> fault(FaultKind.PARTITION)).hasMessageContaining("[]");
     assertThatThrownBy(() -> fault(FaultKind.SLOW_LINK, "a")).hasMessageContaining("[a]");
@@ -533,7 +533,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void refusesBudgetsThatMakeNoSense() {
+  void rejectsBudgetsThatMakeNoSense() {
     FaultBudget good = FaultBudget.ofQuorum(5);
 
     assertThat(good).isEqualTo(new FaultBudget(2, 3, 200, SECOND, Duration.ZERO));
@@ -595,7 +595,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void faultsWithoutNodesAreRefused() {
+  void faultsWithoutNodesAreRejected() {
     Swarm swarm = new Swarm(LinkConditions.ofDefaults(), Map.of(FaultKind.POWER_LOSS, SECOND));
 
     assertThatIllegalStateException()
@@ -667,7 +667,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void aBlackoutTakesAllNodesDownAtOnceAndBringsThemBack() {
+  void aBlackoutTakesAllNodesDownTogetherAndBringsThemBack() {
     faults.plan(new PlannedFault(FaultKind.BLACKOUT, SECOND, SECOND, List.of("a", "b", "c"), 0));
     simulation.runFor(Duration.ofMillis(1_500));
     assertThat(simulation.nodes()).noneMatch(SimulatedNode::isUp);

@@ -124,7 +124,7 @@ class NodeClockTest {
   }
 
   @Test
-  void refusesADriftBeyondItsRange() {
+  void rejectsADriftBeyondItsRange() {
     assertThatThrownBy(() -> clock.setDrift(-900_001)).hasMessageContaining("-900001");
     assertThatThrownBy(() -> clock.setDrift(9_000_001)).hasMessageContaining("9000001");
   }

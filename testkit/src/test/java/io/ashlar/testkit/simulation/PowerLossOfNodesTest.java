@@ -87,7 +87,7 @@ class PowerLossOfNodesTest {
   }
 
   @Seeds(20)
-  void confirmedNumbersSurviveTheLossOfPower(long seed) {
+  void acknowledgedNumbersSurviveTheLossOfPower(long seed) {
     SimulationCheck.of(simulation -> keepsWhatItHasConfirmed(simulation, true))
         .withOptions(options -> options.disk(node -> CrashFileSystem.create()))
         .check(seed);
@@ -159,7 +159,7 @@ class PowerLossOfNodesTest {
    * acknowledgement. Red when a dead node's messages are sent.
    */
   @Test
-  void confirmedNumbersSurviveTheLossOfPowerInTheMidstOfEachOperation() throws IOException {
+  void acknowledgedNumbersSurviveTheLossOfPowerInTheMidstOfEachOperation() throws IOException {
     int crashes = 0;
     for (int nth = 1; nth <= 60; nth++) {
       for (CrashKind kind : List.of(CrashKind.PROCESS_KILL, CrashKind.POWER_LOSS)) {

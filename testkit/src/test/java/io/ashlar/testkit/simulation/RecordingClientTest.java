@@ -78,7 +78,7 @@ class RecordingClientTest {
 
   /** Red when a new life of the client numbers its requests from 1 again. */
   @Test
-  void takesNoAnswerToAnEarlierLife() {
+  void ignoresAResponseToAnEarlierIncarnation() {
     simulation.addNode(
         "slow",
         node ->
@@ -108,7 +108,7 @@ class RecordingClientTest {
   }
 
   @Test
-  void givesUpWhenEveryServerRefuses() {
+  void givesUpWhenEveryServerRejects() {
     server("one", 0);
     server("other", 0);
 

@@ -149,7 +149,7 @@ class SimulatedConnectionTest {
   }
 
   @Test
-  void whatIsWrittenToAClosedSideIsAnsweredByAReset() {
+  void aWriteToAClosedSideCausesAReset() {
     SimulatedConnection connection = open();
     connection.close();
     accepted.get(0).send(bytes("too late"));
@@ -171,7 +171,7 @@ class SimulatedConnectionTest {
   }
 
   @Test
-  void nobodyListensMeansRefused() {
+  void connectionIsRefusedWithoutAListener() {
     run(1);
     a.connect("b", PORT + 1, client);
     run(1);
@@ -181,7 +181,7 @@ class SimulatedConnectionTest {
   }
 
   @Test
-  void anAcceptorMayCloseAtOnce() {
+  void anAcceptorMayCloseImmediately() {
     b.listen(
         PORT + 2,
         connection -> {
@@ -218,7 +218,7 @@ class SimulatedConnectionTest {
 
   /** Red when only the request times out, and not the wait for its response. */
   @Test
-  void connectingTimesOutWhenTheAnswerDoesNotCome() {
+  void connectingTimesOutWhenTheResponseDoesNotCome() {
     run(1);
     network.partitionOneWay(List.of("b"), List.of("a"));
     SimulatedConnection connection = a.connect("b", PORT, client);
@@ -236,7 +236,7 @@ class SimulatedConnectionTest {
 
   /** Red when only the request times out, and not the wait for its response. */
   @Test
-  void connectingTimesOutWhenTheServerLosesPowerBeforeItsAnswerPasses() {
+  void connectingTimesOutWhenTheServerLosesPowerBeforeItsResponsePasses() {
     run(1);
     b.listen(PORT, connection -> server);
     Disturbance oneWay = simulation.network().partitionOneWay(List.of("b"), List.of("a"));
@@ -253,7 +253,7 @@ class SimulatedConnectionTest {
 
   /** Red when opening a connection leaves its time-out in the queue. */
   @Test
-  void anOpenConnectionDoesNotWaitForAnAnswerAnyMore() {
+  void anOpenConnectionDoesNotWaitForAResponseAnyMore() {
     open();
 
     assertThat(simulation.runUntilIdle(Duration.ofMillis(1))).isTrue();
@@ -261,7 +261,7 @@ class SimulatedConnectionTest {
 
   /** As documented: a real peer's acknowledgements would be missing, here there are none. */
   @Test
-  void aWriterIsNotToldThatOnlyTheAnswersAreCut() {
+  void aWriterIsNotToldThatOnlyTheResponsesAreCut() {
     SimulatedConnection connection = open();
     network.partitionOneWay(List.of("b"), List.of("a"));
     connection.send(bytes("heard"));

@@ -211,7 +211,7 @@ class SimulatedExecutorTest {
   }
 
   @Test
-  void refusesWhatWouldBlock() {
+  void rejectsWhatWouldBlock() {
     Future<?> future = executor.submit(() -> "late");
     List<java.util.concurrent.Callable<String>> tasks = List.of(() -> "x");
 

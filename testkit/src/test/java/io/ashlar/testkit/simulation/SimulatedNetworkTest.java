@@ -38,7 +38,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void losesDoublesAndHoldsBackTheSharesAskedFor() {
+  void losesDoublesAndHoldsBackTheSharesRequested() {
     network.conditions(LinkConditions.ofDefaults().withLoss(0.2));
     network.conditions("a", "c", LinkConditions.ofDefaults().withDuplication(0.2));
     network.conditions(
@@ -112,7 +112,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void aPartitionCutsWhatIsUnderWayUntilItEnds() {
+  void aPartitionDropsMessagesInFlightUntilItEnds() {
     simulation.runFor(Duration.ZERO);
     a.send("b", number(1));
     Disturbance partition = network.partition(List.of("a"), List.of("b", "c"));
@@ -149,7 +149,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void aOneWayPartitionLetsTheAnswersThrough() {
+  void aOneWayPartitionLetsTheResponsesThrough() {
     simulation.runFor(Duration.ZERO);
     network.partitionOneWay(List.of("a"), List.of("b"));
 
@@ -180,7 +180,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void aPausedLinkDeliversAllAtOnceWhenThePauseEnds() {
+  void aPausedLinkDeliversItsBacklogWhenThePauseEnds() {
     simulation.runFor(Duration.ZERO);
     Disturbance pause = network.pause("a", "b");
     Disturbance another = network.pause("a", "b");
@@ -298,7 +298,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void refusesImpossibleConditions() {
+  void rejectsImpossibleConditions() {
     LinkConditions good = LinkConditions.ofDefaults();
 
     assertThatThrownBy(() -> good.withLoss(1.1)).hasMessageContaining("loss=1.1");

@@ -158,7 +158,7 @@ class SweepTest {
 
   /** A history in which every operation has an unknown outcome can always be explained. */
   @Test
-  void failsIfNoClientWasEverAnswered() {
+  void failsIfNoClientEverGotAResponse() {
     SimulationCheck check =
         SimulationCheck.of(simulation -> {
           HistoryRecorder<Input<Integer>, Reply<Integer>> recorder = new HistoryRecorder<>();

@@ -26,7 +26,7 @@ class VirtualTimeLeakTest {
 
   /** Red when requireOwner does not throw. */
   @Test
-  void refusesCallsFromAnotherThread() throws Exception {
+  void rejectsCallsFromAnotherThread() throws Exception {
     SimulatedNode node = simulation.addNode("a", n -> {});
 
     assertThat(thrownElsewhere(() -> simulation.runFor(Duration.ZERO)))
@@ -60,7 +60,7 @@ class VirtualTimeLeakTest {
 
   /** Situation of a store that is opened with default options and flushes on its own threads. */
   @Test
-  void refusesFileOperationsOfAnotherThreadOnTheDiskOfANode() throws Exception {
+  void rejectsFileOperationsOfAnotherThreadOnTheDiskOfANode() throws Exception {
     Simulation world = Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
     Path file = world.addNode("a", node -> {}).fileSystem().getPath("/table");
 

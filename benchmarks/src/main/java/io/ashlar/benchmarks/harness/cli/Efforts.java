@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 public final class Efforts {
   private static final double NARROW = 1.25;
-  private static final int MOST_ROUNDS = 10;
+  private static final int MAX_ROUNDS = 10;
 
   /**
    * Intervals for the headline comparisons within five minutes. Verdicts need seven rounds, which
@@ -34,7 +34,7 @@ public final class Efforts {
    * them by only a fifth.
    */
   static final Effort FULL =
-      new Effort("full", 7, MOST_ROUNDS, NARROW, Duration.ofSeconds(8), Duration.ofSeconds(2));
+      new Effort("full", 7, MAX_ROUNDS, NARROW, Duration.ofSeconds(8), Duration.ofSeconds(2));
 
   private Efforts() {}
 

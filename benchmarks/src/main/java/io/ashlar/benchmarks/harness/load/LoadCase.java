@@ -84,7 +84,7 @@ public record LoadCase(
   private static final Duration LADDER_LIMIT = Duration.ofMinutes(5);
   private static final Duration SLACK = Duration.ofSeconds(30);
   private static final Duration THOROUGH = Duration.ofSeconds(2);
-  private static final Duration LONGEST_RUNG = Duration.ofSeconds(1);
+  private static final Duration MAX_RUNG = Duration.ofSeconds(1);
   private static final int ATTEMPTS = 3;
   private static final long LADDER_SEED = 1;
 
@@ -221,7 +221,7 @@ public record LoadCase(
             LADDER_SEED,
             load.lines(),
             warmUp(session.effort()).toNanos(),
-            Math.min(LONGEST_RUNG.toNanos(), rung.toNanos()));
+            Math.min(MAX_RUNG.toNanos(), rung.toNanos()));
     Task task = brief ? Task.COARSE_LADDER : Task.LADDER;
     return driver.run(task, contender, session, stage, load.bound(), LADDER_LIMIT);
   }

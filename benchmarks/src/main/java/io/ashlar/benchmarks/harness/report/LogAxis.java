@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * @param high ratio at the right end, above one
  */
 record LogAxis(double low, double high) {
-  private static final double LEAST_SPAN = 1.5;
+  private static final double MIN_SPAN = 1.5;
   private static final double MARGIN = 1.08;
-  private static final int MOST_TICKS = 8;
+  private static final int MAX_TICKS = 8;
 
   /** Steps within a power of ten, the finest first. */
   private static final double[][] STEPS = {{1, 1.5, 2, 3, 5, 7}, {1, 2, 5}};
@@ -36,7 +36,7 @@ record LogAxis(double low, double high) {
     double most = DoubleStream.of(shown).max().orElse(1);
     double margin = Math.max(MARGIN, Math.pow(Math.max(1, most) / Math.min(1, least), 0.06));
     return new LogAxis(
-        Math.min(1 / LEAST_SPAN, least / margin), Math.max(LEAST_SPAN, most * margin));
+        Math.min(1 / MIN_SPAN, least / margin), Math.max(MIN_SPAN, most * margin));
   }
 
   /**
@@ -52,7 +52,7 @@ record LogAxis(double low, double high) {
   List<Double> ticks() {
     for (double[] steps : STEPS) {
       List<Double> ticks = ticks(steps);
-      if (ticks.size() <= MOST_TICKS) {
+      if (ticks.size() <= MAX_TICKS) {
         return ticks;
       }
     }

@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:done", "1:the picture could not be written", "2:wrong usage"})
 public final class RingCommand implements Callable<Integer> {
-  private static final int MOST_NODES = 10_000;
-  private static final int MOST_TRIALS = 1_000;
+  private static final int MAX_NODES = 10_000;
+  private static final int MAX_TRIALS = 1_000;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -73,8 +73,8 @@ public final class RingCommand implements Callable<Integer> {
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
     try {
-      check("--nodes", nodes, 2, MOST_NODES);
-      check("--trials", trials, 1, MOST_TRIALS);
+      check("--nodes", nodes, 2, MAX_NODES);
+      check("--trials", trials, 1, MAX_TRIALS);
       out.println(BalanceRow.HEAD);
       TreeSet<Integer> compared = new TreeSet<>(List.of(1, 40, 150, 1_000, vnodes));
       for (int points : compared) {

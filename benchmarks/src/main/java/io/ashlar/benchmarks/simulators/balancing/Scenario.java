@@ -25,7 +25,7 @@ record Scenario(
     Duration length,
     long seed) {
   private static final int MOST = 1_000;
-  private static final double MOST_LOAD = 10;
+  private static final double MAX_LOAD = 10;
   private static final Duration LONGEST = Duration.ofDays(1);
 
   Scenario {
@@ -33,8 +33,8 @@ record Scenario(
     servers = List.copyOf(servers);
     check("servers", servers.size());
     check("balancers", balancers);
-    if (!(load > 0 && load <= MOST_LOAD)) {
-      throw new IllegalArgumentException("load=" + load + ", must be above 0 and <= " + MOST_LOAD);
+    if (!(load > 0 && load <= MAX_LOAD)) {
+      throw new IllegalArgumentException("load=" + load + ", must be above 0 and <= " + MAX_LOAD);
     }
     if (warmUp.isNegative() || warmUp.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException("warmUp=" + warmUp + ", must be from 0 to " + LONGEST);

@@ -17,7 +17,7 @@ record Player(List<Rule> rules, List<Integer> sizes) {
   /**
    * Requests kept in memory, with what the optimum knows 16 bytes each: 44 million fit into 1 GB.
    */
-  static final int LONGEST_TRACE = 50_000_000;
+  static final int MAX_TRACE = 50_000_000;
 
   /** Told what goes on. */
   interface Listener {
@@ -26,7 +26,7 @@ record Player(List<Rule> rules, List<Integer> sizes) {
   }
 
   Played play(Trace trace, Listener listener) {
-    long[] requests = trace.toArray(LONGEST_TRACE);
+    long[] requests = trace.toArray(MAX_TRACE);
     List<Curve> curves = new ArrayList<>();
     for (Rule rule : rules) {
       List<Double> percents = new ArrayList<>();

@@ -59,7 +59,7 @@ public final class HitRatioCommand implements Callable<Integer> {
       description =
           "Any of lru (ours), ashlar (our default), caffeine, guava, optimal (Belady; traces of at "
               + "most "
-              + Simulation.LONGEST_TRACE
+              + Simulation.MAX_TRACE
               + " requests); default: all.")
   private List<PolicyKind> policies = List.of(PolicyKind.values());
 

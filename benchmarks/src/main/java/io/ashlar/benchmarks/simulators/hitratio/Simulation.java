@@ -17,7 +17,7 @@ final class Simulation {
    * Length of the longest trace for which the optimum is computed. DS1 of the ARC paper, with 44
    * million requests, fits; each request takes 16 bytes.
    */
-  static final int LONGEST_TRACE = 50_000_000;
+  static final int MAX_TRACE = 50_000_000;
 
   private static final int BATCH = 1 << 13;
 
@@ -42,7 +42,7 @@ final class Simulation {
    * @param sizes capacities in entries, each at least 1
    * @param progress receives the number of requests so far, every few thousand requests
    * @throws io.ashlar.benchmarks.simulators.trace.TraceTooLongException if the optimum is requested
-   *     and the trace has more requests than {@link #LONGEST_TRACE}
+   *     and the trace has more requests than {@link #MAX_TRACE}
    */
   static List<HitRatioRow> run(
       Trace trace, Policies policies, List<Integer> sizes, LongConsumer progress) {
@@ -72,7 +72,7 @@ final class Simulation {
 
   private List<HitRatioRow> rows(Trace trace) {
     boolean optimum = policies.kinds().contains(PolicyKind.OPTIMAL);
-    long[] keys = optimum ? trace.toArray(LONGEST_TRACE) : new long[0];
+    long[] keys = optimum ? trace.toArray(MAX_TRACE) : new long[0];
     List<HitRatioRow> rows = new ArrayList<>();
     for (int i = 0; i < sizes.size(); i++) {
       var simulated = caches.get(i).iterator();

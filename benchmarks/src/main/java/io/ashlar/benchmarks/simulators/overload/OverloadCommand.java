@@ -205,9 +205,7 @@ public final class OverloadCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the command, which can be run or added to another one.
-   *
-   * @return a new command
+   * {@return the command, which can be run or added to another one}
    */
   public static CommandLine commandLine() {
     return new CommandLine(new OverloadCommand()).setCaseInsensitiveEnumValuesAllowed(true);

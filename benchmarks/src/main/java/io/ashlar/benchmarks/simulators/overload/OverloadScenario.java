@@ -13,7 +13,7 @@ import java.util.Objects;
  */
 public record OverloadScenario(Service service, Demand demand, Duration length, long seed) {
   private static final Duration AFTERMATH = Duration.ofSeconds(30);
-  private static final double MOST_REQUESTS = 50_000_000;
+  private static final double MAX_REQUESTS = 50_000_000;
 
   /**
    * Checks the length.
@@ -38,9 +38,9 @@ public record OverloadScenario(Service service, Demand demand, Duration length, 
         demand.load() * length.minus(demand.surgeLength()).toSeconds()
             + demand.surge() * demand.surgeLength().toSeconds();
     double requests = share * service.capacityPerSecond();
-    if (requests > MOST_REQUESTS) {
+    if (requests > MAX_REQUESTS) {
       throw new IllegalArgumentException(
-          "requests=" + (long) requests + ", must be <= " + (long) MOST_REQUESTS);
+          "requests=" + (long) requests + ", must be <= " + (long) MAX_REQUESTS);
     }
   }
 

@@ -21,7 +21,7 @@ final class OverloadSvg {
   private static final int[] STEPS = {
     5, 10, 15, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 14_400
   };
-  private static final int MOST_TICKS = 12;
+  private static final int MAX_TICKS = 12;
 
   private static final String STYLE =
       """
@@ -185,7 +185,7 @@ final class OverloadSvg {
 
   private int step() {
     for (int step : STEPS) {
-      if (seconds / step <= MOST_TICKS) {
+      if (seconds / step <= MAX_TICKS) {
         return step;
       }
     }

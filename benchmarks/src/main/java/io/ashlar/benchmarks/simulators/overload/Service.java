@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param meanTime mean service time, from 1 microsecond to 1 hour
  */
 public record Service(int workers, Duration meanTime) {
-  private static final int MOST_WORKERS = 1_000_000;
+  private static final int MAX_WORKERS = 1_000_000;
   private static final Duration SHORTEST = Duration.ofNanos(1_000);
   private static final Duration LONGEST = Duration.ofHours(1);
 
@@ -24,9 +24,9 @@ public record Service(int workers, Duration meanTime) {
    */
   public Service {
     Objects.requireNonNull(meanTime, "meanTime");
-    if (workers < 1 || workers > MOST_WORKERS) {
+    if (workers < 1 || workers > MAX_WORKERS) {
       throw new IllegalArgumentException(
-          "workers=" + workers + ", must be from 1 to " + MOST_WORKERS);
+          "workers=" + workers + ", must be from 1 to " + MAX_WORKERS);
     }
     if (meanTime.compareTo(SHORTEST) < 0 || meanTime.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException(

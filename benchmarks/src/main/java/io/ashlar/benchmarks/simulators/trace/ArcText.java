@@ -12,14 +12,14 @@ record ArcText() implements TextFormat {
    * Blocks one line may ask for. A line of a disk trace asks for a few hundred; without a bound
    * twenty bytes of text would be two thousand million requests.
    */
-  static final int MOST_BLOCKS = 1_000_000;
+  static final int MAX_BLOCKS = 1_000_000;
 
   private static final Pattern BLANKS = Pattern.compile("\\s+");
 
   @Override
   public String shape() {
     return "\"start count ignored number\": a block, how many from there (1 to "
-        + MOST_BLOCKS
+        + MAX_BLOCKS
         + "), and two numbers that are not used";
   }
 
@@ -33,7 +33,7 @@ record ArcText() implements TextFormat {
     int count = Integer.parseInt(fields[1]);
     Long.parseLong(fields[2]);
     Long.parseLong(fields[3]);
-    if (start < 0 || count < 1 || count > MOST_BLOCKS || start + count < 0) {
+    if (start < 0 || count < 1 || count > MAX_BLOCKS || start + count < 0) {
       throw new IllegalArgumentException("start=" + start + ", count=" + count);
     }
     for (long block = start; block < start + count; block++) {

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * that names it and not in a line of gigabytes.
  */
 final class LineReader {
-  private static final int LONGEST_LINE = 1024;
+  private static final int MAX_LINE = 1024;
 
   private final String file;
   private final InputStream in;
-  private final byte[] line = new byte[LONGEST_LINE];
+  private final byte[] line = new byte[MAX_LINE];
   private final byte[] buffer = new byte[1 << 16];
   private int position;
   private int limit;
@@ -42,9 +42,9 @@ final class LineReader {
       if (b == '\n') {
         return text(length);
       }
-      if (length == LONGEST_LINE) {
+      if (length == MAX_LINE) {
         throw new MalformedTraceException(
-            file, number, text(length), "text of at most " + LONGEST_LINE + " bytes a line");
+            file, number, text(length), "text of at most " + MAX_LINE + " bytes a line");
       }
       line[length++] = (byte) b;
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ArtemisLog implements LogSubject {
   private static final int FILE_BYTES = 32 << 20;
-  private static final int LEAST_FILES = 2;
+  private static final int MIN_FILES = 2;
   private static final int SPARE_FILES = 10;
   private static final int BUFFER_BYTES = 512 << 10;
   private static final byte TYPE = 1;
@@ -44,11 +44,11 @@ public abstract class ArtemisLog implements LogSubject {
   /** Collects records until the last fsync has ended. */
   public static final class Buffered extends ArtemisLog {
     /** The shortest interval between two fsyncs. The disk is slower, so it decides. */
-    private static final int LEAST_NANOS = 1;
+    private static final int MIN_NANOS = 1;
 
     /** Creates a log that is not open yet. */
     public Buffered() {
-      super(LEAST_NANOS);
+      super(MIN_NANOS);
     }
   }
 
@@ -59,7 +59,7 @@ public abstract class ArtemisLog implements LogSubject {
             folder.toFile(), bufferNanos > 0, BUFFER_BYTES, bufferNanos, 1, false);
     files.setDatasync(forced);
     JournalImpl journal =
-        new JournalImpl(FILE_BYTES, LEAST_FILES, SPARE_FILES, 0, 0, files, "log", "data", 1);
+        new JournalImpl(FILE_BYTES, MIN_FILES, SPARE_FILES, 0, 0, files, "log", "data", 1);
     call(() -> {
       journal.start();
       journal.load(new Loader(reader));

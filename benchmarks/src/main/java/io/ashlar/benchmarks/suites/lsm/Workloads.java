@@ -30,7 +30,7 @@ public final class Workloads implements Counting {
   private static final long PHASE = TimeUnit.SECONDS.toNanos(1);
   private static final int DRAWN = 1 << 20;
   private static final double ZIPF = 0.99;
-  private static final int LONGEST_SCAN = 100;
+  private static final int MAX_SCAN = 100;
   private static final int OPERATIONS_PER_LOOK = 64;
 
   private final long phase;
@@ -148,7 +148,7 @@ public final class Workloads implements Counting {
       } else if ((kind -= shape.inserts()) < 0) {
         store.put(Entries.key(keys.getAndIncrement(), key), Entries.value(turn));
       } else if ((kind -= shape.scans()) < 0) {
-        scan(1 + random.nextInt(LONGEST_SCAN));
+        scan(1 + random.nextInt(MAX_SCAN));
       } else if ((kind -= shape.changes()) < 0) {
         store.get(present(), target);
         store.put(key, target);

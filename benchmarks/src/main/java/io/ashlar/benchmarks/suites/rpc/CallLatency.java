@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * seconds, after a warm-up of fifteen.
  */
 public final class CallLatency implements Counting {
-  private static final int MOST_SAMPLES = 1 << 20;
+  private static final int MAX_SAMPLES = 1 << 20;
   private static final double MICROSECOND = 1e3;
 
   private final long warmUpNanos;
@@ -31,7 +31,7 @@ public final class CallLatency implements Counting {
   @Override
   public Map<String, Double> count(String adapter) {
     try (Calling calling = Calling.named(adapter)) {
-      long[] samples = new long[MOST_SAMPLES];
+      long[] samples = new long[MAX_SAMPLES];
       measure(calling, samples, warmUpNanos);
       int count = measure(calling, samples, measuringNanos);
       Arrays.sort(samples, 0, count);
@@ -73,9 +73,9 @@ public final class CallLatency implements Counting {
     @Override
     public void accept(byte[] answer) {
       long now = System.nanoTime();
-      samples[count++ & MOST_SAMPLES - 1] = now - start;
+      samples[count++ & MAX_SAMPLES - 1] = now - start;
       if (now - end >= 0) {
-        count = Math.min(count, MOST_SAMPLES);
+        count = Math.min(count, MAX_SAMPLES);
         done.complete(null);
       } else {
         start = now;

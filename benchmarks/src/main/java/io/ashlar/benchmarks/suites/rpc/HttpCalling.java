@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * are pipelined on one connection, which is faster than a connection for each call in flight.
  */
 public final class HttpCalling implements Calling {
-  private static final int MOST_BYTES = 1 << 16;
+  private static final int MAX_BYTES = 1 << 16;
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final ObjectReader READER = JSON.readerFor(Message.class);
   private static final ObjectWriter WRITER = JSON.writerFor(Message.class);
@@ -50,11 +50,11 @@ public final class HttpCalling implements Calling {
       new NettyPair(
           () ->
               new ChannelHandler[] {
-                new HttpServerCodec(), new HttpObjectAggregator(MOST_BYTES), new Echo()
+                new HttpServerCodec(), new HttpObjectAggregator(MAX_BYTES), new Echo()
               },
           () ->
               new ChannelHandler[] {
-                new HttpClientCodec(), new HttpObjectAggregator(MOST_BYTES), client
+                new HttpClientCodec(), new HttpObjectAggregator(MAX_BYTES), client
               });
   private final Channel channel = pair.client();
 

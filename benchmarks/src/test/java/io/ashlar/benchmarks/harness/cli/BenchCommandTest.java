@@ -171,7 +171,7 @@ class BenchCommandTest {
 
   /** Red when the names are looked at by call() only, which a request for help never reaches. */
   @Test
-  void refusesAMistypedSubcommandThatAsksForHelp() {
+  void rejectsAMistypedSubcommandThatAsksForHelp() {
     assertThat(bench("selftest", "--help")).isEqualTo(2);
 
     assertThat(err.toString()).contains("no suite or case is called selftest");
@@ -314,7 +314,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void refusesASecondRunAtTheSameTime() {
+  void rejectsASecondRunAtTheSameTime() {
     RunLock first = RunLock.in(target.resolve("bench"));
     assertThat(bench("fake")).isEqualTo(2);
     assertThat(err.toString()).contains("another run is measuring here");
@@ -363,7 +363,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void refusesToResumeWithoutAJournal() {
+  void rejectsToResumeWithoutAJournal() {
     assertThat(bench("--resume")).isEqualTo(2);
     assertThat(err.toString()).contains("nothing to resume");
   }
@@ -381,7 +381,7 @@ class BenchCommandTest {
 
   /** Red when the older version is timed with the code of the current one. */
   @Test
-  void measuresAnOlderVersionBesideOurs() throws IOException {
+  void measuresAnOlderVersionAlongsideOurs() throws IOException {
     Path older = olderVersion();
 
     assertThat(bench("--full", "fake", "--before", older.toString())).isZero();
@@ -414,7 +414,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void refusesAFolderInWhichNoBenchmarksAreBuilt() {
+  void rejectsAFolderInWhichNoBenchmarksAreBuilt() {
     assertThat(bench("fake", "--before", folder.toString())).isEqualTo(2);
 
     assertThat(err.toString())

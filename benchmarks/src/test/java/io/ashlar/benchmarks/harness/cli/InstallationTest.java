@@ -22,7 +22,7 @@ class InstallationTest {
   @TempDir Path folder;
 
   @Test
-  void findsTheAdaptersBesideTheHarness() throws IOException {
+  void findsTheAdaptersNextToTheHarness() throws IOException {
     for (String name :
         List.of(
             "benchmarks.jar",
@@ -59,7 +59,7 @@ class InstallationTest {
   }
 
   @Test
-  void refusesAFolderWithoutAJdk() throws IOException {
+  void rejectsAFolderWithoutAJdk() throws IOException {
     Path withoutRelease = jdk("17");
     Files.delete(withoutRelease.resolve("release"));
 

@@ -35,7 +35,7 @@ class ForkRequestTest {
   }
 
   @Test
-  void refusesInvalidArguments() {
+  void rejectsInvalidArguments() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ForkRequest.parse(List.of("a.B.run")))
         .withMessageContaining("[a.B.run]");

@@ -122,7 +122,7 @@ class GoalsFileTest {
   }
 
   @Test
-  void refusesTwoGoalsForOnePeer() {
+  void rejectsTwoGoalsForOnePeer() {
     String yaml =
         """
         fake:

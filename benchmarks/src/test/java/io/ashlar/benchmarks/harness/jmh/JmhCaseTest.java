@@ -125,7 +125,7 @@ class JmhCaseTest {
   /** Red when {@code CountMain} or {@code ForkMain} measures before it checks, or never checks. */
   @ParameterizedTest
   @MethodSource("countingAndTiming")
-  void givesNoFigureToASubjectThatAnswersWrongly(Case measured) {
+  void givesNoResultToASubjectThatRespondsIncorrectly(Case measured) {
     assertThatExceptionOfType(MeasurementException.class)
         .isThrownBy(() -> measured.measure(BROKEN, round()))
         .withMessageContaining("child exited with 1")
@@ -189,7 +189,7 @@ class JmhCaseTest {
         "[{\"primaryMetric\": {\"scoreUnit\": \"ops/s\"}}] | JMH reports in ops/s, must be ns/op",
         "[{\"primaryMetric\": {\"scoreUnit\": \"ns/op\", \"score\": \"NaN\"}}] | JMH gave no score",
       })
-  void refusesAReportWithoutTheFigures(String report, String message) {
+  void rejectsAReportWithoutTheResults(String report, String message) {
     assertThatExceptionOfType(MeasurementException.class)
         .isThrownBy(() -> JmhCase.parse(report, List.of()))
         .withMessageContaining(message);

@@ -32,7 +32,7 @@ class PaceTest {
   }
 
   @Test
-  void refusesBoundsThatExcludeEachOther() {
+  void rejectsBoundsThatExcludeEachOther() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Pace(LONG, SECOND, SECOND))
         .withMessageContaining("leastWarmUp=PT8S, mostWarmUp=PT1S");

@@ -190,7 +190,7 @@ class LoadCaseTest {
     "1,PT1S,1,PT1S,0",
     "1,PT1S,1,PT1S,1.1",
   })
-  void refusesAnInvalidLoad(
+  void rejectsAnInvalidLoad(
       int lines, Duration warmUp, double startRate, Duration bound, double share) {
     assertThatThrownBy(() -> new Load(lines, Arrivals.UNIFORM, warmUp, startRate, bound, share))
         .isInstanceOf(IllegalArgumentException.class)

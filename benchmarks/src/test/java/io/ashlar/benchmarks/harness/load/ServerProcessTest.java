@@ -38,7 +38,7 @@ class ServerProcessTest {
   }
 
   @Test
-  void aServerIsReadyWhenItAnswersAndGoneWhenItIsClosed() throws Exception {
+  void aServerIsReadyWhenItRespondsAndGoneWhenItIsClosed() throws Exception {
     AtomicReference<ProcessHandle> handle = new AtomicReference<>();
     int[] checks = {0};
 
@@ -68,7 +68,7 @@ class ServerProcessTest {
   }
 
   @Test
-  void aServerThatAnswersWronglyIsNotMeasured() throws IOException {
+  void aServerThatRespondsIncorrectlyIsNotMeasured() throws IOException {
     assertThatThrownBy(
             () -> ServerProcess.start(shell("exec sleep 60"), session(), a -> "\"404\"", LIMIT))
         .isInstanceOf(MeasurementException.class)

@@ -137,7 +137,7 @@ class EvaluationTest {
   }
 
   @Test
-  void showsFiguresThatHaveNoRatio() {
+  void showsResultsThatHaveNoRatio() {
     Row row = row(new Played().time("peer", 0, 0, 0, 0, 0, 0, 0).rows(), "time", "peer");
 
     assertThat(row.ratio()).isNull();
@@ -165,7 +165,7 @@ class EvaluationTest {
 
   /** Red when what is in no comparison and has no goal is measured and shown nowhere. */
   @Test
-  void showsAFigureWithoutGoalAndComparison() {
+  void showsAResultWithoutGoalAndComparison() {
     Played played = new Played().alone().goal(GoalKind.ABSOLUTE, "time", "", 12.0, 9.0);
 
     List<Row> rows = played.rows();

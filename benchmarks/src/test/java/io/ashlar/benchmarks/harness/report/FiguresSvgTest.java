@@ -18,14 +18,14 @@ class FiguresSvgTest {
   }
 
   @Test
-  void drawsFiguresThatHaveNoPeer() {
+  void drawsResultsThatHaveNoPeer() {
     String picture = FiguresSvg.render(new Played().alone().results());
 
     assertThat(picture).contains("fake/case, time, ns/op").contains("width=\"400\"");
   }
 
   @Test
-  void drawsNoFigureTwice() {
+  void drawsNoResultTwice() {
     String picture = FiguresSvg.render(new Played().results());
 
     assertThat(picture).doesNotContain("ashlar-again");

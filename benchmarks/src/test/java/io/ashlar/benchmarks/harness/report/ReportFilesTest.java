@@ -135,7 +135,7 @@ class ReportFilesTest {
   }
 
   @Test
-  void warnsFirstIfNoFigureShouldBeQuoted() {
+  void warnsFirstIfNoResultShouldBeQuoted() {
     Results noisy = new Played().time("ashlar-again", 11, 12, 11, 12, 11, 12, 11).results();
 
     assertThat(HtmlReport.render(noisy)).contains("noisy - do not quote.");

@@ -94,14 +94,14 @@ class SignedRankTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY})
-  void refusesANumberThatIsNotFinite(double bad) {
+  void rejectsANumberThatIsNotFinite(double bad) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SignedRank.interval(new double[] {1, bad}, 0.95))
         .withMessageContaining("values[1]=" + bad);
   }
 
   @Test
-  void refusesNoValuesAndNoConfidence() {
+  void rejectsNoValuesAndNoConfidence() {
     assertThatIllegalArgumentException().isThrownBy(() -> SignedRank.interval(new double[0], 0.95));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SignedRank.interval(new double[] {1}, 1))

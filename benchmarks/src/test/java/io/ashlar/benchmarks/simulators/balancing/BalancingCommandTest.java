@@ -100,7 +100,7 @@ class BalancingCommandTest {
         "--slowdown -1",
         "--troubled 5 --slowdown 0"
       })
-  void refusesWrongValues(String arguments) {
+  void rejectsWrongValues(String arguments) {
     assertThat(run(SMALL + arguments)).isEqualTo(2);
     assertThat(err.toString()).contains("Usage: balancing");
   }

@@ -68,7 +68,7 @@ class PolicyGoalsTest {
   /** Red if a server that fails fast looks idle. */
   @ParameterizedTest
   @ValueSource(strings = {"peak-ewma", "least-connections", "least-response-time", "prequal"})
-  void serversThatRefuseCallsGetHardlyAny(String policy) {
+  void serversThatRejectCallsGetHardlyAny(String policy) {
     PolicyRun run = run(policy, twoOfTwenty(0, 3_600));
 
     assertThat(run.failedShare()).isLessThan(0.005);

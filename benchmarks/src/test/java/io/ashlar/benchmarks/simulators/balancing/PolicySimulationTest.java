@@ -97,7 +97,7 @@ class PolicySimulationTest {
   }
 
   @Test
-  void serverRefusesCallsAndRecovers() {
+  void serverRejectsCallsAndRecovers() {
     Episode refusing = new Episode(Duration.ZERO, Duration.ofSeconds(20), 0);
 
     PolicyRun run = run(scenario(servers(4, refusing), 0.5, 1), 1, "round-robin");
@@ -125,7 +125,7 @@ class PolicySimulationTest {
   }
 
   @Test
-  void refusesWrongValues() {
+  void rejectsWrongValues() {
     Duration time = Duration.ofMillis(1);
 
     assertThatThrownBy(() -> scenario(List.of(), 1, 1)).hasMessageContaining("servers=0");

@@ -86,7 +86,7 @@ class RingCommandTest {
         "--vnodes 0 --nodes 2",
         "--vnodes few"
       })
-  void refusesWrongValues(String arguments) {
+  void rejectsWrongValues(String arguments) {
     assertThat(run(arguments)).isEqualTo(2);
     assertThat(err.toString()).contains("Usage: ring");
   }

@@ -28,7 +28,7 @@ class CacheSimulatorTest {
   }
 
   @Test
-  void tellsWhichShareEachRuleWouldAnswer() {
+  void reportsTheHitRatioOfEachPolicy() {
     int exit = run("--policies=lru,optimal", "--sizes=3,2", trace);
 
     assertThat(exit).isZero();
@@ -97,7 +97,7 @@ class CacheSimulatorTest {
     "--policies=mru, 'policy=mru, must be one of adaptive, lru'",
     "--format=tape, 'format=tape, must be arc'",
   })
-  void refusesWrongUsageWithTheValue(String option, String message) {
+  void rejectsWrongUsageWithTheValue(String option, String message) {
     assertThat(run(option, trace)).isEqualTo(2);
     assertThat(err.toString()).contains(message);
   }

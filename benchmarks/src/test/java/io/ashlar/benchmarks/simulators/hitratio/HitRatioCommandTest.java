@@ -77,7 +77,7 @@ class HitRatioCommandTest {
   }
 
   @Test
-  void runsChosenSyntheticTracesBesideFiles() {
+  void runsChosenSyntheticTracesAlongsideFiles() {
     int exit =
         run("--policies", "lru", "--sizes", "9", "--requests", "10", "--synthetic", "loop", trace);
 
@@ -111,7 +111,7 @@ class HitRatioCommandTest {
         "--csv --markdown",
         "--unknown"
       })
-  void refusesAWrongCommandLineWithTwo(String arguments) {
+  void rejectsAWrongCommandLineWithTwo(String arguments) {
     assertThat(run(arguments.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains("Usage: hitratio");
     assertThat(out.toString()).isEmpty();

@@ -100,7 +100,7 @@ class SimulationTest {
   }
 
   @Test
-  void refusesAClassThatIsNoAdapter() throws IOException {
+  void rejectsAClassThatIsNoAdapter() throws IOException {
     try (PeerAdapters none = PeerAdapters.of(List.of())) {
       assertThatThrownBy(() -> none.policy(Policy.class, 1))
           .isInstanceOf(IllegalStateException.class)

@@ -65,7 +65,7 @@ class SyntheticTraceTest {
   }
 
   @Test
-  void refusesATraceWithoutRequests() {
+  void rejectsATraceWithoutRequests() {
     assertThatThrownBy(() -> new SyntheticTrace(Pattern.ZIPF, 0, 1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("requests=0");

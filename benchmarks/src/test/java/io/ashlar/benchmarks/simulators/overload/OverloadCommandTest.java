@@ -164,7 +164,7 @@ class OverloadCommandTest {
         "--length 20s",
         "--load 0"
       })
-  void refusesAnInvalidScenario(String arguments) {
+  void rejectsAnInvalidScenario(String arguments) {
     assertThat(run(arguments)).isEqualTo(2);
     assertThat(err.toString()).contains("Usage: overload");
   }

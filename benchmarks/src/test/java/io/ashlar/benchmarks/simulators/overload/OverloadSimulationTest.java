@@ -84,7 +84,7 @@ class OverloadSimulationTest {
   }
 
   @Test
-  void asksNothingOfTheServiceWhenTheClientRefuses() {
+  void asksNothingOfTheServiceWhenTheClientRejects() {
     OverloadRun run =
         OverloadSimulation.run(
             scenario(0.9, 3, 7),
@@ -159,7 +159,7 @@ class OverloadSimulationTest {
 
   @ParameterizedTest
   @CsvSource({"-1, 3", "3, 3", "4, 3", "0, 61"})
-  void refusesARangeOutsideOfTheSimulation(int from, int to) {
+  void rejectsARangeOutsideOfTheSimulation(int from, int to) {
     OverloadRun run = played(new int[60], new int[60]);
 
     assertThatIllegalArgumentException()
@@ -168,7 +168,7 @@ class OverloadSimulationTest {
   }
 
   @Test
-  void refusesInvalidSettings() {
+  void rejectsInvalidSettings() {
     Service service = new Service(10, Duration.ofMillis(10));
     Demand demand = new Demand(0.7, 2.5, BEGIN, SURGE);
 

@@ -94,7 +94,7 @@ class TraceFileTest {
     assertThat(thrown).hasMessageStartingWith(file + ":" + line + ": \"" + text + "\", expected ");
   }
 
-  /** Red without MOST_BLOCKS: twenty bytes would be two thousand million requests. */
+  /** Red without MAX_BLOCKS: twenty bytes would be two thousand million requests. */
   @Test
   void boundsTheBlocksOfALine() throws IOException {
     Path most = Files.writeString(folder.resolve("most.arc"), "5 1000000 0 0\n");
@@ -139,7 +139,7 @@ class TraceFileTest {
 
   @ParameterizedTest
   @CsvSource({"INTS,9,3", "LONGS,12,2", "oracle-general,47,2"})
-  void refusesBinaryWordsThatAreCutShort(String format, int bytes, long record) throws IOException {
+  void rejectsBinaryWordsThatAreCutShort(String format, int bytes, long record) throws IOException {
     Path file = Files.write(folder.resolve("cut.trace"), new byte[bytes]);
 
     MalformedTraceException thrown =
@@ -184,7 +184,7 @@ class TraceFileTest {
 
   @ParameterizedTest
   @MethodSource("doubtful")
-  void refusesToGuessAFormat(byte[] content) throws IOException {
+  void rejectsToGuessAFormat(byte[] content) throws IOException {
     Path file = Files.write(folder.resolve("doubtful"), content);
 
     assertThatThrownBy(() -> keys(new TraceFile(file, Optional.empty())))
@@ -195,7 +195,7 @@ class TraceFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"damaged.gz", "damaged.xz"})
-  void namesTheFileWhosePackingIsDamaged(String name) throws IOException {
+  void namesTheFileWhosePackingIsCorrupted(String name) throws IOException {
     Path file = Files.writeString(folder.resolve(name), "this was never packed");
 
     assertThatThrownBy(() -> keys(new TraceFile(file, Optional.empty())))

@@ -91,7 +91,7 @@ class TraceFormatTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "csv:0", "csv:", "csv:12345", "lru"})
-  void refusesANameThatIsNone(String name) {
+  void rejectsANameThatIsNone(String name) {
     assertThatThrownBy(() -> TraceFormat.named(name))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("format=" + name + ", must be arc, ");

@@ -102,7 +102,7 @@ class CacheSuiteTest {
   }
 
   @Test
-  void refusesACacheThatDropsEntriesTooEarly() {
+  void rejectsACacheThatDropsEntriesTooEarly() {
     new SimulatedPolicy.Check().check(SimulatedPolicy.ByDefault.class.getName());
     new SimulatedPolicy.Check().check(SimulatedPolicy.OfLru.class.getName());
   }
@@ -119,7 +119,7 @@ class CacheSuiteTest {
   }
 
   @Test
-  void showsTheHitRatioBesideTheTimeOfReads() {
+  void showsTheHitRatioAlongsideTheTimeOfReads() {
     assertThat(suite.cases())
         .filteredOn(member -> member.name().startsWith("read-put-on-miss"))
         .hasSize(2)

@@ -42,7 +42,7 @@ class CapacitySuiteTest {
 
   /** Red when a command that fails, or another curve, is timed as if it were the right one. */
   @Test
-  void refusesToTimeTheWrongWork() {
+  void rejectsToTimeTheWrongWork() {
     List<LoadPoint> line =
         CapacityWork.loadTest().stream()
             .map(point -> new LoadPoint(point.load(), 900 * point.load()))

@@ -49,7 +49,7 @@ class EchoSuiteTest {
 
   /** The whole way: a server process, a generator process, a result. Red when either hangs. */
   @Test
-  void theJdksServerAnswersALoadInAProcessOfItsOwn() throws InterruptedException {
+  void theJdksServerServesALoadInAProcessOfItsOwn() throws InterruptedException {
     JsonNode result =
         load(
             new JvmServer(
@@ -61,7 +61,7 @@ class EchoSuiteTest {
   }
 
   @Test
-  void nginxAnswersALoadWhereItIsInstalled() throws InterruptedException {
+  void nginxServesALoadWhereItIsInstalled() throws InterruptedException {
     ExternalServer nginx = EchoSuite.nginx("nginx");
     assumeTrue(nginx.missing().isEmpty(), nginx.missing().orElse(""));
 
@@ -114,7 +114,7 @@ class EchoSuiteTest {
   }
 
   @Test
-  void theClientKnowsTheRightAnswer() throws IOException {
+  void theClientKnowsTheRightResponse() throws IOException {
     HttpServer server = JdkEchoServer.start(0);
     try (EchoClient client = new EchoClient()) {
       client.open(server.getAddress(), 2);
@@ -132,7 +132,7 @@ class EchoSuiteTest {
 
   /** Red when only the status is looked at. */
   @Test
-  void theCheckRefusesAnotherText() throws IOException {
+  void theCheckRejectsAnotherText() throws IOException {
     HttpServer other = JdkEchoServer.start(0);
     try {
       other.removeContext(Echo.PATH);
@@ -186,7 +186,7 @@ class EchoSuiteTest {
   }
 
   @Test
-  void nginxGivesTheAnswerOfTheOthers() {
+  void nginxGivesTheResponseOfTheOthers() {
     assertThat(EchoSuite.nginxConfiguration(folder, 8080))
         .contains("listen 127.0.0.1:8080;")
         .contains("location = " + Echo.PATH)

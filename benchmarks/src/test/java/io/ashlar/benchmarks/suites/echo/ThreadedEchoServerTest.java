@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ThreadedEchoServerTest {
   @Test
-  void givesTheSameAnswersAsTheEventLoop() throws IOException {
+  void givesTheSameResponsesAsTheEventLoop() throws IOException {
     try (ThreadedEchoServer server = new ThreadedEchoServer(0)) {
       Thread thread = new Thread(() -> serve(server));
       thread.start();

@@ -58,7 +58,7 @@ class LoadBalancerSuiteTest {
 
   @ParameterizedTest
   @MethodSource("checks")
-  void refusesASubjectThatDoesNotDoTheWork(Conformance conformance) {
+  void rejectsASubjectThatDoesNotDoTheWork(Conformance conformance) {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> conformance.check(Stubborn.class.getName()));
   }

@@ -49,7 +49,7 @@ class CountsTest {
   }
 
   @Test
-  void comparesForcedPutsWithAPlainFile() {
+  void comparesFsyncedPutsWithAPlainFile() {
     Map<String, Double> counts = new ForcedPuts(1_000, MOMENT, MOMENT).count(ASHLAR);
 
     assertThat(counts.get(ForcedPuts.TIMES_PLAIN)).isPositive().isFinite();

@@ -59,7 +59,7 @@ class ProxySuiteTest {
   }
 
   @Test
-  void refusesAProxyThatHidesItsClientsOrReconnects() {
+  void rejectsAProxyThatHidesItsClientsOrReconnects() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> ProxyConformance.judge("[null] on 4 connection(s)"))
         .withMessageStartingWith("the server saw [null] on 4 connection(s) instead of");

@@ -56,7 +56,7 @@ class ResilienceSuiteTest {
   }
 
   @Test
-  void putsOursFirstAndResilience4jBesideItWhereverItHasTheMechanism() {
+  void putsOursFirstAndResilience4jNextWhereverItHasTheMechanism() {
     assertThat(suite.cases())
         .allSatisfy(member ->
             assertThat(member.subjects())

@@ -158,7 +158,7 @@ class RpcSuiteTest {
   }
 
   @Test
-  void wrongAnswersAreNotTimed() {
+  void wrongResultsAreNotTimed() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> new CallingConformance().check(Wrong.class.getName()));
   }

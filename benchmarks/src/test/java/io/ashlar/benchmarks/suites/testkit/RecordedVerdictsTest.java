@@ -72,7 +72,7 @@ class RecordedVerdictsTest {
 
   /** Red when a verdict is reached and not compared. */
   @Test
-  void failsWithTheNameOfAHistoryThatIsJudgedWrongly() throws IOException {
+  void failsWithTheNameOfAHistoryThatIsJudgedIncorrectly() throws IOException {
     write("register/etcd_003.log", REGISTER.formatted("2"));
     write("kv/c10-ok.txt", KEY_VALUE.formatted("yx"));
 
@@ -92,7 +92,7 @@ class RecordedVerdictsTest {
   }
 
   @Test
-  void searchesBesideTheRepositoryOrInTheGivenFolder() {
+  void searchesNextToTheRepositoryOrInTheGivenFolder() {
     String before = System.getProperty("ashlar.histories");
     try {
       System.clearProperty("ashlar.histories");

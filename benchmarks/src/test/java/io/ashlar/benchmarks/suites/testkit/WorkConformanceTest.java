@@ -43,14 +43,14 @@ class WorkConformanceTest {
   /** Red when what a run came to is not compared, or only the first one's. */
   @ParameterizedTest
   @ValueSource(classes = {TooFew.class, TooFewTheSecondTime.class})
-  void refusesAWorkWithAnotherNumberOfOperations(Class<?> work) {
+  void rejectsAWorkWithAnotherNumberOfOperations(Class<?> work) {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> new WorkConformance().check(work.getName()))
         .withMessageContaining(work.getName() + ": operations=9, must be 10");
   }
 
   @Test
-  void refusesAWorkWhoseInstrumentFindsNothing() {
+  void rejectsAWorkWhoseInstrumentFindsNothing() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> new WorkConformance().check(Blind.class.getName()))
         .withMessage("blind");
@@ -79,7 +79,7 @@ class WorkConformanceTest {
   }
 
   @Test
-  void refusesADiskThatReadsTooLittle() {
+  void rejectsADiskThatReadsTooLittle() {
     CrashFileSystem disk = CrashFileSystem.create();
     disk.inject(FileFault.shortTransfer(7), OperationKind.READ);
 
@@ -90,7 +90,7 @@ class WorkConformanceTest {
 
   /** A write cut short once leaves a log that is too short after the power is lost. */
   @Test
-  void refusesADiskThatLostForcedData() {
+  void rejectsADiskThatLostFsyncedData() {
     CrashFileSystem disk = CrashFileSystem.create();
     disk.injectAt(300, FileFault.shortTransfer(7), OperationKind.WRITE);
 
@@ -103,7 +103,7 @@ class WorkConformanceTest {
   }
 
   @Test
-  void refusesADiskThatLosesTooMuchOrNothing() throws IOException {
+  void rejectsADiskThatLosesTooMuchOrNothing() throws IOException {
     CrashFileSystem empty = CrashFileSystem.create();
     CrashFileSystem both = CrashFileSystem.create();
     Files.write(both.getPath("/kept"), new byte[1]);
@@ -119,7 +119,7 @@ class WorkConformanceTest {
 
   /** Red when clients respond to each other's calls, or when one is left open. */
   @Test
-  void generatesAHistoryWithAnAnswerToEachOperation() {
+  void generatesAHistoryWithAResponseToEachOperation() {
     History<KeyValueModel.Input, Reply<String>> history = new PlayedClients(3, 4, 1).play(200);
 
     assertThat(history.operations())

@@ -71,7 +71,7 @@ class JCacheExampleTest {
   }
 
   @Test
-  void refusesWhatCannotBeCopied() {
+  void rejectsWhatCannotBeCopied() {
     Cache<Integer, Object> cache =
         provider().getCacheManager().createCache("copies", new MutableConfiguration<>());
 
@@ -97,7 +97,7 @@ class JCacheExampleTest {
 
   /** Red when only exceptions are told: a caller that waits for the load would wait indefinitely. */
   @Test
-  void tellsWhoWaitsForALoadOfItsError() {
+  void propagatesALoadErrorToWaiters() {
     CacheLoader<Integer, Integer> loader =
         new CacheLoader<>() {
           @Override

@@ -74,7 +74,7 @@ public final class RecordWriter implements AutoCloseable {
   }
 
   /**
-   * Closes the file. If records were made durable, it first writes a note that says so. Corruption to
+   * Closes the file. If records were made durable, it first writes a note that says so. Corruption of
    * the last records is then not mistaken for a torn tail. Idempotent.
    */
   @Override

@@ -97,7 +97,7 @@ class FilesOfTheStoreTest {
   }
 
   @Test
-  void forcedFileSurvivesALossOfPower() throws IOException {
+  void fsyncedFileSurvivesALossOfPower() throws IOException {
     try (StoreDirectory directory = StoreDirectory.lock(disk.getPath("/"), false);
         AppendableFile file = AppendableFile.create(path)) {
       append(file, "precious");

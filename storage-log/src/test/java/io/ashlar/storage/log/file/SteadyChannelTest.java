@@ -169,7 +169,7 @@ class SteadyChannelTest {
 
   /** An interrupt at the same time as an error must not turn it into a success. */
   @Test
-  void interruptedForceIsAskedOfAnotherDescriptorWhoseErrorCounts() {
+  void interruptedFsyncIsAskedOfAnotherDescriptorWhoseErrorCounts() {
     try (SteadyChannel file = SteadyChannel.create(path)) {
       file.write(bytes("lost"), 0);
       disk.injectAt(1, FileFault.interrupt(), OperationKind.FORCE);

@@ -64,7 +64,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void refusesADirectoryThatIsNone() throws IOException {
+  void rejectsADirectoryThatIsNone() throws IOException {
     Path file = Files.createFile(temporary.resolve("file"));
 
     assertThatThrownBy(() -> StoreDirectory.lock(temporary.resolve("none"), false))
@@ -79,7 +79,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void refusesASecondStoreInThisProcessWhateverThePath() throws IOException {
+  void rejectsASecondStoreInThisProcessWhateverThePath() throws IOException {
     Path alias = Files.createSymbolicLink(temporary.resolveSibling("alias"), temporary);
 
     try (StoreDirectory first = StoreDirectory.lock(temporary, false)) {
@@ -94,7 +94,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void refusesAStoreThatAnotherProcessHas() {
+  void rejectsAStoreThatAnotherProcessHas() {
     try (ChildJvm other = ChildJvm.builder(Holder.class).arguments(temporary.toString()).start()) {
       other.awaitAcknowledged(1);
 

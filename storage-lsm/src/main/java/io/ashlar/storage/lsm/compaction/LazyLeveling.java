@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LazyLeveling(TreeShape shape) implements CompactionStrategy {
   /** The maximum total size of the newer runs, relative to the last one. */
-  private static final double MOST_DEAD = 0.3;
+  private static final double MAX_DEAD = 0.3;
 
   @Override
   public @Nullable CompactionPlan pick(
@@ -44,16 +44,16 @@ public record LazyLeveling(TreeShape shape) implements CompactionStrategy {
     if (runs < 2) {
       return null;
     }
-    CompactionPlan everything = tiers.mergeIntoOldest(MOST_DEAD);
+    CompactionPlan everything = tiers.mergeIntoOldest(MAX_DEAD);
     if (everything != null) {
       return everything;
     }
     double newer = tiers.newerOverOldest();
     CompactionPlan tier = tiers.mergeSimilar(shape.runs() + 1, runs - 1, Long.MAX_VALUE);
-    if (tier == null || newer >= MOST_DEAD) {
+    if (tier == null || newer >= MAX_DEAD) {
       return tier; // Not all runs are free. The newer ones have to wait, but in fewer runs.
     }
-    boolean isSoonMergedAnyway = newer + tiers.overOldest(tier.bytes()) >= MOST_DEAD;
+    boolean isSoonMergedAnyway = newer + tiers.overOldest(tier.bytes()) >= MAX_DEAD;
     return isSoonMergedAnyway ? null : tier;
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SizeTiered(TreeShape shape) implements CompactionStrategy {
   /** The maximum total size of the newer runs, relative to the oldest one. */
-  private static final int MOST_DEAD = 2;
+  private static final int MAX_DEAD = 2;
 
   @Override
   public @Nullable CompactionPlan pick(
@@ -29,7 +29,7 @@ public record SizeTiered(TreeShape shape) implements CompactionStrategy {
     if (runs < shape.runs()) {
       return null;
     }
-    CompactionPlan everything = tiers.newerOverOldest() > MOST_DEAD ? tiers.merge(0, runs) : null;
+    CompactionPlan everything = tiers.newerOverOldest() > MAX_DEAD ? tiers.merge(0, runs) : null;
     return everything != null ? everything : tiers.mergeSimilar(shape.runs(), runs, Long.MAX_VALUE);
   }
 

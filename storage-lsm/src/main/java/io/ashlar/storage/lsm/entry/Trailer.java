@@ -60,10 +60,9 @@ public final class Trailer {
   }
 
   /**
-   * Returns the sequence number of a trailer.
+   * {@return the sequence number of a trailer}
    *
    * @param trailer a trailer
-   * @return the sequence number of the entry
    */
   public static long sequence(long trailer) {
     return trailer >>> 8;

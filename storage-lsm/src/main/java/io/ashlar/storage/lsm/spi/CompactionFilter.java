@@ -9,11 +9,10 @@ package io.ashlar.storage.lsm.spi;
 @FunctionalInterface
 public interface CompactionFilter {
   /**
-   * Returns whether to keep an entry.
+   * {@return whether to keep an entry}
    *
    * @param key the key; must not be retained or modified
    * @param value its newest value; must not be retained or modified
-   * @return false to drop the entry
    */
   boolean keep(byte[] key, byte[] value);
 }

@@ -27,7 +27,7 @@ public final class Lookup {
   private static final byte[] NOTHING = {};
 
   /** The minimum number of keys for which a {@link BatchSearch} is worth its memory. */
-  private static final int FEWEST_TOGETHER = 4;
+  private static final int MIN_TOGETHER = 4;
 
   /** The state being read. The lookup is registered as one of its readers until it leaves. */
   public final ReadState state;
@@ -109,7 +109,7 @@ public final class Lookup {
   public List<byte @Nullable []> findAll(List<byte[]> wanted, long snapshot) {
     byte[][] keys = wanted.toArray(byte[][]::new);
     List<byte @Nullable []> values = new ArrayList<>(keys.length);
-    boolean together = keys.length >= FEWEST_TOGETHER && !state.hasRangeTombstones();
+    boolean together = keys.length >= MIN_TOGETHER && !state.hasRangeTombstones();
     int most = Math.min(keys.length, BatchSearch.CAPACITY);
     BatchSearch batch = together ? new BatchSearch(most) : null;
     long[] excluded = new long[most];

@@ -30,9 +30,7 @@ public final class Maintenance {
     String name();
 
     /**
-     * Returns how many jobs of this kind may run concurrently.
-     *
-     * @return at least 1
+     * {@return how many jobs of this kind may run concurrently, at least 1}
      */
     default int mostAtOnce() {
       return 1;

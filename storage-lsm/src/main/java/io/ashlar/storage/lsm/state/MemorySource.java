@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MemorySource {
   /** The number of skipped entries that takes about as long as a small flush. */
-  private static final long MOST_STEPS = 500_000;
+  private static final long MAX_STEPS = 500_000;
 
   public final MemoryRun entries;
 
@@ -55,7 +55,7 @@ public final class MemorySource {
   }
 
   public boolean isWornOut() {
-    return steps.get() > MOST_STEPS;
+    return steps.get() > MAX_STEPS;
   }
 
   /** Returns the range tombstones written so far. */

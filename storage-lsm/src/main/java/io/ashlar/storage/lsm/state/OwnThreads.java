@@ -45,7 +45,7 @@ public final class OwnThreads implements Executor, AutoCloseable {
           try {
             task.run();
           } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.debug("a periodic task failed, and is repeated later", e);
+            LOG.debug("a periodic task failed, and is retried later", e);
           }
         };
     var unused =

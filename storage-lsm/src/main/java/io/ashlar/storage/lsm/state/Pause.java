@@ -56,7 +56,7 @@ final class Pause {
     if (!(cause instanceof IOException || cause instanceof OutOfMemoryError)) {
       throw obstacle;
     }
-    LOG.warn("{} {}, and is repeated later: {}", work, obstacle.getMessage(), cause.getMessage());
+    LOG.warn("{} {}, and is retried later: {}", work, obstacle.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
     last = isDiskFull && reserve.free() ? null : new Obstacle(obstacle, nanoTime.getAsLong());
     return obstacle;

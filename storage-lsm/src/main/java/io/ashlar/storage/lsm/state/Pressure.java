@@ -17,7 +17,7 @@ public final class Pressure {
    */
   private static final int USUAL_FILES = 20;
 
-  private static final int MOST_FILES = 40;
+  private static final int MAX_FILES = 40;
 
   private final Supplier<CompactionStrategy> strategies;
 
@@ -47,7 +47,7 @@ public final class Pressure {
     double frozen = (state.frozen.size() - 1.0) / (memTables - 1);
     double files =
         mergesFiles
-            ? (state.tables.level(0).length - USUAL_FILES) / (double) (MOST_FILES - USUAL_FILES)
+            ? (state.tables.level(0).length - USUAL_FILES) / (double) (MAX_FILES - USUAL_FILES)
             : 0;
     double debt = (double) strategies.get().debtBytes(state.tables.version) / mostDebtBytes;
     return Math.max(0, Math.max(frozen, Math.max(files, debt)));

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class ReadBuffers {
   /** Enough for the buffers of a hundred runs. */
-  private static final long MOST_KEPT_BYTES = 8 << 20;
+  private static final long MAX_KEPT_BYTES = 8 << 20;
 
   private final List<ReadBuffer> buffers = new ArrayList<>();
   private int used;
@@ -32,6 +32,6 @@ final class ReadBuffers {
    */
   boolean clear() {
     used = 0;
-    return bytes <= MOST_KEPT_BYTES;
+    return bytes <= MAX_KEPT_BYTES;
   }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tree implements AutoCloseable {
   /** Limited, because each write checks whether it falls into one of the ranges. */
-  private static final int MOST_DEAD_RANGES = 64;
+  private static final int MAX_DEAD_RANGES = 64;
 
   private final Object name;
   private final KeyComparator order;
@@ -63,7 +63,7 @@ public final class Tree implements AutoCloseable {
     this.order = order;
     this.manifest = manifest;
     this.files = files;
-    dead = new DeadRanges(order, MOST_DEAD_RANGES);
+    dead = new DeadRanges(order, MAX_DEAD_RANGES);
     current = state(active, frozen, files.open(manifest.current()));
   }
 

@@ -38,7 +38,7 @@ public final class BloomFilter {
    * Optimal for 10 bits per key. Longer filters would be more accurate with more probes, but all
    * lookups would take longer.
    */
-  private static final int MOST_PROBES = 6;
+  private static final int MAX_PROBES = 6;
 
   /** Excludes no key. Used if there is no filter, or no memory for it. */
   public static final BloomFilter NONE =
@@ -63,7 +63,7 @@ public final class BloomFilter {
    */
   public boolean mayContain(long hash) {
     // The JIT unrolls the loop if its length is constant.
-    return probes == MOST_PROBES ? hasAll(hash, MOST_PROBES) : hasAll(hash, probes);
+    return probes == MAX_PROBES ? hasAll(hash, MAX_PROBES) : hasAll(hash, probes);
   }
 
   private boolean hasAll(long hash, int probes) {
@@ -158,7 +158,7 @@ public final class BloomFilter {
      * times the bits per key. The result is slightly lower, because lines are not equally full.
      */
     private static int probes(int bitsPerKey) {
-      return Math.max(1, Math.min(Math.round(bitsPerKey * 0.6f), MOST_PROBES));
+      return Math.max(1, Math.min(Math.round(bitsPerKey * 0.6f), MAX_PROBES));
     }
   }
 }

@@ -19,7 +19,7 @@ import java.nio.ByteOrder;
 final class Lz4Decoder {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  private static final int LONGEST_IN_TOKEN = 15;
+  private static final int MAX_IN_TOKEN = 15;
   private static final int SHORTEST_MATCH = 4;
   private static final int SHORT_LITERALS = 2 * Long.BYTES;
 
@@ -42,13 +42,13 @@ final class Lz4Decoder {
       int token = source[in++] & 0xFF;
       int literals = token >>> 4;
       if (literals <= SHORT_LITERALS - 1
-          && literals != LONGEST_IN_TOKEN
+          && literals != MAX_IN_TOKEN
           && in + SHORT_LITERALS <= end
           && out + SHORT_LITERALS <= limit) {
         LONG.set(target, out, (long) LONG.get(source, in));
         LONG.set(target, out + Long.BYTES, (long) LONG.get(source, in + Long.BYTES));
       } else {
-        if (literals == LONGEST_IN_TOKEN) {
+        if (literals == MAX_IN_TOKEN) {
           int more;
           do {
             more = source[in++] & 0xFF;
@@ -72,7 +72,7 @@ final class Lz4Decoder {
       int distance = (source[in] & 0xFF) | ((source[in + 1] & 0xFF) << 8);
       in += 2;
       int match = token & 0xF;
-      if (match == LONGEST_IN_TOKEN) {
+      if (match == MAX_IN_TOKEN) {
         int more;
         do {
           more = source[in++] & 0xFF;

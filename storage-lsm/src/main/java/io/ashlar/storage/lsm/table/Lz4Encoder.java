@@ -27,9 +27,9 @@ final class Lz4Encoder {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final int TABLE_BITS = 12;
-  private static final int LONGEST_DISTANCE = 0xFFFF;
+  private static final int MAX_DISTANCE = 0xFFFF;
   private static final int SHORTEST_MATCH = 4;
-  private static final int LONGEST_IN_TOKEN = 15;
+  private static final int MAX_IN_TOKEN = 15;
 
   /**
    * After 2^5 positions without a match only every second one is tried, after as many again every
@@ -72,7 +72,7 @@ final class Lz4Encoder {
       int slot = slot(here);
       int match = Math.max(offset, seen[slot] - numbers);
       seen[slot] = in + numbers;
-      if ((int) INT.get(source, match) != (int) here || in - match > LONGEST_DISTANCE) {
+      if ((int) INT.get(source, match) != (int) here || in - match > MAX_DISTANCE) {
         in += 1 + (misses++ >>> PATIENCE);
         continue;
       }
@@ -130,9 +130,9 @@ final class Lz4Encoder {
     int out = to + 1;
     int match = matched - SHORTEST_MATCH;
     target[to] =
-        (byte) ((Math.min(literals, LONGEST_IN_TOKEN) << 4) | Math.min(match, LONGEST_IN_TOKEN));
-    if (literals >= LONGEST_IN_TOKEN) {
-      out = putLength(literals - LONGEST_IN_TOKEN, target, out);
+        (byte) ((Math.min(literals, MAX_IN_TOKEN) << 4) | Math.min(match, MAX_IN_TOKEN));
+    if (literals >= MAX_IN_TOKEN) {
+      out = putLength(literals - MAX_IN_TOKEN, target, out);
     }
     // Copied in whole words. At least twelve bytes follow every match, so there is space.
     for (int i = 0; i < literals; i += Long.BYTES) {
@@ -141,7 +141,7 @@ final class Lz4Encoder {
     out += literals;
     target[out++] = (byte) distance;
     target[out++] = (byte) (distance >>> 8);
-    return match >= LONGEST_IN_TOKEN ? putLength(match - LONGEST_IN_TOKEN, target, out) : out;
+    return match >= MAX_IN_TOKEN ? putLength(match - MAX_IN_TOKEN, target, out) : out;
   }
 
   private static int putLength(int length, byte[] target, int to) {
@@ -156,9 +156,9 @@ final class Lz4Encoder {
 
   private static int putLast(byte[] source, int from, int literals, byte[] target, int to) {
     int out = to + 1;
-    target[to] = (byte) (Math.min(literals, LONGEST_IN_TOKEN) << 4);
-    if (literals >= LONGEST_IN_TOKEN) {
-      out = putLength(literals - LONGEST_IN_TOKEN, target, out);
+    target[to] = (byte) (Math.min(literals, MAX_IN_TOKEN) << 4);
+    if (literals >= MAX_IN_TOKEN) {
+      out = putLength(literals - MAX_IN_TOKEN, target, out);
     }
     System.arraycopy(source, from, target, out, literals);
     return out + literals;

@@ -8,7 +8,7 @@ import java.util.List;
  */
 public final class TableBuffers {
   /** As much as the filter needs to collect two million keys. */
-  private static final long MOST_KEPT_BYTES = 16 << 20;
+  private static final long MAX_KEPT_BYTES = 16 << 20;
 
   /** The compressed blocks that have not been written to the file yet. */
   final ByteSink pending = new ByteSink(BlockOutput.APPEND_BYTES + (16 << 10));
@@ -35,7 +35,7 @@ public final class TableBuffers {
     for (ByteSink sink : List.of(pending, unpacked, keys, values, fences)) {
       bytes += sink.array().length;
     }
-    return bytes <= MOST_KEPT_BYTES;
+    return bytes <= MAX_KEPT_BYTES;
   }
 
   /** Clears all buffers. */

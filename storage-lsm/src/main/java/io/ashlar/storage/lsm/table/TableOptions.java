@@ -59,50 +59,45 @@ public record TableOptions(
   }
 
   /**
-   * Returns options with another block size.
+   * {@return options with another block size}
    *
    * @param bytes see {@link #blockBytes}
-   * @return new options
    */
   public TableOptions withBlockBytes(int bytes) {
     return new TableOptions(order, bytes, restartInterval, codec, filterBitsPerKey, uniqueId);
   }
 
   /**
-   * Returns options with another restart interval.
+   * {@return options with another restart interval}
    *
    * @param interval see {@link #restartInterval}
-   * @return new options
    */
   public TableOptions withRestartInterval(int interval) {
     return new TableOptions(order, blockBytes, interval, codec, filterBitsPerKey, uniqueId);
   }
 
   /**
-   * Returns options with another codec.
+   * {@return options with another codec}
    *
    * @param other see {@link #codec}
-   * @return new options
    */
   public TableOptions withCodec(CompressionCodec other) {
     return new TableOptions(order, blockBytes, restartInterval, other, filterBitsPerKey, uniqueId);
   }
 
   /**
-   * Returns options with another filter size.
+   * {@return options with another filter size}
    *
    * @param bits see {@link #filterBitsPerKey}
-   * @return new options
    */
   public TableOptions withFilterBitsPerKey(int bits) {
     return new TableOptions(order, blockBytes, restartInterval, codec, bits, uniqueId);
   }
 
   /**
-   * Returns options with another unique id.
+   * {@return options with another unique id}
    *
    * @param id see {@link #uniqueId}
-   * @return new options
    */
   public TableOptions withUniqueId(long id) {
     return new TableOptions(order, blockBytes, restartInterval, codec, filterBitsPerKey, id);

@@ -24,11 +24,10 @@ public record KeyRange(byte[] smallest, byte[] largest, boolean largestExcluded)
   }
 
   /**
-   * Returns the smallest range that contains the keys of several files.
+   * {@return the smallest range that contains the keys of several files}
    *
    * @param files at least one
    * @param order the store's comparator
-   * @return their span
    */
   public static KeyRange of(Collection<FileMetadata> files, KeyComparator order) {
     return files.stream().map(FileMetadata::keys).reduce((a, b) -> a.span(b, order)).orElseThrow();

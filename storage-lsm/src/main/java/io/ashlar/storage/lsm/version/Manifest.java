@@ -451,7 +451,7 @@ public final class Manifest implements AutoCloseable {
    * Closes the manifest. Idempotent. After a failure it only closes the file.
    *
    * <p>First it appends an edit that records how far the log is durable. Like every record, that
-   * edit also records how far the manifest itself was durable. Corruption to an earlier edit can
+   * edit also records how far the manifest itself was durable. Corruption of an earlier edit can
    * therefore be distinguished from an edit that was torn by a crash.
    */
   @Override

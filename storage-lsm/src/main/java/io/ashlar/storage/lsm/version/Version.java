@@ -57,11 +57,10 @@ public final class Version {
   }
 
   /**
-   * Returns a version without files.
+   * {@return a version without files}
    *
    * @param levels the number of levels, from 2 to 127
    * @param order the store's comparator
-   * @return the first version
    */
   public static Version empty(int levels, KeyComparator order) {
     if (levels < 2 || levels > Byte.MAX_VALUE) {

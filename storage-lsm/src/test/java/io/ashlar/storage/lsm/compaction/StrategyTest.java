@@ -212,7 +212,7 @@ class StrategyTest {
   }
 
   @Test
-  void sizeTieredKeepsRunsInOrderThoughSeveralAreMergedAtOnce() {
+  void sizeTieredKeepsRunsInOrderDuringConcurrentMerges() {
     assertThat(overwriteUnderPressure(new SizeTiered(SHAPE), 1.5)).isLessThan(4);
   }
 
@@ -321,7 +321,7 @@ class StrategyTest {
   }
 
   @Test
-  void refusesSizesThatMakeNoSense() {
+  void rejectsSizesThatMakeNoSense() {
     assertThatThrownBy(() -> new TreeShape(1, 1, 2, 1)).hasMessage("runs=1, must be at least 2");
     assertThatThrownBy(() -> new TreeShape(2, 0, 2, 1)).hasMessageContaining("baseBytes=0");
     assertThatThrownBy(() -> new TreeShape(2, 1, 1, 1)).hasMessageContaining("ratio=1");

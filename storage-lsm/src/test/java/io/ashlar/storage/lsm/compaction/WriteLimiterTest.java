@@ -49,7 +49,7 @@ class WriteLimiterTest {
   }
 
   @Test
-  void refusesARateOfNothing() {
+  void rejectsARateOfNothing() {
     assertThatThrownBy(() -> new WriteLimiter(0, () -> now, this::sleep))
         .hasMessageContaining("bytesPerSecond=0");
   }

@@ -47,7 +47,7 @@ class ChunkPoolTest {
   }
 
   @Test
-  void refusesANegativeBound() {
+  void rejectsANegativeBound() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new ChunkPool(-1))
         .withMessageContaining("maximumIdleBytes=-1");

@@ -151,7 +151,7 @@ class MemTableTest {
   }
 
   @Test
-  void refusesWritersAfterItsOwnerAndReadersAfterTheLastOfThem() {
+  void rejectsWritersAfterItsOwnerAndReadersAfterTheLastOfThem() {
     put(table, "a", 1, "1");
     assertThat(table.acquire()).isTrue();
     table.retire();
@@ -200,7 +200,7 @@ class MemTableTest {
   }
 
   @Test
-  void keepsRangeTombstonesBesideEntries() {
+  void keepsRangeTombstonesAlongsideEntries() {
     RangeTombstone first = new RangeTombstone(new byte[] {1}, new byte[] {2}, 1);
     RangeTombstone second = new RangeTombstone(new byte[] {3}, new byte[] {4}, 2);
 

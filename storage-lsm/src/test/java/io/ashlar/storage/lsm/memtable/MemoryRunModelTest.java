@@ -46,18 +46,18 @@ class MemoryRunModelTest {
   private record Walk(int key, double age, int moves) implements Operation {}
 
   @Seeds(12)
-  void answerAsASortedMapDoes(SeededRandom random) {
+  void behaveLikeASortedMap(SeededRandom random) {
     OPERATIONS.check(random, 600, new Run(KeyComparator.bytewise(), new byte[0])::apply);
   }
 
   /** A third of the keys has the prefix, the others are before or after it. */
   @Seeds(6)
-  void answerAsASortedMapDoesWhenManyKeysLackTheExpectedPrefix(SeededRandom random) {
+  void behaveLikeASortedMapWhenManyKeysLackTheExpectedPrefix(SeededRandom random) {
     OPERATIONS.check(random, 600, new Run(KeyComparator.bytewise(), new byte[] {0, 1})::apply);
   }
 
   @Seeds(6)
-  void answerAsASortedMapDoesInAUsersOrder(SeededRandom random) {
+  void behaveLikeASortedMapWithACustomComparator(SeededRandom random) {
     OPERATIONS.check(random, 600, new Run(new ReverseOrder(), new byte[] {0, 1})::apply);
   }
 

@@ -43,7 +43,7 @@ class ReaderCountTest {
   }
 
   @Test
-  void saysWhenSomebodyReleasedTwice() {
+  void reportsADoubleRelease() {
     assertThat(count.acquire()).isTrue();
     count.release();
     count.release();

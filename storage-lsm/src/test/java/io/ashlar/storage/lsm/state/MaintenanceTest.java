@@ -90,7 +90,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void runsTwoKindsAtOnceButNeverTwoJobsOfOne() {
+  void runsTwoKindsConcurrentlyButNeverTwoJobsOfOne() {
     urgent.left = 2;
     later.left = 1;
     maintenance.wake();
@@ -109,7 +109,7 @@ class MaintenanceTest {
 
   /** Red when the thread that takes up a job does not have another task look for more. */
   @Test
-  void runsAsManyJobsOfAKindAtOnceAsItAllows() {
+  void runsAsManyConcurrentJobsOfAKindAsItAllows() {
     later.left = 5;
     later.mostAtOnce = 3;
     int[] running = {0, 0};
@@ -179,7 +179,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void failsTheStoreIfTheExecutorRefuses() {
+  void failsTheStoreIfTheExecutorRejects() {
     Maintenance refused =
         new Maintenance(
             task -> {
@@ -209,7 +209,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void keepsTheInterruptOfWhoWaits() {
+  void preservesTheInterruptOfAWaiter() {
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(() -> maintenance.await(() -> false, Long.MAX_VALUE))

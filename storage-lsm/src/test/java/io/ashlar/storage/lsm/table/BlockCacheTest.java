@@ -130,7 +130,7 @@ class BlockCacheTest {
   }
 
   @Test
-  void shrinksAtOnceWhenItsBoundIsLowered() {
+  void shrinksImmediatelyWhenItsBoundIsLowered() {
     BlockCache cache = new BlockCache(1 << 20);
     CachedBlocks file = cache.open(100);
     for (int i = 0; i < 100; i++) {

@@ -69,7 +69,7 @@ class BloomFilterTest {
   }
 
   @Test
-  void refusesHalfALine() {
+  void rejectsHalfALine() {
     assertThatExceptionOfType(CorruptionException.class)
         .isThrownBy(() -> BloomFilter.read(new ByteSource(new byte[] {6, 0, 0, 0}, 0, 4)))
         .withMessage("filter of 3 bytes, probes=6");

@@ -34,7 +34,7 @@ class SparesTest {
   }
 
   @Test
-  void refusesWhatItHasNoPlaceForAndGivesAllOthersBack() {
+  void rejectsWhatItHasNoPlaceForAndGivesAllOthersBack() {
     List<Object> kept = new ArrayList<>();
     Object object = new Object();
     while (spares.give(object)) {

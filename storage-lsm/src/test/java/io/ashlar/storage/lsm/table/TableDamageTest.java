@@ -44,7 +44,7 @@ class TableDamageTest {
   }
 
   @Test
-  void neverAnswersWronglyWhenAByteIsFlipped() throws IOException {
+  void neverReturnsAWrongResultWhenAByteIsFlipped() throws IOException {
     byte[] intact = Files.readAllBytes(path);
     int refused = 0;
     for (int at = 0; at < intact.length; at++) {
@@ -143,7 +143,7 @@ class TableDamageTest {
 
   /** Pitfall: the comparator was changed between two opens. */
   @Test
-  void refusesAnotherOrder() {
+  void rejectsAnotherComparator() {
     TableOptions other = TableOptions.of(ReverseOrder.INSTANCE);
 
     assertThatExceptionOfType(StorageException.class)
@@ -153,7 +153,7 @@ class TableDamageTest {
   }
 
   @Test
-  void refusesALaterFormatByItsNumber() throws IOException {
+  void rejectsALaterFormatByItsNumber() throws IOException {
     byte[] file = Files.readAllBytes(path);
     int footer = file.length - TableLayout.FOOTER_BYTES;
     int version = file.length - 16;

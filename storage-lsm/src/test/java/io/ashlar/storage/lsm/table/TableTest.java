@@ -207,7 +207,7 @@ class TableTest {
   }
 
   @Test
-  void refusesEntriesOutOfOrder() {
+  void rejectsEntriesOutOfOrder() {
     try (AppendableFile file = AppendableFile.create(directory.resolve("table"));
         TableWriter writer = new TableWriter(file, OPTIONS, new TableBuffers())) {
       add(writer, put("b", 5, ""));

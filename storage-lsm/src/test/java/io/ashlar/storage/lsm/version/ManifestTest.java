@@ -92,7 +92,7 @@ class ManifestTest {
   }
 
   @Test
-  void refusesAComparatorChangedBetweenOpens() {
+  void rejectsAComparatorChangedBetweenOpens() {
     Manifest.create(directory, Entry.ORDER, null).close();
 
     assertThatThrownBy(() -> Manifest.recover(directory, new Reversed(), null))
@@ -101,7 +101,7 @@ class ManifestTest {
   }
 
   @Test
-  void refusesAMergeOperatorChangedBetweenOpens() {
+  void rejectsAMergeOperatorChangedBetweenOpens() {
     Manifest.create(directory, Entry.ORDER, null).close();
     Manifest.recover(directory, Entry.ORDER, "sum").close();
 
@@ -204,7 +204,7 @@ class ManifestTest {
   }
 
   @Test
-  void failsForGoodWhenAForceHasFailed() {
+  void failsForGoodWhenAnFsyncHasFailed() {
     Manifest manifest = Manifest.create(directory, Entry.ORDER, null);
     FileMetadata file = table(directory, manifest);
     disk.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
@@ -219,7 +219,7 @@ class ManifestTest {
   }
 
   @Test
-  void refusesAnEditThatDoesNotFitAndGoesOn() {
+  void rejectsAnEditThatDoesNotFitAndGoesOn() {
     try (Manifest manifest = Manifest.create(directory, Entry.ORDER, null)) {
       assertThatThrownBy(() -> manifest.commit(VersionEdit.builder().removed(1, 1).build()))
           .isInstanceOf(IllegalStateException.class);

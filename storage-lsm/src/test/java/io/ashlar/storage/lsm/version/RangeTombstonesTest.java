@@ -71,7 +71,7 @@ class RangeTombstonesTest {
   }
 
   @Seeds(50)
-  void answersLikeALookAtEveryDeletion(SeededRandom random) {
+  void agreesWithAScanOfAllTombstones(SeededRandom random) {
     List<RangeTombstone> all = new ArrayList<>();
     for (int i = random.nextInt(12); i > 0; i--) {
       all.add(deleteRange(key(random), key(random), random.nextInt(20)));

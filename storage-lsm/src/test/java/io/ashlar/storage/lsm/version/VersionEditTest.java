@@ -67,7 +67,7 @@ class VersionEditTest {
   }
 
   @Test
-  void refusesWhatANewerStoreWrote() {
+  void rejectsWhatANewerStoreWrote() {
     assertThatThrownBy(() -> VersionEdit.decode(new byte[] {2}))
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("version 2");
@@ -77,7 +77,7 @@ class VersionEditTest {
   }
 
   @Test
-  void refusesWhatEndsEarly() {
+  void rejectsWhatEndsEarly() {
     byte[] bytes = EVERYTHING.encode();
 
     for (int length = bytes.length - 1; length > bytes.length - 93; length--) {

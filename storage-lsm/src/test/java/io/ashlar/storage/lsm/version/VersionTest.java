@@ -58,7 +58,7 @@ class VersionTest {
   }
 
   @Test
-  void refusesFilesOfOneLevelThatOverlap() {
+  void rejectsFilesOfOneLevelThatOverlap() {
     VersionEdit edit =
         VersionEdit.builder().added(1, file(1, "a", "m")).added(1, file(2, "m", "z")).build();
 
@@ -82,14 +82,14 @@ class VersionTest {
   }
 
   @Test
-  void refusesToRemoveWhatIsNotThere() {
+  void rejectsToRemoveWhatIsNotThere() {
     VersionEdit edit = VersionEdit.builder().removed(2, 7).build();
 
     assertThatThrownBy(() -> EMPTY.apply(edit)).hasMessage("files [7] are not in level 2");
   }
 
   @Test
-  void refusesNumbersOfLevelsOutOfRange() {
+  void rejectsNumbersOfLevelsOutOfRange() {
     assertThatThrownBy(() -> Version.empty(1, Entry.ORDER)).hasMessageContaining("levels=1");
     assertThatThrownBy(() -> Version.empty(128, Entry.ORDER)).hasMessageContaining("levels=128");
   }

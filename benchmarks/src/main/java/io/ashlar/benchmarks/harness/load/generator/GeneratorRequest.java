@@ -45,7 +45,7 @@ public record GeneratorRequest(
    * without the start of the process.
    */
   public static Duration longest(LoadStage stage) {
-    long drains = DRAIN.toNanos() * (2 + WarmUp.MOST_FURTHER);
+    long drains = DRAIN.toNanos() * (2 + WarmUp.MAX_FURTHER);
     return Duration.ofNanos(WarmUp.longestNanos(stage) + drains);
   }
 

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  * thread, which may spin: one selector, no library that could also be a peer, and no garbage.
  */
 public class HttpClient implements LoadClient {
-  private static final int LONGEST_ANSWER = 1 << 16;
+  private static final int MAX_ANSWER = 1 << 16;
 
   private final byte[] request;
   private final byte[] body;
@@ -141,7 +141,7 @@ public class HttpClient implements LoadClient {
     private final int line;
     private final SocketChannel channel;
     private final ByteBuffer request = ByteBuffer.wrap(HttpClient.this.request);
-    private final ByteBuffer answer = ByteBuffer.allocate(LONGEST_ANSWER);
+    private final ByteBuffer answer = ByteBuffer.allocate(MAX_ANSWER);
     private @org.jspecify.annotations.Nullable SelectionKey key;
     private boolean underWay;
 

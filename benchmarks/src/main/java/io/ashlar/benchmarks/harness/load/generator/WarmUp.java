@@ -22,7 +22,7 @@ final class WarmUp {
   private static final int FURTHER_PART = 4;
 
   /** Maximum number of further stages, which together take twice the warm-up's time. */
-  static final int MOST_FURTHER = 8;
+  static final int MAX_FURTHER = 8;
 
   /**
    * A measured stage first settles for its time divided by this number, so that its first bursts do
@@ -53,7 +53,7 @@ final class WarmUp {
     if (stage.warmUpNanos() > 0) {
       LoadResult warm = probe.run(warming(stage, stage.warmUpNanos()));
       long further = Math.max(1, stage.warmUpNanos() / FURTHER_PART);
-      for (int count = 0; count < MOST_FURTHER && warm.backlog() > stage.lines(); count++) {
+      for (int count = 0; count < MAX_FURTHER && warm.backlog() > stage.lines(); count++) {
         warm = probe.run(warming(stage, further));
       }
     }
@@ -62,7 +62,7 @@ final class WarmUp {
 
   /** Returns the longest total time of all stages, without the time until their last responses. */
   static long longestNanos(LoadStage stage) {
-    long further = stage.warmUpNanos() / FURTHER_PART * MOST_FURTHER;
+    long further = stage.warmUpNanos() / FURTHER_PART * MAX_FURTHER;
     return stage.warmUpNanos() + further + settled(stage, stage.rate()).endNanos();
   }
 

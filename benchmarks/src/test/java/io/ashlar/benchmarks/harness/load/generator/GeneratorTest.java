@@ -64,7 +64,7 @@ class GeneratorTest {
 
   @ParameterizedTest
   @CsvSource({"/wrong", "/missing", "/closes"})
-  void countsWrongAnswersAndClosedConnectionsAsErrors(String path) throws IOException {
+  void countsWrongResponsesAndClosedConnectionsAsErrors(String path) throws IOException {
     LoadResult result = run(path, stage(200, 2, 0, 100), 0);
 
     assertThat(result.errors()).isEqualTo(20);
@@ -87,7 +87,7 @@ class GeneratorTest {
   }
 
   @Test
-  void givesUpAServerThatAnswersNothing() {
+  void givesUpAServerThatNeverResponds() {
     Generator generator = new Generator(new Deaf(0), 0, 10 * MILLI);
 
     assertThatThrownBy(() -> generator.run(stage(200, 2, 0, 20)))
@@ -96,7 +96,7 @@ class GeneratorTest {
   }
 
   @Test
-  void countsWhatAServerThatStoppedDidNotAnswerAndFreesItsLines() throws IOException {
+  void countsTheOpenRequestsOfAStoppedServerAndFreesItsLines() throws IOException {
     Deaf client = new Deaf(1);
 
     LoadResult result = new Generator(client, 0, 10 * MILLI).run(stage(200, 2, 0, 50));
@@ -201,7 +201,7 @@ class GeneratorTest {
   }
 
   @Test
-  void closedLoopFailsAtAWrongAnswer() throws IOException {
+  void closedLoopFailsAtAWrongResponse() throws IOException {
     try (HttpClient client = client("/wrong")) {
       client.open(server.getAddress(), 1);
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpAnswerTest {
 
   @Test
-  void parsesEveryPrefixOfAnAnswerAsIncomplete() {
+  void parsesEveryPrefixOfAResponseAsIncomplete() {
     byte[] answer = bytes("HTTP/1.1 404 No\r\nX: 1\r\ncOnTent-Length: 12\r\n\r\nHello, world");
 
     for (int end = 0; end < answer.length; end++) {
@@ -41,7 +41,7 @@ class HttpAnswerTest {
         "\r\n",
         "SSH-2.0-OpenSSH_9\r\ncontent-length: 0\r\n\r\n"
       })
-  void refusesAnAnswerWithoutALength(String text) {
+  void rejectsAResponseWithoutALength(String text) {
     byte[] answer = bytes(text);
 
     assertThat(HttpAnswer.parse(answer, answer.length).isMalformed()).isTrue();

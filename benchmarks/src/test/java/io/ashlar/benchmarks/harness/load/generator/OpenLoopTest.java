@@ -160,7 +160,7 @@ class OpenLoopTest {
   }
 
   @Test
-  void countsAWrongAnswerAsAnError() {
+  void countsAWrongResponseAsAnError() {
     Clock clock = new Clock();
     LoadStage stage = stage(100, 1, 0, 20 * MILLI);
     LoadTally tally = new LoadTally(stage);
@@ -181,7 +181,7 @@ class OpenLoopTest {
   }
 
   @Test
-  void refusesAnAnswerWithoutARequest() {
+  void rejectsAResponseWithoutARequest() {
     LoadStage stage = stage(100, 1, 0, SECOND);
     OpenLoop loop = new OpenLoop(stage, new Clock(), line -> {}, new LoadTally(stage));
 
@@ -226,7 +226,7 @@ class OpenLoopTest {
 
   @ParameterizedTest
   @CsvSource({"0,1,0,1", "NaN,1,0,1", "Infinity,1,0,1", "1,0,0,1", "1,1,-1,1", "1,1,0,0"})
-  void refusesAnInvalidStage(double rate, int lines, long warmUp, long measuring) {
+  void rejectsAnInvalidStage(double rate, int lines, long warmUp, long measuring) {
     assertThatThrownBy(() -> stage(rate, lines, warmUp, measuring))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("=");

@@ -74,7 +74,7 @@ class WarmUpTest {
 
     LoadResult result = WarmUp.measure(stage, server);
 
-    assertThat(server.stages).hasSize(1 + WarmUp.MOST_FURTHER + 1);
+    assertThat(server.stages).hasSize(1 + WarmUp.MAX_FURTHER + 1);
     assertThat(server.stages.stream().mapToLong(LoadStage::endNanos).sum())
         .isEqualTo(WarmUp.longestNanos(stage));
     assertThat(result.achievedRate()).isLessThan(RATE / 2);

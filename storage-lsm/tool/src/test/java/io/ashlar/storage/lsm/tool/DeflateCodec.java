@@ -8,7 +8,7 @@ import java.util.zip.Inflater;
 
 /** A codec as a user would write it. Public, because the tool creates it by its name. */
 public final class DeflateCodec implements CompressionCodec {
-  private static final int MOST_OVERHEAD = 64;
+  private static final int MAX_OVERHEAD = 64;
 
   @Override
   public int id() {
@@ -17,7 +17,7 @@ public final class DeflateCodec implements CompressionCodec {
 
   @Override
   public int maxCompressedLength(int length) {
-    return length + length / 1000 + MOST_OVERHEAD;
+    return length + length / 1000 + MAX_OVERHEAD;
   }
 
   @Override

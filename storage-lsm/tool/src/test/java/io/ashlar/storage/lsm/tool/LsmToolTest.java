@@ -163,7 +163,7 @@ class LsmToolTest {
   }
 
   @Test
-  void findsDamage() throws IOException {
+  void findsCorruption() throws IOException {
     assertThat(run(0, "verify", directory.toString())).contains("as they were written");
 
     byte[] bytes = Files.readAllBytes(table());
@@ -174,7 +174,7 @@ class LsmToolTest {
   }
 
   @Test
-  void savesWhatIsIntactOfADamagedStore() throws IOException {
+  void savesWhatIsIntactOfACorruptedStore() throws IOException {
     Files.write(table(), new byte[0]);
     Path saved = temporary.resolve("saved");
 
