@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The view shares the cache's entries, loads and statistics. A key is therefore loaded once for
  * all callers, whether they block in {@link Cache#get} or hold a future, and a change of the key
  * takes precedence over a load that began earlier. With {@link CacheBuilder#refreshAfterWrite}, a
- * stale value is returned immediately and refreshed with the loader of the caller that found it stale.
+ * stale value is returned immediately and refreshed with the loader of the caller that found it
+ * stale.
  *
  * <p><b>Cycles.</b> A value that a loader requests from this view before it returns its stage
  * counts as a dependency of the load. A cycle of such dependencies fails with a {@link

@@ -31,8 +31,7 @@ final class BriefLock extends ReentrantLock {
    * The longest pause, in calls of {@link Thread#onSpinWait} of about 20 ns each. Zero on a single
    * core, where the holder cannot run while another thread spins.
    */
-  private static final int MAX_PAUSE =
-      Runtime.getRuntime().availableProcessors() > 1 ? 2048 : 0;
+  private static final int MAX_PAUSE = Runtime.getRuntime().availableProcessors() > 1 ? 2048 : 0;
 
   @Override
   public void lock() {

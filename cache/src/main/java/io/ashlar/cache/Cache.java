@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 public interface Cache<K, V> {
-  /**
-   * {@return a builder of a {@link LocalCache}} Set a bound before building the cache.
-   */
+  /** {@return a builder of a {@link LocalCache}} Set a bound before building the cache. */
   static CacheBuilder<Object, @Nullable Object> builder() {
     return new CacheBuilder<>();
   }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A builder of {@link Cache} instances. Exactly one bound is required; everything else has a
- * default. If an option is set twice, the later value applies. An invalid value is rejected immediately, contradictory options by {@link #build}.
+ * default. If an option is set twice, the later value applies. An invalid value is rejected
+ * immediately, contradictory options by {@link #build}.
  *
  * <p>Not thread-safe. One builder may build several caches, which share nothing but the functions
  * given to it.

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Why a format of its own</h2>
  *
  * With a plain stream of entries, every user would have to solve the same problems: detect
- * truncated or corrupted files before using their contents, keep entries that expired overnight from
- * coming back, and reject a newer format cleanly. This format is therefore versioned and has
+ * truncated or corrupted files before using their contents, keep entries that expired overnight
+ * from coming back, and reject a newer format cleanly. This format is therefore versioned and has
  * checksums ({@code docs/formats/cache-snapshot.md}). The codec only has to encode keys and values.
  *
  * <p>Entries are written in blocks of about 64 KiB, each with a checksum. A block is verified

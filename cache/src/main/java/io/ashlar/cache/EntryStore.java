@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Sharding the cache internally, with one lock per shard, would cost every cache something. The
  * bound, {@code size} and {@code invalidateAll} would no longer hold at one instant. One shard
- * could be full while another has space. And each shard would learn from its own requests only: with
- * sixteen shards, the mean hit ratio over sixteen published traces and sizes falls from 61.6 to
- * 58.2 %. (Small caches lose; from 25,000 entries on, shards do as well as the whole.) If your
+ * could be full while another has space. And each shard would learn from its own requests only:
+ * with sixteen shards, the mean hit ratio over sixteen published traces and sizes falls from 61.6
+ * to 58.2 %. (Small caches lose; from 25,000 entries on, shards do as well as the whole.) If your
  * write rate exceeds one lock, shard in your own code: keep several caches and pick one by the
  * key's hash.
  *

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * of the map view count as loads here.
  *
  * <p>Flights are registered in a table of their own, under the same lock as the entries. So no key
- * is present and in flight at the same time, unless its value is being refreshed or changed by a function. A
- * flight that is no longer in the table has been overtaken: a change of its key removed it, and its
- * result will not be stored.
+ * is present and in flight at the same time, unless its value is being refreshed or changed by a
+ * function. A flight that is no longer in the table has been overtaken: a change of its key removed
+ * it, and its result will not be stored.
  *
  * <p>{@link #claim}, {@link #settle} and {@link #fail} take the lock. All other methods are called
  * with the lock held.

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * runs, and only loaders that wait take it: a thread that waits without running a load cannot be
  * part of a cycle.
  *
- * <p>A loader that does not block ({@link AsyncLoader}) may depend on several loads concurrently, namely
- * those it requested before it returned. Each of these dependencies is also an edge ({@link
+ * <p>A loader that does not block ({@link AsyncLoader}) may depend on several loads concurrently,
+ * namely those it requested before it returned. Each of these dependencies is also an edge ({@link
  * #needLater}) and is checked when it is added. It is never removed; an edge from or to a completed
  * load is ignored.
  *

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * on {@link Cache}.
  *
  * <p><b>Bound.</b> The number of entries (or their total weight) never exceeds the maximum, not
- * even briefly: eviction happens before a new entry becomes visible. The policy chooses the entries to
- * evict ({@link CacheBuilder#policy}). The default one weighs how often a key was requested lately
- * against how recently ({@link io.ashlar.cache.policy.AdaptiveTinyLfu}).
+ * even briefly: eviction happens before a new entry becomes visible. The policy chooses the entries
+ * to evict ({@link CacheBuilder#policy}). The default one weighs how often a key was requested
+ * lately against how recently ({@link io.ashlar.cache.policy.AdaptiveTinyLfu}).
  *
  * <p><b>Expiration.</b> Entries can expire ({@link CacheBuilder#expireAfterWrite} and others). An
  * expired value is never returned, to the nanosecond of the ticker. A later operation removes it,
@@ -180,8 +180,9 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   /**
    * Sets the value for {@code key}. A previous value is removed with cause {@link
    * RemovalCause#REPLACED}, unless it is the same object. If space is needed, entries are evicted
-   * with cause {@link RemovalCause#SIZE}. An entry heavier than the maximum is itself evicted immediately, with cause {@code SIZE}, and no other key is affected. The same happens to a heavy entry
-   * that would replace many others, if those were requested more often.
+   * with cause {@link RemovalCause#SIZE}. An entry heavier than the maximum is itself evicted
+   * immediately, with cause {@code SIZE}, and no other key is affected. The same happens to a heavy
+   * entry that would replace many others, if those were requested more often.
    *
    * @param key the key
    * @param value the value
@@ -252,7 +253,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    *   <li>A {@link #put} or an invalidation by another thread does not wait for a function of that
    *       key, but counts as later: the result of the function is returned and not stored. The same
    *       applies to changes that the function itself makes. A value that is removed meanwhile is
-   *       reported to the removal listener immediately, although the function may still be using it.
+   *       reported to the removal listener immediately, although the function may still be using
+   *       it.
    *   <li>If another thread calls a method of this view that returns or compares the old value,
    *       such as {@code remove} or {@code putIfAbsent}, the function runs again with the new
    *       value. So a function that causes such a call in another thread each time it runs never
@@ -334,9 +336,7 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    */
   CacheInspection<K> inspection();
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   @Override
   String name();
 }

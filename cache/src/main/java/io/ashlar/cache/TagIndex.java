@@ -15,9 +15,9 @@ import java.util.Set;
  *
  * <p>There are two ways to invalidate all entries of a tag. One counts the invalidations of each
  * tag, and every entry stores the counts of its tags. Invalidating is then O(1), but every hit has
- * to look up its tags, and invalid entries continue to take up space. This class uses the other way:
- * it keeps a list of entries for each tag, so hits are not affected by tags and invalid entries
- * leave immediately.
+ * to look up its tags, and invalid entries continue to take up space. This class uses the other
+ * way: it keeps a list of entries for each tag, so hits are not affected by tags and invalid
+ * entries leave immediately.
  *
  * <p>An entry's tags never change (another value gets another entry), so it is added to its lists
  * once and never searched for in them. A removed entry stays in its lists until the tag is

@@ -89,9 +89,7 @@ public final class TraceRecorder implements AutoCloseable {
     }
   }
 
-  /**
-   * {@return the number of recorded requests, at least 0}
-   */
+  /** {@return the number of recorded requests, at least 0} */
   public long requests() {
     lock.lock();
     try {

@@ -47,7 +47,8 @@ class CacheInspectionTest {
   }
 
   /**
-   * Whatever the rule: all are ranked, once each, and a frequently requested key is not the coldest.
+   * Whatever the rule: all are ranked, once each, and a frequently requested key is not the
+   * coldest.
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")

@@ -142,8 +142,8 @@ class CacheMapTest {
   }
 
   /**
-   * A function may have read the world as it was before. Red when no thread notices that what is not
-   * here is invalidated.
+   * A function may have read the world as it was before. Red when no thread notices that what is
+   * not here is invalidated.
    */
   @Test
   void keepsNothingThatWasComputedWhileItWasInvalidated() {

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What has expired and was not swept yet, alongside everything that may come by it: a 0 is out of date
- * the moment it is put, all other values never are. So the clock can stand still; that it moves
- * while an operation runs would only tell which of two instants the operation belongs to. Red when
- * {@code replaceExactly} does not compare.
+ * What has expired and was not swept yet, alongside everything that may come by it: a 0 is out of
+ * date the moment it is put, all other values never are. So the clock can stand still; that it
+ * moves while an operation runs would only tell which of two instants the operation belongs to. Red
+ * when {@code replaceExactly} does not compare.
  */
 @Tag("jdk")
 @Order(3)

@@ -106,8 +106,8 @@ class HashTableTest {
   }
 
   /**
-   * Red when {@code find} believes a traversal that found nothing while the table grew: the announcement
-   * is not looked at, or made after the first link has changed.
+   * Red when {@code find} believes a traversal that found nothing while the table grew: the
+   * announcement is not looked at, or made after the first link has changed.
    */
   @Test
   void missesNoEntryWhileItGrows() {
@@ -160,7 +160,8 @@ class HashTableTest {
         new Entry<>(
             new Object() {
               @Override
-              public boolean equals(Object other) { // the traversal stands here when the writer comes
+              public boolean equals(
+                  Object other) { // the traversal stands here when the writer comes
                 if (replaced.compareAndSet(false, true)) {
                   replacing.add(after);
                   replacing.remove(before);

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Loading as several threads see it. Latches decide which thread is where; nothing depends on time. */
+/**
+ * Loading as several threads see it. Latches decide which thread is where; nothing depends on time.
+ */
 @Tag("jdk")
 class SingleFlightTest {
   private final BoundedCache<String, Integer> cache =

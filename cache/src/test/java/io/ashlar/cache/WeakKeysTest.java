@@ -52,7 +52,9 @@ class WeakKeysTest {
     return key;
   }
 
-  /** What the garbage collector does first: no caller has the keys any more, the cache is not told. */
+  /**
+   * What the garbage collector does first: no caller has the keys any more, the cache is not told.
+   */
   private List<WeakKey> clearKeys() {
     List<WeakKey> keys =
         cache.coldestFirst().stream().map(entry -> (WeakKey) (Object) entry.key).toList();

@@ -43,9 +43,7 @@ public final class ClusterSnapshot {
     }
   }
 
-  /**
-   * {@return the number of members, healthy or not}
-   */
+  /** {@return the number of members, healthy or not} */
   public int size() {
     return members.length;
   }

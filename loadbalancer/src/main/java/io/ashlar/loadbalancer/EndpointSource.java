@@ -70,9 +70,9 @@ public interface EndpointSource {
   }
 
   /**
-   * {@return a source that resolves a host name repeatedly and uses all its addresses} If the answer
-   * is empty or fails, the latest list stays and a warning is logged. The JDK caches answers for 30
-   * seconds unless the security property {@code networkaddress.cache.ttl} is set.
+   * {@return a source that resolves a host name repeatedly and uses all its addresses} If the
+   * answer is empty or fails, the latest list stays and a warning is logged. The JDK caches answers
+   * for 30 seconds unless the security property {@code networkaddress.cache.ttl} is set.
    *
    * @param host first resolved by {@link #subscribe}. If it has no address yet, the list is empty
    *     until it has one, so a client may start before its servers

@@ -59,9 +59,7 @@ public final class Lease implements AutoCloseable {
     return member.endpoint();
   }
 
-  /**
-   * {@return the endpoint with its state}
-   */
+  /** {@return the endpoint with its state} */
   public Member member() {
     return member;
   }

@@ -64,9 +64,7 @@ public final class LoadBalancer implements AutoCloseable {
     }
   }
 
-  /**
-   * {@return a builder for balancers, with the default options}
-   */
+  /** {@return a builder for balancers, with the default options} */
   public static LoadBalancerBuilder builder() {
     return new LoadBalancerBuilder();
   }

@@ -173,8 +173,8 @@ public final class Member {
   }
 
   /**
-   * {@return the share of calls that fail, from 0 to 1} Recent calls weigh more, and without calls the share
-   * falls to 0.
+   * {@return the share of calls that fail, from 0 to 1} Recent calls weigh more, and without calls
+   * the share falls to 0.
    */
   public double failureShare() {
     long measured = failing;
@@ -228,9 +228,7 @@ public final class Member {
     return Fading.age(fleet.tick(), report.tick) > REPORT_LIFE;
   }
 
-  /**
-   * {@return the state that results from all reasons}
-   */
+  /** {@return the state that results from all reasons} */
   public HealthState health() {
     int mask = reasons;
     if (HealthReason.DRAINED.isIn(mask)) {

@@ -184,7 +184,9 @@ class EndpointSourceTest {
         .withMessageContaining("interval=PT0S");
   }
 
-  /** Red when it is subscribed first: each balancer that cannot be built then stays indefinitely. */
+  /**
+   * Red when it is subscribed first: each balancer that cannot be built then stays indefinitely.
+   */
   @Test
   void forgetsAListenerThatRejectsTheFirstList() {
     EndpointFeed feed = new EndpointFeed(List.of());

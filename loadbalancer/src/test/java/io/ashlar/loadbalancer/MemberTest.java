@@ -39,8 +39,8 @@ class MemberTest {
   }
 
   /**
-   * A server that was slow once. Red when an estimate does not fade: it stays at a second indefinitely,
-   * and no caller sends it a call that could tell otherwise.
+   * A server that was slow once. Red when an estimate does not fade: it stays at a second
+   * indefinitely, and no caller sends it a call that could tell otherwise.
    */
   @Test
   void forgetsASlowResponseInTime() {

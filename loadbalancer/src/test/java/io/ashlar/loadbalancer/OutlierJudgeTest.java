@@ -107,7 +107,9 @@ class OutlierJudgeTest {
     assertThat(a.inFlight()).isZero();
   }
 
-  /** Red when a trial wants nothing else in flight: then a long stream keeps it out indefinitely. */
+  /**
+   * Red when a trial wants nothing else in flight: then a long stream keeps it out indefinitely.
+   */
   @Test
   void triesAnEndpointThatStillHasACallFromBefore() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
@@ -163,8 +165,8 @@ class OutlierJudgeTest {
   }
 
   /**
-   * Calls that hung when it was ejected time out one by one. Red when that is held against an endpoint that is
-   * back: then it is ejected again, and for longer.
+   * Calls that hung when it was ejected time out one by one. Red when that is held against an
+   * endpoint that is back: then it is ejected again, and for longer.
    */
   @Test
   void judgesATrialByItsOwnCalls() {
@@ -264,8 +266,8 @@ class OutlierJudgeTest {
 
   /**
    * An endpoint that is gone for a moment while it is out and has a call in flight. Red when its
-   * ejection is forgotten, but not taken back: then it is out indefinitely. Or when its five failures
-   * are not forgotten: then the next look at it ejects it again.
+   * ejection is forgotten, but not taken back: then it is out indefinitely. Or when its five
+   * failures are not forgotten: then the next look at it ejects it again.
    */
   @Test
   void holdsNothingAgainstAnEndpointThatLeavesAndComesBack() {

@@ -101,9 +101,7 @@ public final class Deadline {
     return nanos - ticker.getAsLong();
   }
 
-  /**
-   * {@return whether the deadline has passed}
-   */
+  /** {@return whether the deadline has passed} */
   public boolean hasPassed() {
     return leftNanos() <= 0;
   }

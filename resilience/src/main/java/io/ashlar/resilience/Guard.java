@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * The future that {@link #callAsync} returns belongs to the caller. The stage of the call itself is
  * neither completed nor cancelled, because other callers may share it. Completing the future early,
- * for example with {@link CompletableFuture#completeOnTimeout}, stops retries and leaves
- * queues. Permits return, and outcomes are recorded, when the work has ended. If cancelling the
- * client's future stops the work, use {@link Call#cancellable}.
+ * for example with {@link CompletableFuture#completeOnTimeout}, stops retries and leaves queues.
+ * Permits return, and outcomes are recorded, when the work has ended. If cancelling the client's
+ * future stops the work, use {@link Call#cancellable}.
  *
  * <p>Implementations are thread-safe.
  */

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.MDC;
 
 /**
- * Work that goes on although its caller has left: which call holds its permits, and which call gets its result.
+ * Work that goes on although its caller has left: which call holds its permits, and which call gets
+ * its result.
  */
 @Tag("jdk")
 class WorkLeftBehindTest {

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A first-in-first-out queue that is linked through its nodes. It needs no memory of its own, and
- * every operation is O(1). The links are single, so an entry cannot be unlinked immediately when its
- * owner removes it. It stays in the queue, marked as gone, until the hand or {@link #clean} reaches
- * it.
+ * every operation is O(1). The links are single, so an entry cannot be unlinked immediately when
+ * its owner removes it. It stays in the queue, marked as gone, until the hand or {@link #clean}
+ * reaches it.
  *
  * <p>So {@link #count} and {@link #weight} include removed entries. Used by {@link TinyLfuClocks}
  * only.

@@ -97,8 +97,7 @@ final class Shadows {
     this.cacheEntries = cacheEntries;
     this.share = share;
     publishedShare = share;
-    sampleShift =
-        Math.max(MIN_SHIFT, 63 - Long.numberOfLeadingZeros(cacheEntries / TRIAL_ENTRIES));
+    sampleShift = Math.max(MIN_SHIFT, 63 - Long.numberOfLeadingZeros(cacheEntries / TRIAL_ENTRIES));
     int entries = (int) (cacheEntries >>> sampleShift);
     period = PERIOD * entries;
     for (int i = 0; i < trials.length; i++) {

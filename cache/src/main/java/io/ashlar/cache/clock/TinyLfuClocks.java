@@ -426,9 +426,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     windowTarget = Math.max(1, (long) (maximum * share));
   }
 
-  /**
-   * {@return the intended size of the window as a fraction of the maximum, from 0 to 1}
-   */
+  /** {@return the intended size of the window as a fraction of the maximum, from 0 to 1} */
   public double windowShare() {
     return windowShare;
   }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>When to use it</h2>
  *
- * LFU is optimal for requests sampled independently from a fixed distribution, and scans do not harm
- * it. But it never forgets: keys that were popular last week keep their place although they are no
- * longer requested, and new entries evict each other. {@link WTinyLfu} is its successor.
+ * LFU is optimal for requests sampled independently from a fixed distribution, and scans do not
+ * harm it. But it never forgets: keys that were popular last week keep their place although they
+ * are no longer requested, and new entries evict each other. {@link WTinyLfu} is its successor.
  */
 public final class Lfu implements EvictionPolicy {
 

@@ -95,16 +95,12 @@ public final class PolicySimulator {
     return false;
   }
 
-  /**
-   * {@return the number of hits, at least 0}
-   */
+  /** {@return the number of hits, at least 0} */
   public long hits() {
     return hits;
   }
 
-  /**
-   * {@return the number of requests, at least 0}
-   */
+  /** {@return the number of requests, at least 0} */
   public long requests() {
     return requests;
   }

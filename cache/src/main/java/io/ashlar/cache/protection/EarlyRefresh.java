@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
  * <p>The gap is exponentially distributed with mean {@code beta * delta}, so a value that took
  * longer to load is refreshed earlier. Readers need not coordinate, so this also works across
  * processes. Within one process, in-flight refreshes are known, and only one is started. The more
- * readers there are, the earlier one of them samples a sufficient gap: with r reads per second, about
- * {@code beta * delta * ln(r * beta * delta)} before the end.
+ * readers there are, the earlier one of them samples a sufficient gap: with r reads per second,
+ * about {@code beta * delta * ln(r * beta * delta)} before the end.
  *
  * <p>This implementation makes two additions. With {@code delta = 0} (a value that was put, or a
  * clock that did not advance) there is no early refresh. And the gap never reaches into the first

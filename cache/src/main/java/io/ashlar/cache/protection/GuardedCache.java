@@ -36,11 +36,12 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li><b>Breakdown</b> (stampede): a frequently requested value expires, and all callers request
- *       it at the same time. Only one of them loads it. {@linkplain GuardedCacheBuilder#staleWhileRevalidate
- *       The old value is served meanwhile}, so that no caller waits, or {@linkplain
- *       GuardedCacheBuilder#earlyRefresh the value is refreshed before it expires}.
- *   <li><b>Avalanche</b>: many values expire at the same time, or the store is down and every request hangs.
- *       {@linkplain GuardedCacheBuilder#jitter Randomized lifetimes}, {@linkplain
+ *       it at the same time. Only one of them loads it. {@linkplain
+ *       GuardedCacheBuilder#staleWhileRevalidate The old value is served meanwhile}, so that no
+ *       caller waits, or {@linkplain GuardedCacheBuilder#earlyRefresh the value is refreshed before
+ *       it expires}.
+ *   <li><b>Avalanche</b>: many values expire at the same time, or the store is down and every
+ *       request hangs. {@linkplain GuardedCacheBuilder#jitter Randomized lifetimes}, {@linkplain
  *       GuardedCacheBuilder#build a concurrency limit or a circuit breaker in the loader}, and
  *       {@linkplain GuardedCacheBuilder#staleIfError old values while the store fails} help.
  *   <li><b>Penetration</b>: keys that do not exist are requested repeatedly. {@linkplain
@@ -406,9 +407,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     return absences == null ? 0 : absences.size();
   }
 
-  /**
-   * {@return the counts of request outcomes since the cache was built}
-   */
+  /** {@return the counts of request outcomes since the cache was built} */
   public GuardStats stats() {
     return new GuardStats(
         fresh.sum(),

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A builder of {@link GuardedCache} instances. {@link #maximumSize} and {@link #freshFor} are
- * required; everything else has a default. An invalid value is rejected immediately. Durations above 36
- * years count as 36 years. Not thread-safe.
+ * required; everything else has a default. An invalid value is rejected immediately. Durations
+ * above 36 years count as 36 years. Not thread-safe.
  *
  * @param <K> the most general key type that the filter set so far accepts
  */

@@ -489,16 +489,12 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     return local.size();
   }
 
-  /**
-   * {@return the statistics since the cache was built}
-   */
+  /** {@return the statistics since the cache was built} */
   public TierStats stats() {
     return counts.snapshot(local.stats().hits());
   }
 
-  /**
-   * {@return the name given to the local level's builder}
-   */
+  /** {@return the name given to the local level's builder} */
   @Override
   public String name() {
     return local.name();

@@ -66,7 +66,8 @@ public final class TieredCacheBuilder<K, V> {
 
   /**
    * Shortens the local time to live of each value by a random amount. Values that were read
-   * together are then not requested again together, nor by all processes at the same time. Default: 0.
+   * together are then not requested again together, nor by all processes at the same time. Default:
+   * 0.
    *
    * @param share the maximum reduction, as a fraction of the time to live, from 0 to less than 1
    * @return this builder

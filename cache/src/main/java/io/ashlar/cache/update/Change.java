@@ -46,9 +46,7 @@ public record Change<K, V>(K key, @Nullable V value) {
     return new Change<>(key, null);
   }
 
-  /**
-   * {@return whether the key is to be deleted}
-   */
+  /** {@return whether the key is to be deleted} */
   public boolean isDelete() {
     return value == null;
   }

@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The three accidents at full size, in virtual time: what reaches the store, and which thread waits. */
+/**
+ * The three accidents at full size, in virtual time: what reaches the store, and which thread
+ * waits.
+ */
 class StampedeTest {
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 

@@ -86,7 +86,10 @@ class RedisStoreTest {
     await().atMost(RedisServer.TIME_LIMIT).until(() -> cache.get("a") == null);
   }
 
-  /** Red when no thread watches over the lease: the load would be shared with a caller that comes after. */
+  /**
+   * Red when no thread watches over the lease: the load would be shared with a caller that comes
+   * after.
+   */
   @Test
   void hearsOfAForeignChangeWhileItLoads() {
     String loaded =

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A remote level on a {@link SimulatedRedis}, in which every step has to be made by the test: the
- * server reads a request; a message arrives; a response that has arrived reaches a caller that waits for it
- * (later messages may overtake it there, as threads do).
+ * server reads a request; a message arrives; a response that has arrived reaches a caller that
+ * waits for it (later messages may overtake it there, as threads do).
  */
 final class SimulatedStore implements RemoteStore {
   private final SimulatedRedis redis;

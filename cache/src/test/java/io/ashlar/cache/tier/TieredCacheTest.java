@@ -230,8 +230,9 @@ class TieredCacheTest {
   }
 
   /**
-   * A caller that needs the key while it is loaded meets that load: another thread waits for it, and this one
-   * is told of the cycle. Red when the lease we lay down counts as a change of the key.
+   * A caller that needs the key while it is loaded meets that load: another thread waits for it,
+   * and this one is told of the cycle. Red when the lease we lay down counts as a change of the
+   * key.
    */
   @Test
   void loadsAKeyOnceAtATime() {

@@ -229,8 +229,8 @@ class WriteBehindCacheTest {
   }
 
   /**
-   * The pitfall: a repeated write must not bring back an older value. Red when {@code DirtyKeys.take}
-   * takes what was being written before instead of the latest change.
+   * The pitfall: a repeated write must not bring back an older value. Red when {@code
+   * DirtyKeys.take} takes what was being written before instead of the latest change.
    */
   @Test
   void triesAgainWithTheLatestValue() {
@@ -503,7 +503,9 @@ class WriteBehindCacheTest {
     values.close();
   }
 
-  /** The pitfall: a key that waits for its next attempt when it is closed is written immediately. */
+  /**
+   * The pitfall: a key that waits for its next attempt when it is closed is written immediately.
+   */
   @Test
   void writesWhatWaitsForItsNextAttemptWhenClosed() {
     WriteBehindCache<String, Integer> values = builder().build();

@@ -52,15 +52,14 @@ public final class Balance {
   }
 
   /**
-   * {@return the largest relative share, at least 1} All servers need as much spare capacity as this one.
+   * {@return the largest relative share, at least 1} All servers need as much spare capacity as
+   * this one.
    */
   public double peak() {
     return Arrays.stream(relative).max().orElseThrow();
   }
 
-  /**
-   * {@return the smallest relative share, from 0 to 1}
-   */
+  /** {@return the smallest relative share, from 0 to 1} */
   public double least() {
     return Arrays.stream(relative).min().orElseThrow();
   }

@@ -48,7 +48,11 @@ public final class Ketama {
       digests[i] = alike ? DIGESTS : digests(member.weight(), totalWeight, digests.length);
       if (digests[i] == 0 && member.weight() > 0) {
         throw new IllegalArgumentException(
-            "weight=" + member.weight() + " of " + member.id() + " is too small compared with the others");
+            "weight="
+                + member.weight()
+                + " of "
+                + member.id()
+                + " is too small compared with the others");
       }
       total += (long) digests[i] * POINTS_PER_DIGEST;
     }

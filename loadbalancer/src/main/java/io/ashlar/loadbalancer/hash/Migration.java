@@ -45,9 +45,7 @@ public final class Migration {
     return index;
   }
 
-  /**
-   * {@return the share of keys that have a new owner, from 0 to 1}
-   */
+  /** {@return the share of keys that have a new owner, from 0 to 1} */
   public double moved() {
     double moved = 0;
     for (int from = 0; from < before.size(); from++) {

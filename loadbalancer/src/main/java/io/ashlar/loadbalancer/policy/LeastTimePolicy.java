@@ -5,8 +5,8 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Compares all members and picks the one that is expected to respond first. The expected time is the
- * member's latency, multiplied by the number of calls that would share it.
+ * Compares all members and picks the one that is expected to respond first. The expected time is
+ * the member's latency, multiplied by the number of calls that would share it.
  *
  * <p>This suits a single balancer that sees all calls. Several balancers would all send their calls
  * to the same best member; two random choices with the same cost serve them better.

@@ -42,8 +42,8 @@ public interface Picker {
   }
 
   /**
-   * Picks a member that is not rejected, usually for a retry on another endpoint. It may take longer
-   * than a first pick.
+   * Picks a member that is not rejected, usually for a retry on another endpoint. It may take
+   * longer than a first pick.
    *
    * @param hash the key's {@link #hash}
    * @param refused returns by index whether a member is rejected; it must not change its answers

@@ -171,8 +171,8 @@ public final class Policies {
   }
 
   /**
-   * Of two endpoints sampled by weight, the one that is expected to respond first gets the call. This
-   * is the default of all balancers.
+   * Of two endpoints sampled by weight, the one that is expected to respond first gets the call.
+   * This is the default of all balancers.
    *
    * @return the policy
    */

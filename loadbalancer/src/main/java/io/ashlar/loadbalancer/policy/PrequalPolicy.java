@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
  * Probes a few endpoints for their load, and sends the call to one with a low load.
  *
  * <p>A balancer that is one of many only sees a small part of an endpoint's load. So each pick also
- * probes some random members, and their responses serve later picks: no pick waits for a response. The
- * latest probed members are the pool of candidates, and each response is used once.
+ * probes some random members, and their responses serve later picks: no pick waits for a response.
+ * The latest probed members are the pool of candidates, and each response is used once.
  *
  * <p><b>Hot and cold.</b> The latency shows how fast an endpoint has been, and the number of
  * running calls how slow it will soon be. A member is hot if it has more running calls than a

@@ -200,7 +200,10 @@ class PlacementPolicyTest {
     assertThat(called).hasSize(9); // all but once in 10^6 runs
   }
 
-  /** Red when the shares of an endpoint that is out stay free: then all others look full, and keys go anywhere. */
+  /**
+   * Red when the shares of an endpoint that is out stay free: then all others look full, and keys
+   * go anywhere.
+   */
   @Test
   void boundsByTheSharesOfAvailableEndpoints() {
     EndpointFeed feed = new EndpointFeed(endpoints(4));

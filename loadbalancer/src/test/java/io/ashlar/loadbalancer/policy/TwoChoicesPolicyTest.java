@@ -72,8 +72,8 @@ class TwoChoicesPolicyTest {
   }
 
   /**
-   * An endpoint that fails immediately never has a call in flight. Red when costs are not divided by
-   * the share of calls that succeed: then it gets as many calls as the others, or all of them.
+   * An endpoint that fails immediately never has a call in flight. Red when costs are not divided
+   * by the share of calls that succeed: then it gets as many calls as the others, or all of them.
    */
   @ParameterizedTest
   @ValueSource(

@@ -150,16 +150,12 @@ public final class AdaptiveBulkhead implements Guard {
     return Math.max(1, Math.min(limit, Bounds.HIGHEST_LIMIT));
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
 
-  /**
-   * {@return the current number of permits, from 1 to 65,535}
-   */
+  /** {@return the current number of permits, from 1 to 65,535} */
   public int limit() {
     return limit;
   }

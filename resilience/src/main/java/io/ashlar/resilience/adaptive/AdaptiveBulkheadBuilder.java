@@ -116,7 +116,8 @@ public final class AdaptiveBulkheadBuilder {
   /**
    * Sets a listener of new limits. Default: none.
    *
-   * @param listener called by the thread whose call ended the window, perhaps by two threads concurrently; its exceptions are logged
+   * @param listener called by the thread whose call ended the window, perhaps by two threads
+   *     concurrently; its exceptions are logged
    * @return this builder
    */
   public AdaptiveBulkheadBuilder onLimitChange(IntConsumer listener) {

@@ -7,9 +7,7 @@ package io.ashlar.resilience.adaptive;
  * time. They must not block. An exception is logged and leaves the limit as it is.
  */
 public interface ConcurrencyLimit {
-  /**
-   * {@return the current limit, at least 1}
-   */
+  /** {@return the current limit, at least 1} */
   int limit();
 
   /**

@@ -35,8 +35,8 @@
  *       without load, concludes that all others are queued, and starves the service. So the
  *       algorithms learn from windows of 100 ms to a second, by their mean or median.
  *   <li><b>A quiet service shows nothing.</b> With few running calls, fast responses do not prove
- *       that there is capacity for more. All algorithms ignore windows in which less than half of the
- *       limit was used.
+ *       that there is capacity for more. All algorithms ignore windows in which less than half of
+ *       the limit was used.
  *   <li><b>Drift.</b> A limit that is too high raises the latency, the algorithm takes the higher
  *       latency for normal, and the limit rises further. Hence the maximum of each algorithm, and
  *       the pauses of the last one.

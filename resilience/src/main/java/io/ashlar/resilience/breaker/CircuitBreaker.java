@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link CircuitState#HALF_OPEN}: a fixed number of calls pass as probes. As soon as their
  * outcomes suffice, the circuit closes or opens again by the same thresholds. After closing it may
- * admit calls gradually, because a recovered service may not withstand all of them at the same time.
+ * admit calls gradually, because a recovered service may not withstand all of them at the same
+ * time.
  *
  * <p>{@link #transitionTo} sets the state by hand. The pattern is Nygard's (Release It!, 2007,
  * chapter 5). A circuit that opens logs a warning, one that closes an information.
@@ -125,23 +126,17 @@ public final class CircuitBreaker implements Guard {
     return builder().name(name).build();
   }
 
-  /**
-   * {@return a builder, with the default options}
-   */
+  /** {@return a builder, with the default options} */
   public static CircuitBreakerBuilder builder() {
     return new CircuitBreakerBuilder();
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
 
-  /**
-   * {@return the state} An open circuit becomes half-open with the first call after its wait.
-   */
+  /** {@return the state} An open circuit becomes half-open with the first call after its wait. */
   public CircuitState state() {
     return phase.state;
   }
@@ -572,9 +567,7 @@ public final class CircuitBreaker implements Guard {
     }
   }
 
-  /**
-   * {@return the counts}
-   */
+  /** {@return the counts} */
   public CircuitStats stats() {
     Phase present = phase;
     CallWindow window = present.window();
@@ -596,9 +589,7 @@ public final class CircuitBreaker implements Guard {
         opened.sum());
   }
 
-  /**
-   * {@return the options and the counts, one per line} For people; the wording may change.
-   */
+  /** {@return the options and the counts, one per line} For people; the wording may change. */
   public String describe() {
     CircuitBreakerBuilder.Options options = phase.options;
     return Description.of(

@@ -24,8 +24,8 @@ public final class CircuitOpenException extends CallRejectedException {
   }
 
   /**
-   * {@return the state that rejected the call} It is {@link CircuitState#CLOSED} while a circuit that
-   * has just recovered admits only a share of the calls.
+   * {@return the state that rejected the call} It is {@link CircuitState#CLOSED} while a circuit
+   * that has just recovered admits only a share of the calls.
    */
   public CircuitState state() {
     return state;

@@ -160,16 +160,12 @@ public final class Bulkhead implements Guard {
     return limit;
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
 
-  /**
-   * {@return the number of permits, at least 1}
-   */
+  /** {@return the number of permits, at least 1} */
   public int limit() {
     return limit;
   }
@@ -183,9 +179,7 @@ public final class Bulkhead implements Guard {
     return inFlight(state);
   }
 
-  /**
-   * {@return the number of waiting callers, from 0 to the capacity of the queue}
-   */
+  /** {@return the number of waiting callers, from 0 to the capacity of the queue} */
   public int waiting() {
     return waiting(state);
   }

@@ -37,9 +37,7 @@ public final class BulkheadFullException extends CallRejectedException {
     this.maxWait = maxWait;
   }
 
-  /**
-   * {@return the number of permits, at least 0}
-   */
+  /** {@return the number of permits, at least 0} */
   public int limit() {
     return limit;
   }

@@ -109,16 +109,12 @@ public final class PartitionedBulkhead {
     return Objects.requireNonNull(neediest, "there is at least one partition");
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
 
-  /**
-   * {@return the number of permits of all partitions, at least 1}
-   */
+  /** {@return the number of permits of all partitions, at least 1} */
   public int limit() {
     lock.lock();
     try {

@@ -85,9 +85,7 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
     return new PoolBulkheadBuilder(threads);
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
@@ -101,9 +99,7 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
     return permits.inFlight();
   }
 
-  /**
-   * {@return the number of callers that wait for a thread, from 0 to the capacity of the queue}
-   */
+  /** {@return the number of callers that wait for a thread, from 0 to the capacity of the queue} */
   public int waiting() {
     return permits.waiting();
   }

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * that the result depends on, for example the user if users see different data. For the same
  * reason, the call runs in the context of no caller: without MDC, deadline or registered context.
  *
- * <p>A key can fail alone ({@link BatchResult#failure}). A key without a result fails with a
- * {@link io.ashlar.resilience.ResilienceException}. Only if the batch as a whole fails do all of
- * its requests fail.
+ * <p>A key can fail alone ({@link BatchResult#failure}). A key without a result fails with a {@link
+ * io.ashlar.resilience.ResilienceException}. Only if the batch as a whole fails do all of its
+ * requests fail.
  *
  * <p>A caller that cancels its future affects no other. Keys that no caller waits for any more are
  * not requested.

@@ -62,9 +62,7 @@ public final class EventStream implements Consumer<ResilienceEvent> {
     this.executor = Objects.requireNonNull(executor, "executor");
   }
 
-  /**
-   * {@return a stream with queues of 1,024 events}
-   */
+  /** {@return a stream with queues of 1,024 events} */
   public static EventStream ofDefaults() {
     return of(DEFAULT_CAPACITY);
   }
@@ -123,7 +121,8 @@ public final class EventStream implements Consumer<ResilienceEvent> {
   }
 
   /**
-   * {@return the number of events that arrived while there was a listener since the stream was created}
+   * {@return the number of events that arrived while there was a listener since the stream was
+   * created}
    */
   public long accepted() {
     return accepted.sum();

@@ -103,23 +103,17 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /**
-   * {@return the number of events that were passed to the listener}
-   */
+  /** {@return the number of events that were passed to the listener} */
   public long delivered() {
     return delivered.get();
   }
 
-  /**
-   * {@return the number of events that were lost because the queue was full}
-   */
+  /** {@return the number of events that were lost because the queue was full} */
   public long lost() {
     return lost.get();
   }
 
-  /**
-   * {@return how often the listener failed or there was no thread for it}
-   */
+  /** {@return how often the listener failed or there was no thread for it} */
   public long failures() {
     return failures.get();
   }

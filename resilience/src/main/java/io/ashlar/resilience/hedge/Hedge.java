@@ -34,19 +34,18 @@ import org.slf4j.LoggerFactory;
  * CompletableFuture<Page> page = hedge.callAsync(() -> client.fetch(id));
  * }</pre>
  *
- * <p>Use it only for idempotent calls. A failure does not win while another attempt is
- * running; if all fail, the caller gets the first failure. Failures are not retried: that is the
- * task of a {@code Retry}.
+ * <p>Use it only for idempotent calls. A failure does not win while another attempt is running; if
+ * all fail, the caller gets the first failure. Failures are not retried: that is the task of a
+ * {@code Retry}.
  *
  * <p><b>Losing attempts</b> say nothing about the service: guards inside count neither their
  * results nor their failures. {@link #call} interrupts them; {@link #callAsync} leaves their stages
  * alone, see {@link Call#cancellable}. Results that come too late go to {@link
  * HedgeBuilder#onUnclaimed}.
  *
- * <p><b>The delay</b> follows the time until calls are served, by any attempt. If only the
- * winning attempt were measured, the slow attempts would be missing, the quantile would be too low,
- * and the budget would be spent on calls that are not slow. Calls whose callers leave are measured,
- * too.
+ * <p><b>The delay</b> follows the time until calls are served, by any attempt. If only the winning
+ * attempt were measured, the slow attempts would be missing, the quantile would be too low, and the
+ * budget would be spent on calls that are not slow. Calls whose callers leave are measured, too.
  *
  * <p><b>The budget.</b> Each call pays for a share of an extra attempt. When the budget is empty,
  * no extra attempt begins.
@@ -207,16 +206,12 @@ public final class Hedge implements Guard {
     }
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return options.name();
   }
 
-  /**
-   * {@return the number of extra attempts since the hedge was built}
-   */
+  /** {@return the number of extra attempts since the hedge was built} */
   public long extraAttempts() {
     return extra.sum();
   }
@@ -229,7 +224,8 @@ public final class Hedge implements Guard {
   }
 
   /**
-   * {@return how often an extra attempt was not made because the budget was empty since the hedge was built}
+   * {@return how often an extra attempt was not made because the budget was empty since the hedge
+   * was built}
    */
   public long unaffordable() {
     return unaffordable.sum();

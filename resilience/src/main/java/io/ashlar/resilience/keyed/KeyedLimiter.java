@@ -94,9 +94,7 @@ public final class KeyedLimiter {
     return new KeyedLimiterBuilder(Objects.requireNonNull(limit, "limit"));
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
@@ -261,16 +259,15 @@ public final class KeyedLimiter {
     }
   }
 
-  /**
-   * {@return the number of rejected requests since the limiter was built}
-   */
+  /** {@return the number of rejected requests since the limiter was built} */
   public long rejected() {
     return rejected.sum();
   }
 
   /**
-   * {@return how many requests of new keys found no space and had to use a shared bucket since the limiter was built} If this
-   * number grows, there are more busy keys than the limiter was built for.
+   * {@return how many requests of new keys found no space and had to use a shared bucket since the
+   * limiter was built} If this number grows, there are more busy keys than the limiter was built
+   * for.
    */
   public long overflowRequests() {
     return table.crowded();

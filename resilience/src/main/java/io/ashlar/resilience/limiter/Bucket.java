@@ -37,8 +37,8 @@ import java.lang.invoke.VarHandle;
  *
  * Another rate needs other units, and so another bucket. The old one is closed by the same
  * compare-and-set that requests use: its TAT moves so far away that nothing is granted any more,
- * and the value before is exactly what was taken. Threads that are rejected check whether the bucket
- * was closed and then use its successor.
+ * and the value before is exactly what was taken. Threads that are rejected check whether the
+ * bucket was closed and then use its successor.
  *
  * <p>Both fields are written by compare-and-set only.
  */

@@ -1,8 +1,8 @@
 package io.ashlar.resilience.limiter;
 
 /**
- * A token bucket or leaky bucket alongside other limits: the arithmetic of {@link Bucket} with a debt
- * that is updated at each visit, so that no silence is too long.
+ * A token bucket or leaky bucket alongside other limits: the arithmetic of {@link Bucket} with a
+ * debt that is updated at each visit, so that no silence is too long.
  */
 final class BucketMeter extends Meter {
   private final Terms terms;

@@ -73,9 +73,7 @@ public final class FairLimiter {
     return new FairLimiterBuilder(Objects.requireNonNull(limit, "limit"));
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }

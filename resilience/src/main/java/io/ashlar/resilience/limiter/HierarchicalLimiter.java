@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>All limits are checked before permits are taken from any of them, under one lock for the whole
- * tree. So a rejection leaves no trace, and a child that is rejected takes nothing from its siblings.
- * To divide a parent fairly, use a {@link FairLimiter}. For millions of children, see {@code
- * KeyedLimiterBuilder.within}.
+ * tree. So a rejection leaves no trace, and a child that is rejected takes nothing from its
+ * siblings. To divide a parent fairly, use a {@link FairLimiter}. For millions of children, see
+ * {@code KeyedLimiterBuilder.within}.
  *
  * <p><b>Waiting.</b> A caller stands in line at one limiter at a time: the first one, from the
  * child to its parents, that has no permits for it. So a caller that waits for the limit of its

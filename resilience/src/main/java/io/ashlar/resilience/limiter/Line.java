@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Waiting callers hold no permits. The first one takes them as soon as they are free, and while
  * any caller waits, no other caller can take permits. So a request for many permits does not starve
- * alongside requests for single ones, and a caller that leaves has nothing to give back: permits are
- * counted in one place only. Joining and leaving take logarithmic time.
+ * alongside requests for single ones, and a caller that leaves has nothing to give back: permits
+ * are counted in one place only. Joining and leaving take logarithmic time.
  *
  * <p>Guarded by the lock of its limiter, except for {@link #isEmpty}.
  */

@@ -33,9 +33,7 @@ public final class RateLimitedException extends CallRejectedException {
     this.maxWait = maxWait;
   }
 
-  /**
-   * {@return the requested number of permits, at least 1}
-   */
+  /** {@return the requested number of permits, at least 1} */
   public long permits() {
     return permits;
   }

@@ -48,16 +48,12 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
     return builder.build();
   }
 
-  /**
-   * {@return a builder without limits}
-   */
+  /** {@return a builder without limits} */
   static RateLimiterBuilder builder() {
     return new RateLimiterBuilder();
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   String name();
 
   /**

@@ -52,9 +52,7 @@ public final class Pipeline implements Guard {
     this.parts = List.copyOf(parts);
   }
 
-  /**
-   * {@return a builder without parts}
-   */
+  /** {@return a builder without parts} */
   public static PipelineBuilder builder() {
     return new PipelineBuilder();
   }

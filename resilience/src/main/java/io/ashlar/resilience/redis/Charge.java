@@ -69,8 +69,7 @@ record Charge(String file, String space, long most, List<String> terms) {
           "slices=" + slices + ", must be from 1 to " + MAX_SLICES + " microseconds of " + rate);
     }
     if (rate.permits() > MAX_EXACT.longValue()) {
-      throw new IllegalArgumentException(
-          "permits=" + rate.permits() + ", must be <= " + MAX_EXACT);
+      throw new IllegalArgumentException("permits=" + rate.permits() + ", must be <= " + MAX_EXACT);
     }
     long micros = (nanos + slices * 1_000L - 1) / (slices * 1_000L);
     return new Charge(

@@ -86,9 +86,7 @@ public final class RedisLimiter {
     return new RedisLimiterBuilder(redis, name, limit);
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
@@ -136,7 +134,9 @@ public final class RedisLimiter {
     return decide(key, permits, ask(key, permits));
   }
 
-  /** Returns the response of Redis, or that of the local limit if it is -1, and counts rejections. */
+  /**
+   * Returns the response of Redis, or that of the local limit if it is -1, and counts rejections.
+   */
   private long decide(String key, long permits, long answer) {
     long wait = answer;
     if (wait < 0) {
@@ -231,15 +231,14 @@ public final class RedisLimiter {
     }
   }
 
-  /**
-   * {@return the number of rejected requests since the limiter was built}
-   */
+  /** {@return the number of rejected requests since the limiter was built} */
   public long rejected() {
     return rejected.sum();
   }
 
   /**
-   * {@return the number of requests that the local limit decided because Redis did not respond since the limiter was built}
+   * {@return the number of requests that the local limit decided because Redis did not respond
+   * since the limiter was built}
    */
   public long decidedLocally() {
     return local.sum();

@@ -29,9 +29,7 @@ public interface Backoff {
    */
   long nanos(int attempt, long lastNanos, RandomGenerator random);
 
-  /**
-   * {@return a backoff without waits}
-   */
+  /** {@return a backoff without waits} */
   static Backoff none() {
     return (attempt, lastNanos, random) -> 0;
   }

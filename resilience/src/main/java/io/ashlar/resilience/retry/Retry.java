@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
  * int left = retry.call(() -> stock.query(item));
  * }</pre>
  *
- * <p>Use it only for idempotent calls. Attempts are spaced by a {@link Backoff} and
- * paid from a {@link RetryBudget}, without which retries keep an overloaded service overloaded.
- * After the last attempt, the caller gets its result or exception as it is.
+ * <p>Use it only for idempotent calls. Attempts are spaced by a {@link Backoff} and paid from a
+ * {@link RetryBudget}, without which retries keep an overloaded service overloaded. After the last
+ * attempt, the caller gets its result or exception as it is.
  *
  * <p><b>Never retried</b> are calls that say nothing about the service ({@link Outcome#NONE}):
- * interrupted and cancelled ones, and rejections by limiters, breakers and bulkheads, which exist to
- * prevent an immediate retry. No predicate changes that. To wait for a permit, use the option
+ * interrupted and cancelled ones, and rejections by limiters, breakers and bulkheads, which exist
+ * to prevent an immediate retry. No predicate changes that. To wait for a permit, use the option
  * {@code maxWait} of the guard that rejects.
  *
  * <p><b>Not retried by default</b> are calls whose exception says that this could do harm, such as
@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Nested retries multiply</b>: three within three within three make 27 calls. Such retries
  * are counted, and the first one is logged.
  *
- * <p>A call that succeeds immediately costs the predicate for its result, if there is one, and a read
- * of the budget. The clock is read only if there is a limit on time. Thread-safe.
+ * <p>A call that succeeds immediately costs the predicate for its result, if there is one, and a
+ * read of the budget. The clock is read only if there is a limit on time. Thread-safe.
  */
 public final class Retry implements Guard {
   private static final Logger LOG = LoggerFactory.getLogger(Retry.class);
@@ -103,16 +103,12 @@ public final class Retry implements Guard {
     return builder().name(name).build();
   }
 
-  /**
-   * {@return a builder, with the default options}
-   */
+  /** {@return a builder, with the default options} */
   public static RetryBuilder builder() {
     return new RetryBuilder();
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return options.name();
   }
@@ -417,9 +413,7 @@ public final class Retry implements Guard {
     }
   }
 
-  /**
-   * {@return the counts}
-   */
+  /** {@return the counts} */
   public RetryStats stats() {
     return new RetryStats(
         retries.sum(),

@@ -63,16 +63,12 @@ public final class RetryBudget {
     this.nextFree = ticker.getAsLong();
   }
 
-  /**
-   * {@return a budget with default options: one retry for ten successes}
-   */
+  /** {@return a budget with default options: one retry for ten successes} */
   public static RetryBudget ofDefaults() {
     return builder().build();
   }
 
-  /**
-   * {@return a builder, with the default options}
-   */
+  /** {@return a builder, with the default options} */
   public static RetryBudgetBuilder builder() {
     return new RetryBudgetBuilder();
   }
@@ -115,9 +111,7 @@ public final class RetryBudget {
         && NEXT_FREE.compareAndSet(this, due, now + freeIntervalNanos);
   }
 
-  /**
-   * {@return the number of retries that the budget can pay for, from 0 to the capacity}
-   */
+  /** {@return the number of retries that the budget can pay for, from 0 to the capacity} */
   public double balance() {
     return (double) balance / RETRY;
   }

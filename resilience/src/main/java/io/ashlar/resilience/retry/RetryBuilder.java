@@ -130,9 +130,9 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets the budget that pays for retries. Default: a budget of its own with the options
-   * of {@link RetryBudget#ofDefaults}, large enough for all attempts of one call. Retries to the
-   * same service should share one.
+   * Sets the budget that pays for retries. Default: a budget of its own with the options of {@link
+   * RetryBudget#ofDefaults}, large enough for all attempts of one call. Retries to the same service
+   * should share one.
    *
    * @param budget the budget
    * @return this builder
@@ -144,8 +144,8 @@ public final class RetryBuilder {
   }
 
   /**
-   * Makes retries free. Suitable for a fixed number of callers that wait for each response;
-   * others would prolong an overload, see {@link RetryBudget}.
+   * Makes retries free. Suitable for a fixed number of callers that wait for each response; others
+   * would prolong an overload, see {@link RetryBudget}.
    *
    * @return this builder
    */

@@ -20,9 +20,7 @@ final class CallThrottledException extends CallRejectedException {
     this.probability = probability;
   }
 
-  /**
-   * {@return the probability of the rejection, from 0 to 1}
-   */
+  /** {@return the probability of the rejection, from 0 to 1} */
   double probability() {
     return probability;
   }

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  * int left = throttle.call(() -> stock.query(item));
  * }</pre>
  *
- * <p><b>Why.</b> A rejection costs a server less than a response, but not nothing: at many times its
- * capacity, a server only rejects. A circuit breaker would stop all calls, including those that the
- * server could serve. A throttle stops a share of them.
+ * <p><b>Why.</b> A rejection costs a server less than a response, but not nothing: at many times
+ * its capacity, a server only rejects. A circuit breaker would stop all calls, including those that
+ * the server could serve. A throttle stops a share of them.
  *
  * <p><b>How it works</b> (Beyer et al., Site Reliability Engineering, 2016, chapter 21,
  * "Client-Side Throttling"). The client counts its requests over a sliding window, and how many of
@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * slow.
  *
  * <p>A request counts when it begins, and also if it is rejected here: a service that hangs serves
- * no request, and a throttle that waited for responses would notice nothing until the time-outs. The
- * window should be longer than the slowest responses. Calls that say nothing about the service
+ * no request, and a throttle that waited for responses would notice nothing until the time-outs.
+ * The window should be longer than the slowest responses. Calls that say nothing about the service
  * ({@link Outcome#NONE}) are not counted.
  *
  * <p>Unlike in the book, no request is rejected before the window holds a minimum of requests.
@@ -89,16 +89,12 @@ public final class ClientThrottle implements Guard {
     return builder().name(name).build();
   }
 
-  /**
-   * {@return a builder}
-   */
+  /** {@return a builder} */
   public static ClientThrottleBuilder builder() {
     return new ClientThrottleBuilder();
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
@@ -152,9 +148,7 @@ public final class ClientThrottle implements Guard {
     }
   }
 
-  /**
-   * {@return the probability that the next request is rejected, from 0 to below 1}
-   */
+  /** {@return the probability that the next request is rejected, from 0 to below 1} */
   public double rejectionProbability() {
     return probability(slice());
   }

@@ -98,7 +98,10 @@ final class Lane {
     return isNewestFirst(nowNanos) ? newest : oldest;
   }
 
-  /** Returns the request that is rejected if there is no capacity: the one that would be served last. */
+  /**
+   * Returns the request that is rejected if there is no capacity: the one that would be served
+   * last.
+   */
   @Nullable Waiter last(long nowNanos) {
     return isNewestFirst(nowNanos) ? oldest : newest;
   }

@@ -28,16 +28,12 @@ public final class LoadShedException extends CallRejectedException {
     this.reason = Objects.requireNonNull(reason, "reason");
   }
 
-  /**
-   * {@return the class of the request}
-   */
+  /** {@return the class of the request} */
   public Criticality criticality() {
     return criticality;
   }
 
-  /**
-   * {@return the reason}
-   */
+  /** {@return the reason} */
   public ShedReason reason() {
     return reason;
   }

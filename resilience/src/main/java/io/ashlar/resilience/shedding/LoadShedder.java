@@ -173,16 +173,12 @@ public final class LoadShedder implements Guard {
     return limit;
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }
 
-  /**
-   * {@return the number of permits, at least 1}
-   */
+  /** {@return the number of permits, at least 1} */
   public int limit() {
     return limit;
   }
@@ -196,15 +192,14 @@ public final class LoadShedder implements Guard {
     return inFlight(state);
   }
 
-  /**
-   * {@return the number of waiting requests, from 0 to the capacity of the queue}
-   */
+  /** {@return the number of waiting requests, from 0 to the capacity of the queue} */
   public int waiting() {
     return waiting(state);
   }
 
   /**
-   * {@return the number of rejected requests since the shedder was built} Takes the lock for a moment.
+   * {@return the number of rejected requests since the shedder was built} Takes the lock for a
+   * moment.
    *
    * @param criticality the class of the requests
    * @param reason the reason of the rejections

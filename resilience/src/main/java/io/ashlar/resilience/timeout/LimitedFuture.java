@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of an asynchronous call with a time limit: completed by the call's stage or by a timer.
- * Its timer runs on when the caller leaves, because a service that never responds must still be
- * noticed by the guards outside.
+ * The future of an asynchronous call with a time limit: completed by the call's stage or by a
+ * timer. Its timer runs on when the caller leaves, because a service that never responds must still
+ * be noticed by the guards outside.
  *
  * @param <T> the type of the result
  */

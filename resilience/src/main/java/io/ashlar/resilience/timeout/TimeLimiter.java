@@ -38,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  * int left = limiter.call(() -> stock.query(item));
  * }</pre>
  *
- * <p><b>The caller gets a response in time</b>, whatever the call does. {@link #call} makes the call
- * in another thread, with the caller's context, and interrupts it when the limit expires. {@link
- * #callAsync} leaves the call's stage alone, because other callers may wait for it; see {@link
- * Call#cancellable}. A call that does not stop runs on. To limit how many such calls there are, use
- * a {@code Bulkhead}, inside or outside of the limiter: it keeps its permits until the calls have
- * ended.
+ * <p><b>The caller gets a response in time</b>, whatever the call does. {@link #call} makes the
+ * call in another thread, with the caller's context, and interrupts it when the limit expires.
+ * {@link #callAsync} leaves the call's stage alone, because other callers may wait for it; see
+ * {@link Call#cancellable}. A call that does not stop runs on. To limit how many such calls there
+ * are, use a {@code Bulkhead}, inside or outside of the limiter: it keeps its permits until the
+ * calls have ended.
  *
  * <p><b>Three exceptions</b> tell what happened: {@link TimeLimitExceededException} if this limit
  * expired during the call, {@link CallAbandonedException} if the caller's own {@link Deadline}
@@ -95,9 +95,7 @@ public final class TimeLimiter implements Guard {
     return new TimeLimiterBuilder(limit);
   }
 
-  /**
-   * {@return the name given to the builder}
-   */
+  /** {@return the name given to the builder} */
   public String name() {
     return name;
   }

@@ -10,8 +10,8 @@ import java.time.Duration;
 
 /**
  * A thousand plans in which whatever the breaker calls may throw at any time: predicates,
- * listeners, the clock, the random generator, the call. At rest nothing is in progress, and once they
- * have stopped throwing the circuit closes again.
+ * listeners, the clock, the random generator, the call. At rest nothing is in progress, and once
+ * they have stopped throwing the circuit closes again.
  */
 class CircuitBreakerFaultTest {
   private static final int CALLS = 60;

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An open circuit whose wait is just over, with two probes, and two callers that take, give back and
- * report as they please: what they see is what some sequential order would show. Each has the
+ * An open circuit whose wait is just over, with two probes, and two callers that take, give back
+ * and report as they please: what they see is what some sequential order would show. Each has the
  * operations of a group to itself, so the permit that it remembers is its own. Red when a slot is
  * written instead of compared.
  */

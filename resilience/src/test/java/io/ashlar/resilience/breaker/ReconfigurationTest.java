@@ -150,7 +150,10 @@ class ReconfigurationTest {
     }
   }
 
-  /** A caller that began before there was a rule for slow calls has no beginning. Red without the check. */
+  /**
+   * A caller that began before there was a rule for slow calls has no beginning. Red without the
+   * check.
+   */
   @Test
   void takesNoCallForSlowThatBeganBeforeCallsWereTimed() {
     clock.set(-SECOND.toNanos()); // where any other number would be long ago

@@ -157,7 +157,9 @@ class PartitionedBulkheadTest {
     assertThat(bulkhead.tryAcquire("live")).isTrue();
   }
 
-  /** Any history: never more than the limit, and a caller that is below its share gets what is free. */
+  /**
+   * Any history: never more than the limit, and a caller that is below its share gets what is free.
+   */
   @Seeds(200)
   void keepsItsRules(SeededRandom random) {
     List<String> names = List.of("a", "b", "c");

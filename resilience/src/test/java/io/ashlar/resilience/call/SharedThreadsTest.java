@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 
 class SharedThreadsTest {
 
-  /** Red when a time-out is lost because the machine has no thread left for the thread that waits for it. */
+  /**
+   * Red when a time-out is lost because the machine has no thread left for the thread that waits
+   * for it.
+   */
   @Test
   void runsWhatIsDueItselfWhereNoThreadCanBeHad() {
     List<String> told = new ArrayList<>();

@@ -285,7 +285,8 @@ class FaultPlanTest {
     }
     int after = bulkhead.inFlight() + adaptive.inFlight();
     if (somebodyWaits) {
-      // The thread that comes notices whose patience is over, and in some orders they have held permits.
+      // The thread that comes notices whose patience is over, and in some orders they have held
+      // permits.
       assertThat(after).isLessThanOrEqualTo(before);
     } else {
       assertThat(after).isEqualTo(before);

@@ -16,9 +16,9 @@ import java.util.Objects;
  * }
  * }</pre>
  *
- * <p>Looking and selling are one script in Redis. A caller that has not heard the response asks again: {@link
- * Purchase#ALREADY_BOUGHT} says that the first one was yes. Without Redis nothing is sold; there is
- * no local stock to fall back on.
+ * <p>Looking and selling are one script in Redis. A caller that has not heard the response asks
+ * again: {@link Purchase#ALREADY_BOUGHT} says that the first one was yes. Without Redis nothing is
+ * sold; there is no local stock to fall back on.
  *
  * <p><b>What it cannot know:</b> Redis copies to its replicas later. If a replica takes over that
  * has not heard of the last sales, their pieces are sold again. So the order's row in the database
@@ -89,8 +89,8 @@ public final class FlashSale {
    *
    * @param buyer the buyer that wants one; equal texts are one buyer
    * @return what became of it
-   * @throws RedisUnavailableException if there is no response: it may have been sold. To ask again is
-   *     safe
+   * @throws RedisUnavailableException if there is no response: it may have been sold. To ask again
+   *     is safe
    */
   public Purchase buy(String buyer) {
     return ANSWERS.get((int) ask(buy, Objects.requireNonNull(buyer, "buyer")));

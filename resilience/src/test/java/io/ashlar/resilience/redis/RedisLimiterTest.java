@@ -236,7 +236,9 @@ class RedisLimiterTest {
         .withCauseInstanceOf(RateLimitedException.class);
   }
 
-  /** Red when an asynchronous call fails while Redis does not respond, or has forgotten a script. */
+  /**
+   * Red when an asynchronous call fails while Redis does not respond, or has forgotten a script.
+   */
   @Test
   void startsAsynchronousCallsByTheLocalLimitWhileRedisIsGone() {
     try (RedisServer mortal = RedisServer.startOrSkip();

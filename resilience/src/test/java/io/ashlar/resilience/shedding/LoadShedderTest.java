@@ -27,7 +27,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Permits, the callers that wait for them with and without a thread, and what must not get lost. */
+/**
+ * Permits, the callers that wait for them with and without a thread, and what must not get lost.
+ */
 @Tag("jdk")
 class LoadShedderTest {
   private static final Duration LONG = Duration.ofHours(1);
@@ -434,8 +436,8 @@ class LoadShedderTest {
   }
 
   /**
-   * Random histories in virtual time; at rest nothing is taken and no caller waits, and everybody has
-   * got exactly one result.
+   * Random histories in virtual time; at rest nothing is taken and no caller waits, and everybody
+   * has got exactly one result.
    */
   @Seeds(300)
   void losesNoRequest(SeededRandom random) {

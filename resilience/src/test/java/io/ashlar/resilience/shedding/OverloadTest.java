@@ -250,7 +250,8 @@ class OverloadTest {
   }
 
   /**
-   * Red when a class has no turn - then nothing is served of the lowest - or a caller that is overdue stays.
+   * Red when a class has no turn - then nothing is served of the lowest - or a caller that is
+   * overdue stays.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})

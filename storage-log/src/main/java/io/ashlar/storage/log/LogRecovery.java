@@ -86,8 +86,8 @@ public final class LogRecovery {
    * @param mode how to handle corruption
    * @param consumer receives the records. If it throws, the recovery ends with that exception
    * @return what was found
-   * @throws CorruptionException if the log has corruption that the mode does not tolerate. By then the
-   *     consumer has received the records before the corruption
+   * @throws CorruptionException if the log has corruption that the mode does not tolerate. By then
+   *     the consumer has received the records before the corruption
    * @throws StorageException if a file cannot be read or was written by a newer version
    */
   public static Result replay(

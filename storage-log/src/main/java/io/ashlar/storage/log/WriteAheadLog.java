@@ -461,8 +461,8 @@ public final class WriteAheadLog implements AutoCloseable {
    * fsync of the file.
    *
    * @param position a position returned by {@link #append}
-   * @throws StorageException if the records may not be durable because an fsync failed. From then on
-   *     no record can become durable or be appended: the content of the disk is unknown, and a
+   * @throws StorageException if the records may not be durable because an fsync failed. From then
+   *     on no record can become durable or be appended: the content of the disk is unknown, and a
    *     second fsync would only appear to succeed
    * @throws IllegalArgumentException if the position is beyond the last record
    * @throws IllegalStateException if the log is closed
@@ -609,8 +609,8 @@ public final class WriteAheadLog implements AutoCloseable {
 
   /**
    * Closes the log without making further records durable. It first writes a note of what is
-   * durable. Corruption of the last records is then not mistaken for a torn tail. Disk space that the
-   * records do not need is freed. Idempotent.
+   * durable. Corruption of the last records is then not mistaken for a torn tail. Disk space that
+   * the records do not need is freed. Idempotent.
    */
   @Override
   public void close() {

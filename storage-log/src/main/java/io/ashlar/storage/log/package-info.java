@@ -17,8 +17,8 @@
  * LevelDB (Dean and Ghemawat, 2011), so that reading can resume at each block. In addition, each
  * fragment names its file and the offset up to which that file was durable when the fragment was
  * written. The name allows files to be reused without being cleared. The offset distinguishes
- * corruption that a crash can cause from corruption that it cannot (Alagappan et al., "Protocol-Aware
- * Recovery for Consensus-Based Storage", FAST 2018). The byte table is in {@code
+ * corruption that a crash can cause from corruption that it cannot (Alagappan et al.,
+ * "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018). The byte table is in {@code
  * docs/formats/log.md}.
  */
 @NullMarked

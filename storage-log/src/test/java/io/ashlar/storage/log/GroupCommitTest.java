@@ -255,7 +255,8 @@ class GroupCommitTest {
   }
 
   /**
-   * Red, by its time limit, if a waiter queues up after it has tried the lock, and parks immediately.
+   * Red, by its time limit, if a waiter queues up after it has tried the lock, and parks
+   * immediately.
    */
   @ParameterizedTest(name = "yielding: {0}")
   @ValueSource(booleans = {false, true})

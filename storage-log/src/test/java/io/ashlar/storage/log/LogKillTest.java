@@ -47,7 +47,9 @@ class LogKillTest {
     assertThat(acknowledged).as("seed %s", seed).hasSizeGreaterThan(100 * CYCLES);
   }
 
-  /** Appends numbered records indefinitely, now and then in a new segment, and prints each number. */
+  /**
+   * Appends numbered records indefinitely, now and then in a new segment, and prints each number.
+   */
   static final class Writer {
     private Writer() {}
 

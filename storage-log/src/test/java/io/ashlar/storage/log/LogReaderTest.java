@@ -277,7 +277,9 @@ class LogReaderTest {
     }
   }
 
-  /** The file of a released segment is truncated if it is not reused. Red when that is corruption. */
+  /**
+   * The file of a released segment is truncated if it is not reused. Red when that is corruption.
+   */
   @Test
   void rejectsARecordThatIsReleasedWhileItReadsTheSegment() {
     try (WriteAheadLog log = open(new LogOptions(false, 512, 0));

@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What each {@link RecoveryMode} makes of the same corruptions. The log has the records {@code a} to
- * {@code f}, two in each of the segments 1, 2 and 3; where a test says so, all up to {@code d} was
- * durable when {@code e} was written.
+ * What each {@link RecoveryMode} makes of the same corruptions. The log has the records {@code a}
+ * to {@code f}, two in each of the segments 1, 2 and 3; where a test says so, all up to {@code d}
+ * was durable when {@code e} was written.
  */
 class LogRecoveryTest {
   private static final RecordConsumer NOBODY = (bytes, offset, length) -> {};

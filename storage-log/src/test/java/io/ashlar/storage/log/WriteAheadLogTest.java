@@ -448,7 +448,8 @@ class WriteAheadLogTest {
   // Mapped memory
 
   /**
-   * Nothing is reserved to be filled later: whatever has been acknowledged can be read by others immediately, without a gap before it. Red if {@code append} does not copy the record before it
+   * Nothing is reserved to be filled later: whatever has been acknowledged can be read by others
+   * immediately, without a gap before it. Red if {@code append} does not copy the record before it
    * returns.
    */
   @Test

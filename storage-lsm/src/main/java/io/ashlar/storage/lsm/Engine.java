@@ -103,7 +103,8 @@ final class Engine implements AutoCloseable {
       clock = new ExpiryClock(options.clock, options.ticker);
       Manifest manifest = parts.add(openManifest());
 
-      // All but the active memtable may be flushed concurrently, and their memory is needed again when
+      // All but the active memtable may be flushed concurrently, and their memory is needed again
+      // when
       // it is full.
       ChunkPool pool = ChunkPool.forMemTables(LsmOptions.MEMTABLES - 1, options.memTableBytes);
       MemTables memTables = new MemTables(options.comparator, pool);

@@ -130,9 +130,7 @@ public final class LsmOptions {
     return Math.max(least, Math.min(value, most));
   }
 
-  /**
-   * {@return the default options}
-   */
+  /** {@return the default options} */
   public static LsmOptions ofDefaults() {
     return builder().build();
   }

@@ -252,8 +252,8 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets how many table files the store keeps open at the same time. Each needs a file descriptor. The
-   * others are opened again when they are read, which takes a few microseconds. In addition the
+   * Sets how many table files the store keeps open at the same time. Each needs a file descriptor.
+   * The others are opened again when they are read, which takes a few microseconds. In addition the
    * store needs about twenty descriptors for other files.
    *
    * @param tables at least 16. Default: 1000

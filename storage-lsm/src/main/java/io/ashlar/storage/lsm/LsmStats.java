@@ -11,8 +11,8 @@ import java.util.List;
  * @param indexBytes the memory used by the filters and indexes of tables
  * @param iteratorBytes the memory used by open iterators: data read ahead, and outdated data
  *     retained for them, such as flushed memtables
- * @param cacheBytes the memory used by cached blocks. Like all statistics about the cache, it covers
- *     all stores that share a {@link MemoryBudget}
+ * @param cacheBytes the memory used by cached blocks. Like all statistics about the cache, it
+ *     covers all stores that share a {@link MemoryBudget}
  * @param cacheCapacityBytes the maximum memory for cached blocks
  * @param cacheHits the number of blocks found in the cache
  * @param cacheMisses the number of blocks that had to be read
@@ -125,8 +125,9 @@ public record LsmStats(
   }
 
   /**
-   * {@return an upper bound for the ratio of the tables' size to the size of the live data, at least 1} In the
-   * worst case, everything above the largest level is a newer version of data in that level.
+   * {@return an upper bound for the ratio of the tables' size to the size of the live data, at
+   * least 1} In the worst case, everything above the largest level is a newer version of data in
+   * that level.
    */
   public double spaceAmplification() {
     long largest = levels.stream().mapToLong(Level::bytes).max().orElse(0);

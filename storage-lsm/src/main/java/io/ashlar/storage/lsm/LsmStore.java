@@ -84,8 +84,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Saves the readable data of a corrupted store into a new one. The corrupted store is not changed.
-   * Neither its manifest nor its indexes are needed.
+   * Saves the readable data of a corrupted store into a new one. The corrupted store is not
+   * changed. Neither its manifest nor its indexes are needed.
    *
    * <p>If a crash has left an obsolete table behind, deleted keys can reappear. Opening a healthy
    * store deletes such tables.
@@ -386,8 +386,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *
    * @param from the first key, inclusive
    * @param to the last key, inclusive. If it is less than {@code from}, the method does nothing
-   * @throws io.ashlar.storage.log.CorruptionException if a table in the range is corrupted. The table
-   *     is left as it is, and the store remains usable
+   * @throws io.ashlar.storage.log.CorruptionException if a table in the range is corrupted. The
+   *     table is left as it is, and the store remains usable
    */
   public void compactRange(byte[] from, byte[] to) {
     WriteSide writeSide = engine.writeSide();

@@ -31,7 +31,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Recovers the readable data of a corrupted store into a new one. The corrupted store is not changed.
+ * Recovers the readable data of a corrupted store into a new one. The corrupted store is not
+ * changed.
  *
  * <p>Neither the manifest nor any index is needed. All tables in the directory and all readable
  * records of the log are merged by sequence number, as in a compaction. If a crash has left an

@@ -17,16 +17,12 @@ public final class StallPolicy {
     this.longestWaitNanos = longestWaitNanos;
   }
 
-  /**
-   * {@return the policy that waits as long as necessary} The default.
-   */
+  /** {@return the policy that waits as long as necessary} The default. */
   public static StallPolicy block() {
     return BLOCK;
   }
 
-  /**
-   * {@return the policy that fails immediately}
-   */
+  /** {@return the policy that fails immediately} */
   public static StallPolicy failFast() {
     return FAIL_FAST;
   }

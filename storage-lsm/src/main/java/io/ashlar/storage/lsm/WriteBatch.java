@@ -119,9 +119,7 @@ public final class WriteBatch {
     return this;
   }
 
-  /**
-   * {@return the number of changes}
-   */
+  /** {@return the number of changes} */
   public int count() {
     return count;
   }

@@ -153,7 +153,9 @@ class DeadRunTest {
     return order.comparisons();
   }
 
-  /** A caller that reads while another one notes that nothing is there must see what it has written. */
+  /**
+   * A caller that reads while another one notes that nothing is there must see what it has written.
+   */
   @Test
   void aValueIsVisibleToEveryLaterReader(@TempDir Path directory) throws Exception {
     LsmOptions options = small().memTableBytes(200 << 10).build();

@@ -161,9 +161,9 @@ class LifeCycleTest {
   }
 
   /**
-   * Red when a writer's time begins again whenever others have taken the space that a flush has made.
-   * All happens while a small write holds the lock of the log: the flush, and then the others queue
-   * up for the lock before the writer does.
+   * Red when a writer's time begins again whenever others have taken the space that a flush has
+   * made. All happens while a small write holds the lock of the log: the flush, and then the others
+   * queue up for the lock before the writer does.
    */
   @Test
   void givesUpInTimeThoughThereIsRoomNowAndThen() throws Exception {

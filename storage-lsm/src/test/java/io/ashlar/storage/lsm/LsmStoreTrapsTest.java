@@ -280,8 +280,8 @@ class LsmStoreTrapsTest {
   }
 
   /**
-   * Basho's leveldb, issue 33: a compaction met a corrupted table and began again without end. So does
-   * this test when corrupted tables are not busy; it is red when nothing is merged above them.
+   * Basho's leveldb, issue 33: a compaction met a corrupted table and began again without end. So
+   * does this test when corrupted tables are not busy; it is red when nothing is merged above them.
    */
   @Test
   void aCorruptedTableIsNotCompactedAgainAndAgain() throws IOException {

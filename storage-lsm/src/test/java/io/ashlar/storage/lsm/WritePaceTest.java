@@ -150,7 +150,10 @@ class WritePaceTest {
     assertThat(nanosForAByte()).isLessThan(2);
   }
 
-  /** Red when the first thread that writes after a long compaction of an idle store has to pay for it. */
+  /**
+   * Red when the first thread that writes after a long compaction of an idle store has to pay for
+   * it.
+   */
   @Test
   void hardlyCountsWhatWasCompactedWhileIdle() {
     learnTheCost();

@@ -74,9 +74,7 @@ public abstract class ModuleArchitecture {
     return Set.of();
   }
 
-  /**
-   * {@return the classes of the module without its tests, for further rules}
-   */
+  /** {@return the classes of the module without its tests, for further rules} */
   protected final JavaClasses mainClasses() {
     JavaClasses classes = mainClasses;
     if (classes == null) {

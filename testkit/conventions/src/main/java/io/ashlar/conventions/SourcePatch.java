@@ -25,8 +25,8 @@ import javax.tools.ToolProvider;
 /**
  * A mistake made on purpose: one place of a module's source, and what stands there instead.
  *
- * <p>The changed class is compiled in memory and loaded alongside the correct one, so that production
- * code needs no switches for its tests.
+ * <p>The changed class is compiled in memory and loaded alongside the correct one, so that
+ * production code needs no switches for its tests.
  *
  * @param root the root package of the module
  * @param file the source file below the root package, without its ending

@@ -45,8 +45,8 @@ final class Announcer {
 
   /**
    * Counts an operation, tells the listeners and says what faults it meets. The lock is given up
-   * while the operation is delayed. Failing and being interrupted is left to the caller, which knows
-   * how.
+   * while the operation is delayed. Failing and being interrupted is left to the caller, which
+   * knows how.
    */
   FaultPlan.Outcome announce(
       OperationKind kind, String path, @Nullable String target, long position, long length) {

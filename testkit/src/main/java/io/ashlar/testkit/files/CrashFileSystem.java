@@ -120,9 +120,7 @@ public final class CrashFileSystem extends FileSystem {
     return builder().build();
   }
 
-  /**
-   * {@return a builder for a new file system, with the default options}
-   */
+  /** {@return a builder for a new file system, with the default options} */
   public static Builder builder() {
     return new Builder();
   }

@@ -143,8 +143,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
   /** Rejects names that no common file system takes. */
   private static void requireShort(CrashPath path) throws FileSystemException {
     for (String name : path.absoluteNames()) {
-      if (name.length() > MAX_NAME / 4
-          && name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME) {
+      if (name.length() > MAX_NAME / 4 && name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME) {
         throw new FileSystemException(path.toString(), null, "File name too long");
       }
     }

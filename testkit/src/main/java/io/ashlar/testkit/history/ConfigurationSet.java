@@ -10,7 +10,8 @@ import java.util.Arrays;
  * operation can be left out only while it is in progress: it is kept as the index of the last one
  * that took effect and the indices left out before it, at most one for each client. Its size
  * depends on the concurrency of a history and not on its length, where a plain bitset would make
- * the memory of a long history quadratic. Operations of unknown outcome, which may be left out indefinitely, are kept as a bitset of those used.
+ * the memory of a long history quadratic. Operations of unknown outcome, which may be left out
+ * indefinitely, are kept as a bitset of those used.
  *
  * <p>Using fewer unknown operations to reach the same place leaves more for later, and one is never
  * obliged to use any. So a configuration is covered not only by an equal one but by each that
@@ -50,8 +51,8 @@ final class ConfigurationSet {
   /**
    * Adds a configuration unless a known one covers it.
    *
-   * @param hash of the operations with a response that took effect and the state, not of the unknown
-   *     operations used
+   * @param hash of the operations with a response that took effect and the state, not of the
+   *     unknown operations used
    * @param last the index of the last operation with a response that took effect, or -1
    * @param state the state's number
    * @param leftOut the indices below {@code last} that did not take effect, ascending

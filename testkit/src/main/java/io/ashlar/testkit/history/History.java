@@ -35,9 +35,7 @@ public record History<I, O>(List<Operation<I, O>> operations, boolean timed) {
     this(operations, false);
   }
 
-  /**
-   * {@return the number of operations, whatever their outcome}
-   */
+  /** {@return the number of operations, whatever their outcome} */
   public int size() {
     return operations.size();
   }

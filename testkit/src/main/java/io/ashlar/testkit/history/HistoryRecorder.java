@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * invents one. A call that is still open when the {@link #history()} is taken counts as unknown.
  *
  * <p><b>Failed or unknown?</b> {@code fail} promises that the operation has no effect, now or
- * later: a request rejected before it was sent, a transaction aborted. A time-out, a lost connection
- * or a crash of the other side promises nothing, so it is {@code unknown}; recording it as failed
- * makes a correct system look broken. An operation that took place and returned "no", such as a
- * compare-and-set that found another value, is {@code ok} with that result: it has seen the state.
+ * later: a request rejected before it was sent, a transaction aborted. A time-out, a lost
+ * connection or a crash of the other side promises nothing, so it is {@code unknown}; recording it
+ * as failed makes a correct system look broken. An operation that took place and returned "no",
+ * such as a compare-and-set that found another value, is {@code ok} with that result: it has seen
+ * the state.
  *
  * <p>Thread-safe and lock-free; as useful from a single-threaded simulation. An operation costs two
  * increments of a shared counter and about 100 bytes.

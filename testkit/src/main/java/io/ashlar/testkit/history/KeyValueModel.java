@@ -23,8 +23,8 @@ public final class KeyValueModel implements Model<String, KeyValueModel.Input, R
   /**
    * {@return the specification of the same map with operations on several keys, such as a write
    * batch or a transaction} An operation is a list of inputs that take effect together, one after
-   * the other; if a compare-and-set among them is rejected, none has an effect. The response is
-   * the list of their replies.
+   * the other; if a compare-and-set among them is rejected, none has an effect. The response is the
+   * list of their replies.
    *
    * @param group returns the group of a key, a value with {@code equals}; keys that one operation
    *     uses together must be in one group. Groups are checked separately: the more, the faster
@@ -78,9 +78,7 @@ public final class KeyValueModel implements Model<String, KeyValueModel.Input, R
 
   /** An operation on one key. */
   public sealed interface Input {
-    /**
-     * {@return the key it concerns}
-     */
+    /** {@return the key it concerns} */
     String key();
 
     /**

@@ -36,17 +36,17 @@ import org.jspecify.annotations.Nullable;
  * of theirs, this search makes use of the model being deterministic:
  *
  * <ul>
- *   <li><b>A read that fits is taken immediately.</b> A {@linkplain Model#isRead read} that may come
- *       next and fits can be moved to this place in any order that has it later. There is no
+ *   <li><b>A read that fits is taken immediately.</b> A {@linkplain Model#isRead read} that may
+ *       come next and fits can be moved to this place in any order that has it later. There is no
  *       decision in it, so it is not tried both ways.
  *   <li><b>Operations of unknown outcome</b> may come anywhere after their invocation and need not
  *       come at all; a search is done when all operations with a response are explained. They are
  *       tried last, in chains, the shortest first; of several with equal inputs only the first is;
  *       and a configuration is skipped if the same place has been reached with fewer of them. Each
  *       such operation doubles what is possible, and these rules keep most of that away.
- *   <li><b>A state that contradicts a later response</b> ends an order immediately, if the model knows it
- *       ({@link Model#mayLeadTo}). An outage leaves many appends of unknown outcome, and the next
- *       read says which of them took effect.
+ *   <li><b>A state that contradicts a later response</b> ends an order immediately, if the model
+ *       knows it ({@link Model#mayLeadTo}). An outage leaves many appends of unknown outcome, and
+ *       the next read says which of them took effect.
  *   <li><b>Memory follows concurrency, not length</b>: a configuration is stored as the few
  *       operations left out and hashed incrementally, and the search uses no recursion, so a
  *       history of 100,000 operations on one object is no different from many short ones.
@@ -186,8 +186,8 @@ public final class LinearizabilityChecker<S, I, O> {
    *
    * <p>If no operation completed, some order always explains the history: a test whose server is
    * down would pass. So that is a failure, too. In a scenario of a {@code SimulationCheck} only an
-   * empty history is, because faults may leave a single run without responses; there the sweep fails
-   * if no run has any.
+   * empty history is, because faults may leave a single run without responses; there the sweep
+   * fails if no run has any.
    *
    * @param history the history
    * @throws AssertionError if it is not, or if the budget was spent before that was known; the
@@ -298,9 +298,7 @@ public final class LinearizabilityChecker<S, I, O> {
       return this;
     }
 
-    /**
-     * {@return the checker}
-     */
+    /** {@return the checker} */
     public LinearizabilityChecker<S, I, O> build() {
       return new LinearizabilityChecker<>(this);
     }

@@ -50,8 +50,8 @@ public interface Model<S, I, O> {
   /**
    * {@return whether an operation that was answered so is a mere read: in every state in which it
    * can take place and be answered so, it leaves the state as it is} A read is, and so is a
-   * compare-and-set that was rejected. A write is not, even where it happens to write the value that
-   * is there.
+   * compare-and-set that was rejected. A write is not, even where it happens to write the value
+   * that is there.
    *
    * <p>This saves the checker decisions; the default, false, is always right.
    *
@@ -66,10 +66,10 @@ public interface Model<S, I, O> {
    * Returns whether an operation may still be answered so, if only operations that {@linkplain
    * #buildsOnState build on the state} come before it.
    *
-   * <p>This lets the checker abandon an order as soon as its state contradicts a later response. Ten
-   * appends of unknown outcome can be ordered in millions of ways, but a value that was read shows
-   * which of them took effect, and in which order: a state that is no beginning of it cannot lead
-   * to it. The default, true, is always right.
+   * <p>This lets the checker abandon an order as soon as its state contradicts a later response.
+   * Ten appends of unknown outcome can be ordered in millions of ways, but a value that was read
+   * shows which of them took effect, and in which order: a state that is no beginning of it cannot
+   * lead to it. The default, true, is always right.
    *
    * @param state a state
    * @param output the response of a later {@linkplain #isRead read}
@@ -81,8 +81,8 @@ public interface Model<S, I, O> {
 
   /**
    * Returns whether the state after an operation still shows the state before, as after an append
-   * or a read. A write that replaces the state does not build on it: every response is possible after
-   * it.
+   * or a read. A write that replaces the state does not build on it: every response is possible
+   * after it.
    *
    * @param input an operation
    * @return whether {@link #mayLeadTo} is to be asked although this operation may come in between;

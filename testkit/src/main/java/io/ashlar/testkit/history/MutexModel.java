@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lock takes place only while the lock is free, because its caller waits until then; a
  * try-lock is done or rejected immediately; an unlock is done if its owner holds the lock, else
- * rejected. The state is the holder, or {@link #FREE}. This is no model of a lock that expires: only
- * its fencing tokens distinguish that from a broken one.
+ * rejected. The state is the holder, or {@link #FREE}. This is no model of a lock that expires:
+ * only its fencing tokens distinguish that from a broken one.
  */
 public final class MutexModel implements Model<String, MutexModel.Input, Reply<String>> {
   /** The state of a free lock. No owner has this name. */

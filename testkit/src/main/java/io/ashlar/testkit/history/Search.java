@@ -106,8 +106,8 @@ final class Search<S, I, O> {
   /**
    * Prepares a search.
    *
-   * @param mayPrune whether to abandon an order whose state contradicts a later response. Without it
-   *     the search takes longer and explains as much as it can before it gives up
+   * @param mayPrune whether to abandon an order whose state contradicts a later response. Without
+   *     it the search takes longer and explains as much as it can before it gives up
    */
   Search(
       Model<S, I, O> model,

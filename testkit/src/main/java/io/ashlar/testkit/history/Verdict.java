@@ -23,9 +23,7 @@ public sealed interface Verdict<S, I, O> {
     UNKNOWN
   }
 
-  /**
-   * {@return which verdict this is}
-   */
+  /** {@return which verdict this is} */
   Kind kind();
 
   /**
@@ -91,9 +89,7 @@ public sealed interface Verdict<S, I, O> {
       return Kind.VIOLATION;
     }
 
-    /**
-     * {@return the state in which the prefix ends}
-     */
+    /** {@return the state in which the prefix ends} */
     public S stateAtEnd() {
       return prefix.isEmpty() ? initialState : prefix.get(prefix.size() - 1).state();
     }

@@ -95,16 +95,12 @@ public final class ChildJvm implements AutoCloseable {
     return new Builder(mainClass);
   }
 
-  /**
-   * {@return the child's process id}
-   */
+  /** {@return the child's process id} */
   public long pid() {
     return process.pid();
   }
 
-  /**
-   * {@return whether the child runs}
-   */
+  /** {@return whether the child runs} */
   public boolean isAlive() {
     return process.isAlive();
   }

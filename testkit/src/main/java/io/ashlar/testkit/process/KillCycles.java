@@ -134,9 +134,7 @@ public final class KillCycles {
       return this;
     }
 
-    /**
-     * {@return the run}
-     */
+    /** {@return the run} */
     public KillCycles build() {
       return new KillCycles(this);
     }

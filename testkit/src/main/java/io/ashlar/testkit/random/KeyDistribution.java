@@ -11,7 +11,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>Only {@link RandomGenerator#nextLong()} is called on the generator and all arithmetic is
  * {@link StrictMath} or exact, so a seed gives the same keys on every JDK. Unless said otherwise a
- * distribution is immutable, may be shared, and samples in constant expected time without allocating.
+ * distribution is immutable, may be shared, and samples in constant expected time without
+ * allocating.
  */
 @FunctionalInterface
 public interface KeyDistribution {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A source of random operation sequences for model-based tests, which reduces a sequence that
  * fails.
  *
- * <p>Each operation is sampled by weight among the alternatives given. An operation should be a value
- * that prints well (a record): the reduced sequence is shown to a human. The test must start from
- * an empty system each time it is called, because it is called again for every reduction step.
+ * <p>Each operation is sampled by weight among the alternatives given. An operation should be a
+ * value that prints well (a record): the reduced sequence is shown to a human. The test must start
+ * from an empty system each time it is called, because it is called again for every reduction step.
  *
  * <p>Immutable; usable from several threads if the alternatives are.
  *
@@ -54,8 +54,8 @@ public final class OperationGenerator<T> {
   }
 
   /**
-   * Generates a sequence, runs the test on it, and if the test throws, reduces the sequence to one that
-   * still throws an exception of the same class and fails with that.
+   * Generates a sequence, runs the test on it, and if the test throws, reduces the sequence to one
+   * that still throws an exception of the same class and fails with that.
    *
    * @param random the source of randomness
    * @param length how many operations, at least 0

@@ -11,8 +11,8 @@
  *       integer below a bound or a Gaussian is made of them.
  *   <li>{@link io.ashlar.testkit.random.Seeds} runs a JUnit test once per seed, names the seed in
  *       the test's display name and in its failure, and replays it by a system property.
- *   <li>{@link io.ashlar.testkit.random.KeyDistribution} samples keys as real workloads do: uniform,
- *       Zipf, scrambled Zipf, latest, hotspot, sequential.
+ *   <li>{@link io.ashlar.testkit.random.KeyDistribution} samples keys as real workloads do:
+ *       uniform, Zipf, scrambled Zipf, latest, hotspot, sequential.
  *   <li>{@link io.ashlar.testkit.random.OperationGenerator} generates sequences of operations and
  *       reduces a failing one; {@link io.ashlar.testkit.random.DeltaDebugging} is the reduction,
  *       and the same one shortens fault schedules in the simulation.

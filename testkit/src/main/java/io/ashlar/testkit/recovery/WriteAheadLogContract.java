@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>In one sentence: recovery returns a <em>prefix</em> of the records that were appended, which
  * holds every acknowledged one, whatever of the log's files a crash has left; and if a file was
- * corrupted otherwise, it returns a prefix or says that the log is corrupt. It never returns a record
- * that was not appended, a record behind a missing one, or one that had become obsolete.
+ * corrupted otherwise, it returns a prefix or says that the log is corrupt. It never returns a
+ * record that was not appended, a record behind a missing one, or one that had become obsolete.
  *
  * <p>A prefix is demanded because a record may depend on those before it. A subclass implements
  * {@link #open} and {@link #corruption()}; {@link RecoverableLog} is the adapter to the log. The
@@ -83,9 +83,7 @@ public abstract class WriteAheadLogContract {
    */
   protected abstract RecoverableLog open(Path directory) throws IOException;
 
-  /**
-   * {@return the exception by which {@link #open} reports a corrupt log}
-   */
+  /** {@return the exception by which {@link #open} reports a corrupt log} */
   protected abstract Class<? extends Throwable> corruption();
 
   /**

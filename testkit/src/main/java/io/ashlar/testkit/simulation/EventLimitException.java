@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * The end of a run that had more events than {@link Simulation.Builder#maxEvents} allows. A program
- * that responds to each message with several floods the network within milliseconds of virtual time.
+ * that responds to each message with several floods the network within milliseconds of virtual
+ * time.
  */
 public final class EventLimitException extends IllegalStateException {
   private static final long serialVersionUID = 1L;

@@ -5,8 +5,6 @@ package io.ashlar.testkit.simulation;
  * out: faults are values, and equal ones are the same fault in two runs of one seed.
  */
 public sealed interface Fault permits MessageFault, PlannedFault {
-  /**
-   * {@return what kind of fault it is}
-   */
+  /** {@return what kind of fault it is} */
   FaultKind kind();
 }

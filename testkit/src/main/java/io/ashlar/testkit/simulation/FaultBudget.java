@@ -54,9 +54,9 @@ public record FaultBudget(
   }
 
   /**
-   * {@return the usual assumptions of a quorum protocol: a majority of nodes is up, a majority keeps
-   * its copy of each record, clocks drift up to 200 ppm (a poor quartz), are set off by up to one
-   * second, and never stand still}
+   * {@return the usual assumptions of a quorum protocol: a majority of nodes is up, a majority
+   * keeps its copy of each record, clocks drift up to 200 ppm (a poor quartz), are set off by up to
+   * one second, and never stand still}
    *
    * <p>A majority of intact copies, not one: a reader asks some majority, and only two majorities
    * are sure to meet. A record that just a majority holds cannot lose a copy therefore; the budget

@@ -111,9 +111,7 @@ public final class FaultInjector {
     return this;
   }
 
-  /**
-   * {@return the ledger of acknowledged records, which limits the loss of disks}
-   */
+  /** {@return the ledger of acknowledged records, which limits the loss of disks} */
   public RecordLedger ledger() {
     return ledger;
   }

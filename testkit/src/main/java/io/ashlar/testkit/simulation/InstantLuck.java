@@ -3,8 +3,8 @@ package io.ashlar.testkit.simulation;
 import io.ashlar.testkit.random.SeededRandom;
 
 /**
- * A source of randomness that is keyed by the instant of each draw, as the luck of messages is ({@link
- * Link}): if a fault is left out, the draws at all other instants stay the same.
+ * A source of randomness that is keyed by the instant of each draw, as the luck of messages is
+ * ({@link Link}): if a fault is left out, the draws at all other instants stay the same.
  */
 final class InstantLuck {
   private final long seed;

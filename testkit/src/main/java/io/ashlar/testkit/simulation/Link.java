@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One direction between two nodes: its conditions, its disturbances, and the luck of each message.
  *
- * <p><b>Keyed luck.</b> What happens to a message is sampled from a stream started at (seed, names of
- * the nodes, instant of sending, how many were sent over the link at that instant), not from one
+ * <p><b>Keyed luck.</b> What happens to a message is sampled from a stream started at (seed, names
+ * of the nodes, instant of sending, how many were sent over the link at that instant), not from one
  * stream shared by all; a connection has a stream of its own, started likewise. Leave one fault
  * out, and every message that does not depend on it is sent at the same instant and keeps its luck.
  * That is what lets a failing schedule shrink: with a shared stream, or with messages counted from

@@ -20,9 +20,9 @@ import java.util.function.LongSupplier;
  *       the node restarts, they continue from where they stopped.
  * </ul>
  *
- * <p>The monotonic clock starts at an arbitrary, often negative number, another one in each incarnation of
- * the node, as {@code System.nanoTime()} may. That exposes code that compares two nodes' tickers or
- * persists a reading. All arithmetic is on integers, hence the same on every JVM.
+ * <p>The monotonic clock starts at an arbitrary, often negative number, another one in each
+ * incarnation of the node, as {@code System.nanoTime()} may. That exposes code that compares two
+ * nodes' tickers or persists a reading. All arithmetic is on integers, hence the same on every JVM.
  *
  * <p>Usable on the simulation's thread only.
  */

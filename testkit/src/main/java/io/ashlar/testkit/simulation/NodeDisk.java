@@ -9,9 +9,10 @@ import java.util.random.RandomGenerator;
 /**
  * The maker of the nodes' file systems, and what becomes of them in a crash.
  *
- * <p>With {@code node -> CrashFileSystem.create()} every crash is a test of recovery: the next incarnation
- * finds what a {@link CrashFileSystem} says is left. Its listeners and injected faults belong to
- * one incarnation, as do its locks; a {@link NodeProgram} that wants them sets them at each start.
+ * <p>With {@code node -> CrashFileSystem.create()} every crash is a test of recovery: the next
+ * incarnation finds what a {@link CrashFileSystem} says is left. Its listeners and injected faults
+ * belong to one incarnation, as do its locks; a {@link NodeProgram} that wants them sets them at
+ * each start.
  *
  * <p>Another kind of file system must say itself what a loss of power leaves of it: one that knows
  * of none would pass every test.

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  *       simulation's time forward within the event, and the thread is busy until then. The node
  *       does nothing else meanwhile, so no other event can notice that the rest of the code ran
  *       early. A crash that is planned for this time strikes within the operation.
- *   <li>A <b>background thread</b> runs alongside the main thread, which must not see the results of a
- *       task before its time. So a task waits for a random time first, and runs at its end; its
- *       first {@code force} takes no further time. A crash in between loses the task and everything
- *       that it was to make durable.
+ *   <li>A <b>background thread</b> runs alongside the main thread, which must not see the results
+ *       of a task before its time. So a task waits for a random time first, and runs at its end;
+ *       its first {@code force} takes no further time. A crash in between loses the task and
+ *       everything that it was to make durable.
  * </ul>
  */
 final class NodeThread {

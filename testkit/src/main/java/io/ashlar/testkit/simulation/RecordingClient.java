@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * A client of simulated servers that records every operation and its outcome.
  *
  * <p>It sends one request at a time. A server that rejects without any effect, because it is not
- * the leader, is followed by the next one in turn, with the same operation. If no response arrives in
- * time, the outcome is recorded as unknown: the operation may still take effect. The client then
+ * the leader, is followed by the next one in turn, with the same operation. If no response arrives
+ * in time, the outcome is recorded as unknown: the operation may still take effect. The client then
  * continues with another server and as a new process of the history, because a process has only one
  * operation at a time.
  *
- * <p>It counts requests and responses as situations ({@link Simulation#reached()}). A sweep in which
- * no client was ever answered fails, because it has shown nothing.
+ * <p>It counts requests and responses as situations ({@link Simulation#reached()}). A sweep in
+ * which no client was ever answered fails, because it has shown nothing.
  *
  * <p>A program for {@link Simulation#addNode}; one object serves one node. If the network
  * duplicates a request, it arrives twice: the servers must recognise it, as those of a real
@@ -73,7 +73,8 @@ public final class RecordingClient<I, O> implements NodeProgram {
    * The response of a server.
    *
    * @param number the number of the request
-   * @param output the response; null if the server rejected and the operation certainly has no effect
+   * @param output the response; null if the server rejected and the operation certainly has no
+   *     effect
    * @param <O> an output of the object
    */
   public record Response<O>(int number, @Nullable O output) {}
@@ -94,8 +95,8 @@ public final class RecordingClient<I, O> implements NodeProgram {
   }
 
   /**
-   * {@return a client that waits half a second for a response and pauses for 10 ms on average between
-   * two operations}
+   * {@return a client that waits half a second for a response and pauses for 10 ms on average
+   * between two operations}
    *
    * @param recorder records the operations; several clients may share it
    * @param servers the names of the servers, at least one

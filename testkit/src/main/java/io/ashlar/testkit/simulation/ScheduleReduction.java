@@ -14,8 +14,8 @@ import java.util.function.Predicate;
  * then single faults.
  *
  * <p>A fault that is left out changes the run after it: other messages are sent, at other times,
- * and message faults that were sampled for the old ones strike nothing. So a schedule does not shrink
- * evenly, one fault at a time; a few bold cuts, tried early, leave a schedule that does:
+ * and message faults that were sampled for the old ones strike nothing. So a schedule does not
+ * shrink evenly, one fault at a time; a few bold cuts, tried early, leave a schedule that does:
  *
  * <ol>
  *   <li>Only some <b>kinds</b> of faults, the subsets with the fewest faults first. Most bugs need

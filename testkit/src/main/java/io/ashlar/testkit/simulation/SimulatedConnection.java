@@ -80,9 +80,7 @@ public final class SimulatedConnection {
     return connection;
   }
 
-  /**
-   * {@return the name of the node at the other end}
-   */
+  /** {@return the name of the node at the other end} */
   public String peerName() {
     return peerNode.name();
   }

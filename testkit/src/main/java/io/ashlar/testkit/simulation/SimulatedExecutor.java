@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * in the order given. Methods that would block ({@code invokeAll}, {@code invokeAny}) are rejected;
  * {@code awaitTermination} returns immediately, because no time can pass while a task waits for it.
  *
- * <p>One object serves one incarnation of a node: after a crash it drops all tasks, as a dead process
- * does.
+ * <p>One object serves one incarnation of a node: after a crash it drops all tasks, as a dead
+ * process does.
  */
 final class SimulatedExecutor extends AbstractExecutorService implements ScheduledExecutorService {
   private final Simulation simulation;

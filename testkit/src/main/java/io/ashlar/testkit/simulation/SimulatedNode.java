@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A machine with one process, its own clock and its own disk.
  *
- * <p>A node has several incarnations: {@link #crash} ends one, {@link #restart} begins the next with
- * nothing but the disk. Handlers, timers and tasks belong to an incarnation and end with it. A paused node
- * (a long garbage collection, a stopped process) keeps them: events that become due wait, and run
- * in order when the node resumes. Its clock continues meanwhile.
+ * <p>A node has several incarnations: {@link #crash} ends one, {@link #restart} begins the next
+ * with nothing but the disk. Handlers, timers and tasks belong to an incarnation and end with it. A
+ * paused node (a long garbage collection, a stopped process) keeps them: events that become due
+ * wait, and run in order when the node resumes. Its clock continues meanwhile.
  *
  * <p><b>Threads.</b> Handlers, connections, timers and the tasks of {@link #executor()} share the
  * main thread; each {@link #executor(String)} has a thread of its own. A thread that calls its disk
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Crashes within an event.</b> A power loss or a kill may strike during a disk operation of
  * the node. The Java code of that event continues, because nothing can stop it, but it belongs to a
  * dead process: messages it sends and handlers it registers are ignored, its connections have
- * ended, {@link #fileSystem} is the disk as it was and not the one that the next incarnation will find,
- * and its exceptions are dropped.
+ * ended, {@link #fileSystem} is the disk as it was and not the one that the next incarnation will
+ * find, and its exceptions are dropped.
  *
  * <p>This object is the context of a {@link NodeProgram} and the test's handle of the node; it
  * stays the same through all incarnations. Usable on the simulation's thread only.
@@ -112,9 +112,9 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns the executor of the node's current incarnation. Its tasks run one at a time, on the thread
-   * that also handles messages. Its delays follow the node's clock. After a crash it drops all
-   * tasks; ask again after a restart.
+   * Returns the executor of the node's current incarnation. Its tasks run one at a time, on the
+   * thread that also handles messages. Its delays follow the node's clock. After a crash it drops
+   * all tasks; ask again after a restart.
    *
    * @return the executor of the main thread
    */
@@ -123,10 +123,10 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns an executor with a thread of its own, in the node's current incarnation. Its tasks run one at
-   * a time; while one of them waits for the disk, the main thread and the other executors continue.
-   * Each task takes time: some microseconds for the thread to wake up and, on a node with a disk,
-   * the time of one {@code force}.
+   * Returns an executor with a thread of its own, in the node's current incarnation. Its tasks run
+   * one at a time; while one of them waits for the disk, the main thread and the other executors
+   * continue. Each task takes time: some microseconds for the thread to wake up and, on a node with
+   * a disk, the time of one {@code force}.
    *
    * @param thread names the thread, for example {@code "log"}
    * @return the same executor for the same name, until the node crashes
@@ -148,18 +148,19 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns the source of randomness for the node's current incarnation: election time-outs, jitter.
+   * Returns the source of randomness for the node's current incarnation: election time-outs,
+   * jitter.
    *
-   * @return a stream that depends on the simulation's seed, the node's name and when this incarnation
-   *     began
+   * @return a stream that depends on the simulation's seed, the node's name and when this
+   *     incarnation began
    */
   public SeededRandom random() {
     return random;
   }
 
   /**
-   * Returns the node's disk as it is in this incarnation or, if the node is down, as the next one will
-   * find it.
+   * Returns the node's disk as it is in this incarnation or, if the node is down, as the next one
+   * will find it.
    *
    * @return the file system that the simulation's {@link NodeDisk} made
    * @throws IllegalStateException if the simulation was built without one
@@ -193,7 +194,8 @@ public final class SimulatedNode {
   }
 
   /**
-   * Sets the handler of this node's messages, for this incarnation. Does nothing if the node is down.
+   * Sets the handler of this node's messages, for this incarnation. Does nothing if the node is
+   * down.
    *
    * @param handler replaces an earlier one
    */
@@ -276,8 +278,8 @@ public final class SimulatedNode {
   }
 
   /**
-   * Begins the next incarnation of the node at the present instant; if the node itself calls this, after
-   * the running event. Does nothing if the node is up.
+   * Begins the next incarnation of the node at the present instant; if the node itself calls this,
+   * after the running event. Does nothing if the node is up.
    */
   public void restart() {
     simulation.requireOwner();
@@ -400,7 +402,10 @@ public final class SimulatedNode {
     }
   }
 
-  /** Begins an incarnation; its randomness is keyed by the instant, so that no earlier crash affects it. */
+  /**
+   * Begins an incarnation; its randomness is keyed by the instant, so that no earlier crash affects
+   * it.
+   */
   void boot() {
     incarnations++;
     life = new Life();

@@ -164,8 +164,8 @@ public final class Simulation {
   }
 
   /**
-   * Returns a random stream for one part of a test. The same label gives the same stream from
-   * its beginning each time.
+   * Returns a random stream for one part of a test. The same label gives the same stream from its
+   * beginning each time.
    *
    * @param label names the part
    * @return a new generator
@@ -174,9 +174,7 @@ public final class Simulation {
     return SeededRandom.of(seed).fork(label);
   }
 
-  /**
-   * {@return the network between the nodes}
-   */
+  /** {@return the network between the nodes} */
   public SimulatedNetwork network() {
     return network;
   }
@@ -287,9 +285,7 @@ public final class Simulation {
     };
   }
 
-  /**
-   * {@return how much virtual time has passed}
-   */
+  /** {@return how much virtual time has passed} */
   public Duration elapsed() {
     return Duration.ofNanos(now);
   }

@@ -102,8 +102,8 @@ public final class SimulationCheck {
   }
 
   /**
-   * {@return this check with situations that a {@link #sweep} must reach} A test of a rare situation
-   * that never occurs proves nothing.
+   * {@return this check with situations that a {@link #sweep} must reach} A test of a rare
+   * situation that never occurs proves nothing.
    *
    * @param situations names given to {@link Simulation#reached(String)}, in addition to earlier
    *     ones

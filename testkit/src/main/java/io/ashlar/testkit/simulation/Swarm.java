@@ -11,10 +11,10 @@ import java.util.Set;
 /**
  * Which faults a run has, and how many: one member of a swarm of configurations.
  *
- * <p>A run with all faults at the same time finds less than many runs with few kinds of faults each, because
- * faults hide each other: a partitioned node cannot be hurt by a lost message, and a node that
- * crashes every second never fills its log. So each run generates its own subset of kinds and its own
- * rates (Groce et al., "Swarm Testing", ISSTA 2012).
+ * <p>A run with all faults at the same time finds less than many runs with few kinds of faults
+ * each, because faults hide each other: a partitioned node cannot be hurt by a lost message, and a
+ * node that crashes every second never fills its log. So each run generates its own subset of kinds
+ * and its own rates (Groce et al., "Swarm Testing", ISSTA 2012).
  *
  * @param conditions what every link is like; its shares are the rates of message faults
  * @param meanIntervals for each kind of planned fault that happens at all, the mean time between

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * runs with the same hash took the same schedule; a test that compares the hash with a constant
  * notices when the schedule changes with the JDK.
  *
- * <p>Notes, faults and the incarnations of nodes are kept apart from messages, which would otherwise push
- * them out. Adding a message costs a few multiplications and allocates nothing.
+ * <p>Notes, faults and the incarnations of nodes are kept apart from messages, which would
+ * otherwise push them out. Adding a message costs a few multiplications and allocates nothing.
  */
 public final class Trace {
   private static final VarHandle LONGS =

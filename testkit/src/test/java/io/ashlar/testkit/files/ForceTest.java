@@ -19,8 +19,8 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@code force} makes durable, of bytes and of names, and what it does not. A pitfall's comment
- * says which one-line break turns its test red.
+ * What {@code force} makes durable, of bytes and of names, and what it does not. A pitfall's
+ * comment says which one-line break turns its test red.
  */
 class ForceTest {
   private final CrashingDisk disk = new CrashingDisk();

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What a lost change of names takes along, so that a durable file is never without a name. Replay
- * one seed by {@code -Dashlar.files.seed=N}. A pitfall's comment says which one-line break turns its
- * test red.
+ * one seed by {@code -Dashlar.files.seed=N}. A pitfall's comment says which one-line break turns
+ * its test red.
  */
 class LostNamesTest {
   private static final String[] DIRECTORIES = {"/", "/a", "/b", "/a/s", "/b/s", "/a/s/t"};

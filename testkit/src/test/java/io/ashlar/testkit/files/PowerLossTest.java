@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * What each power loss leaves of what was not fsynced. A pitfall's comment says which one-line break
- * turns its test red.
+ * What each power loss leaves of what was not fsynced. A pitfall's comment says which one-line
+ * break turns its test red.
  */
 class PowerLossTest {
   private final CrashingDisk disk = new CrashingDisk();
@@ -107,7 +107,9 @@ class PowerLossTest {
             "500a600b948a");
   }
 
-  /** Red when Disk.force(OfFile) stores the whole size as fsynced whatever {@code metadata} says. */
+  /**
+   * Red when Disk.force(OfFile) stores the whole size as fsynced whatever {@code metadata} says.
+   */
   @Test
   void growthIsLostSinceTheLastForceWithMetadata() throws IOException {
     disk.givenDurable("/file", 4, 'a');

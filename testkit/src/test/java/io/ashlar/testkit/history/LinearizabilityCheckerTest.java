@@ -131,8 +131,8 @@ class LinearizabilityCheckerTest {
   }
 
   /**
-   * Found by a generated history: a write of the value that is there was taken immediately like a read,
-   * but was needed later. Red when isRead is not asked in takeReads.
+   * Found by a generated history: a write of the value that is there was taken immediately like a
+   * read, but was needed later. Red when isRead is not asked in takeReads.
    */
   @Test
   void aWriteOfTheValueThatIsThereMayBeNeededLater() {

@@ -10,8 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * A writer to be killed: appends numbers to a file indefinitely, one a line, and prints each. Started
- * again it first cuts off the last line if that is torn, and goes on with the next number.
+ * A writer to be killed: appends numbers to a file indefinitely, one a line, and prints each.
+ * Started again it first cuts off the last line if that is torn, and goes on with the next number.
  */
 final class AppendingWriter {
   private AppendingWriter() {}

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The file {@code segment-N} begins with a header {N, number of the oldest segment that counts,
  * number of records before this one, CRC}. Records follow: {CRC, length, bytes}, where the CRC
  * covers the numbers of the segment and of the record. A segment is begun when the one before it is
- * full and fsynced: its name is made durable, then its header. The header decides; a segment without
- * a valid one has not been begun.
+ * full and fsynced: its name is made durable, then its header. The header decides; a segment
+ * without a valid one has not been begun.
  *
  * <p>To recycle is to begin a segment that is its own oldest one: the moment its header is durable
  * all others are obsolete, whatever their number. Only then are they renamed to {@code free-N}, to

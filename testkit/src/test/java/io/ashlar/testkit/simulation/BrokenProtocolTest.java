@@ -191,8 +191,8 @@ class BrokenProtocolTest {
   }
 
   /**
-   * A register over three disks: two take each write and two serve each read; now and then all
-   * that are up get the newest version.
+   * A register over three disks: two take each write and two serve each read; now and then all that
+   * are up get the newest version.
    */
   private static void register(Simulation world, FaultBudget budget) {
     List<String> names = List.of("a", "b", "c");

@@ -162,7 +162,10 @@ class DyingNodeTest {
     assertThat(heard).isEmpty();
   }
 
-  /** Red when restart begins the next incarnation immediately, in which the dead code would go on acting. */
+  /**
+   * Red when restart begins the next incarnation immediately, in which the dead code would go on
+   * acting.
+   */
   @Test
   void restartsAfterTheEventInWhichItDied() {
     SimulatedNode node =

@@ -29,8 +29,8 @@ class PowerLossOfNodesTest {
 
   // snippet: journal
   /**
-   * Appends the numbers it is sent to a log and acknowledges each. {@code forces = false} is the bug of
-   * the example.
+   * Appends the numbers it is sent to a log and acknowledges each. {@code forces = false} is the
+   * bug of the example.
    */
   record Journal(boolean forces) implements NodeProgram {
     @Override

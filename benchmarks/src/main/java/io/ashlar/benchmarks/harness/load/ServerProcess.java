@@ -43,8 +43,8 @@ public final class ServerProcess implements AutoCloseable {
    * Starts a server and waits until it responds.
    *
    * @param limit longest time to wait
-   * @throws MeasurementException if the server ends, gives a wrong response or is not ready in time;
-   *     contains the end of its output
+   * @throws MeasurementException if the server ends, gives a wrong response or is not ready in
+   *     time; contains the end of its output
    * @throws InterruptedException if interrupted, after the server has been ended
    */
   public static ServerProcess start(

@@ -35,8 +35,7 @@ record LogAxis(double low, double high) {
     double least = DoubleStream.of(shown).min().orElse(1);
     double most = DoubleStream.of(shown).max().orElse(1);
     double margin = Math.max(MARGIN, Math.pow(Math.max(1, most) / Math.min(1, least), 0.06));
-    return new LogAxis(
-        Math.min(1 / MIN_SPAN, least / margin), Math.max(MIN_SPAN, most * margin));
+    return new LogAxis(Math.min(1 / MIN_SPAN, least / margin), Math.max(MIN_SPAN, most * margin));
   }
 
   /**

@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * {@code ./bench simulate cache}: which share of a trace's requests would a cache serve, with
- * which eviction policy and at which size?
+ * {@code ./bench simulate cache}: which share of a trace's requests would a cache serve, with which
+ * eviction policy and at which size?
  */
 @Command(
     name = "cache",

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The number of requests. They arrive at random (Poisson) and do not depend on earlier responses: an
- * open loop, like the users of a large service.
+ * The number of requests. They arrive at random (Poisson) and do not depend on earlier responses:
+ * an open loop, like the users of a large service.
  *
  * @param load requests as a share of the service's capacity, above 0, at most 100
  * @param surge the same share during the overload

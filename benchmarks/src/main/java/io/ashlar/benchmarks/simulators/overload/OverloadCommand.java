@@ -204,9 +204,7 @@ public final class OverloadCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * {@return the command, which can be run or added to another one}
-   */
+  /** {@return the command, which can be run or added to another one} */
   public static CommandLine commandLine() {
     return new CommandLine(new OverloadCommand()).setCaseInsensitiveEnumValuesAllowed(true);
   }

@@ -49,9 +49,7 @@ public final class OverloadRun {
     this.counts = counts;
   }
 
-  /**
-   * {@return the scenario}
-   */
+  /** {@return the scenario} */
   public OverloadScenario scenario() {
     return scenario;
   }

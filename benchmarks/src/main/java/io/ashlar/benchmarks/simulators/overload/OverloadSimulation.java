@@ -57,8 +57,8 @@ public final class OverloadSimulation {
   private static final int FOR_THE_LAST = 30;
 
   /**
-   * A pending response that can be cancelled cheaply. In an overload, most responses are cancelled and
-   * remain in the queue.
+   * A pending response that can be cancelled cheaply. In an overload, most responses are cancelled
+   * and remain in the queue.
    */
   private static final class Answer extends CompletableFuture<String> {
     @Override

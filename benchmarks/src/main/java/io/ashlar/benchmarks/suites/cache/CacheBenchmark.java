@@ -23,8 +23,8 @@ import org.openjdk.jmh.infra.ThreadParams;
  * Measures the operations of a cache.
  *
  * <p>Every cache is full before the clock starts, and its keys have no order ({@link Keys}). Keys
- * that are requested repeatedly are sampled and boxed beforehand. They are equal but not identical to
- * the keys in the cache, as in real callers.
+ * that are requested repeatedly are sampled and boxed beforehand. They are equal but not identical
+ * to the keys in the cache, as in real callers.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentMap;
  * <p>A hash table sees all keys of one hash code as one bucket. {@code ConcurrentHashMap} sorts
  * such a bucket if its keys are {@code Comparable}, and searches all of it otherwise.
  *
- * <p>A key that was put and is not found is an error, not a miss: the map has space for all of them.
+ * <p>A key that was put and is not found is an error, not a miss: the map has space for all of
+ * them.
  */
 public abstract class EqualHashes implements Counting {
   static final String PUT = "put";

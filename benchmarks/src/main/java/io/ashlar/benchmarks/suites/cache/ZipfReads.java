@@ -7,8 +7,9 @@ import io.ashlar.testkit.random.SeededRandom;
  * The requests of one thread that uses a cache in the usual way: it reads a key with a Zipf
  * distribution, and puts it if it is missing.
  *
- * <p>The keys are sampled before the clock starts. There are many more keys than the cache can hold,
- * so it keeps evicting. A miss costs a put, so a cache that keeps the wrong keys takes more time.
+ * <p>The keys are sampled before the clock starts. There are many more keys than the cache can
+ * hold, so it keeps evicting. A miss costs a put, so a cache that keeps the wrong keys takes more
+ * time.
  *
  * <p>Not thread-safe.
  */

@@ -30,7 +30,9 @@ final class ClosedLoop {
     return count * NANOS_PER_SECOND / (System.nanoTime() - start);
   }
 
-  /** Makes requests for some time in threads that wait for each response; returns those a second. */
+  /**
+   * Makes requests for some time in threads that wait for each response; returns those a second.
+   */
   static double rateOfThreads(StoreNode node, Request request, int threads, long nanos) {
     ExecutorService callers = Executors.newFixedThreadPool(threads);
     try {

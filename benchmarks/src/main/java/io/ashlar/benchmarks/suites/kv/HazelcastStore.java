@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hazelcast with two synchronous backups: a write is acknowledged by all three replicas, and a read asks
- * the primary one. Old values are not returned, and nothing is counted.
+ * Hazelcast with two synchronous backups: a write is acknowledged by all three replicas, and a read
+ * asks the primary one. Old values are not returned, and nothing is counted.
  */
 public final class HazelcastStore implements StoreSystem {
   private static final String MAP = "entries";

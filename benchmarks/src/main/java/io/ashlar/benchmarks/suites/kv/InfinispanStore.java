@@ -13,8 +13,8 @@ import org.infinispan.manager.EmbeddedCacheManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Infinispan with three owners: a write is acknowledged by all of them, and a read returns the copy of
- * this node without asking another one. Old values are not returned, and nothing is counted.
+ * Infinispan with three owners: a write is acknowledged by all of them, and a read returns the copy
+ * of this node without asking another one. Old values are not returned, and nothing is counted.
  */
 public final class InfinispanStore implements StoreSystem {
   private static final String CACHE = "entries";

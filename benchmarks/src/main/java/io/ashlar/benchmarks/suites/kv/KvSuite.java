@@ -13,7 +13,9 @@ import io.ashlar.benchmarks.harness.jmh.Versions;
 import java.util.List;
 import java.util.Set;
 
-/** The cases of the replicated key-value store: three nodes compared with those of two data grids. */
+/**
+ * The cases of the replicated key-value store: three nodes compared with those of two data grids.
+ */
 public final class KvSuite {
   private static final String NAME = "kv";
   private static final String LOOPS = "closed-loop";

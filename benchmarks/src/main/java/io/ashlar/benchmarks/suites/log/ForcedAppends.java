@@ -22,7 +22,9 @@ public final class ForcedAppends implements Counting {
 
   static final String MEDIAN = "median";
 
-  /** Enough for the JIT compiler. Records that are not fsynced take no time to wait for the disk. */
+  /**
+   * Enough for the JIT compiler. Records that are not fsynced take no time to wait for the disk.
+   */
   private static final int UNFORCED_BATCHES = 50;
 
   private static final int BATCH = 1000;

@@ -30,7 +30,8 @@ public final class AshlarRedisLimiter implements Limiter {
   }
 
   /**
-   * Returns a limiter that rejects permits while Redis does not respond, which ends the measurement.
+   * Returns a limiter that rejects permits while Redis does not respond, which ends the
+   * measurement.
    */
   private static BooleanSupplier bucket(Rate rate) {
     KeyedLimiter exhausted =

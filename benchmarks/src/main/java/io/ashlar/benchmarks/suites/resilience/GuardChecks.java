@@ -173,7 +173,9 @@ final class GuardChecks {
     calls.forEach(ended -> require("who was let in is served", ANSWER, result(ended)));
   }
 
-  /** Makes one more call. If it is admitted, it returns immediately instead of waiting for its end. */
+  /**
+   * Makes one more call. If it is admitted, it returns immediately instead of waiting for its end.
+   */
   private void requireFull(Body body, Supplier<String> call) {
     body.behaviour = () -> ANSWER;
     requireRefusal("one more is refused", body, call);

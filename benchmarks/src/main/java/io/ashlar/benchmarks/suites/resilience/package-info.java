@@ -1,6 +1,6 @@
 /**
- * Suite {@code resilience}: {@code io.ashlar.resilience} compared with Resilience4j, Failsafe, Bucket4j,
- * Guava and Netflix's concurrency-limits.
+ * Suite {@code resilience}: {@code io.ashlar.resilience} compared with Resilience4j, Failsafe,
+ * Bucket4j, Guava and Netflix's concurrency-limits.
  */
 @NullMarked
 package io.ashlar.benchmarks.suites.resilience;

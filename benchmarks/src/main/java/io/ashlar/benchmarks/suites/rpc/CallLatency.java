@@ -49,7 +49,9 @@ public final class CallLatency implements Counting {
     return chain.count;
   }
 
-  /** Calls that begin with the response to the one before, without a change of threads of our own. */
+  /**
+   * Calls that begin with the response to the one before, without a change of threads of our own.
+   */
   private static final class Chain implements Consumer<byte[]> {
     private final Calling calling;
     private final long[] samples;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The physical limit: Netty returns the bytes, without a protocol. Messages are as long as they are
- * expected to be, responses come in the order of the calls, and both sides flush once for each read.
+ * expected to be, responses come in the order of the calls, and both sides flush once for each
+ * read.
  */
 public final class NettyCalling implements Calling {
   private final byte[] message = Calling.payload();

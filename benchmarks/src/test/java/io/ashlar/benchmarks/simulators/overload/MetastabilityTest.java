@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A service that was overloaded for ten seconds: does it recover? Clients wait half a second for a
- * response, and then try again as their policy has it, three times at most, with exponential backoff
- * and full jitter. The model is that of {@link OverloadSimulation}.
+ * response, and then try again as their policy has it, three times at most, with exponential
+ * backoff and full jitter. The model is that of {@link OverloadSimulation}.
  *
  * <p>Shows why the budget is paid by successes, and that nothing less will do: backoff and jitter
  * alone leave the service at a goodput of nothing for as long as one cares to look.

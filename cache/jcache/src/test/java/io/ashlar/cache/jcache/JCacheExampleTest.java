@@ -95,7 +95,9 @@ class JCacheExampleTest {
         .hasMessageContaining("key=1");
   }
 
-  /** Red when only exceptions are told: a caller that waits for the load would wait indefinitely. */
+  /**
+   * Red when only exceptions are told: a caller that waits for the load would wait indefinitely.
+   */
   @Test
   void propagatesALoadErrorToWaiters() {
     CacheLoader<Integer, Integer> loader =

@@ -61,8 +61,8 @@ class LoadingTest {
   }
 
   /**
-   * Each of 64 orders needs its customer, and all of them load concurrently. Red when keys share locks
-   * that are held during a load: some loads wait for each other forever.
+   * Each of 64 orders needs its customer, and all of them load concurrently. Red when keys share
+   * locks that are held during a load: some loads wait for each other forever.
    */
   @Test
   void loadsWithoutACycleComplete() throws Exception {

@@ -5,9 +5,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Bounds how many files are open at the same time. When one more file is opened, the file that was opened
- * first is closed. Its owner does not notice, because the next read opens it again: see {@link
- * SteadyChannel}.
+ * Bounds how many files are open at the same time. When one more file is opened, the file that was
+ * opened first is closed. Its owner does not notice, because the next read opens it again: see
+ * {@link SteadyChannel}.
  *
  * <p>The order of opening is used instead of the order of use, so that a read costs nothing extra.
  * Thread-safe. While several threads open files, the limit may be exceeded by one for each thread.

@@ -74,8 +74,8 @@ public final class RecordWriter implements AutoCloseable {
   }
 
   /**
-   * Closes the file. If records were made durable, it first writes a note that says so. Corruption of
-   * the last records is then not mistaken for a torn tail. Idempotent.
+   * Closes the file. If records were made durable, it first writes a note that says so. Corruption
+   * of the last records is then not mistaken for a torn tail. Idempotent.
    */
   @Override
   public void close() {

@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  *       files, so no older entry appears later either.
  * </ul>
  *
- * <p><b>Corruption.</b> Once a table is found to be corrupted, compactions leave it alone and work around
- * it, and its intact entries stay readable. Retrying the compaction would never end (Basho's
+ * <p><b>Corruption.</b> Once a table is found to be corrupted, compactions leave it alone and work
+ * around it, and its intact entries stay readable. Retrying the compaction would never end (Basho's
  * leveldb, issue 33). Leaving the table out could bring deleted keys back.
  *
  * <p><b>Obstacles that pass.</b> A compaction needs space before it frees any. If there is none, or

@@ -10,10 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules flushes and compactions as soon as there is work: one flush at a time, alongside several
- * concurrent compactions. Tasks of an executor do the work. Each task runs one job after another,
- * and ends when there is none left. Flushes come first, because writers wait for them. A task that
- * starts a job next to which another one may run submits a further task to look for it.
+ * Schedules flushes and compactions as soon as there is work: one flush at a time, alongside
+ * several concurrent compactions. Tasks of an executor do the work. Each task runs one job after
+ * another, and ends when there is none left. Flushes come first, because writers wait for them. A
+ * task that starts a job next to which another one may run submits a further task to look for it.
  *
  * <p>With a single-threaded executor, a flush has to wait for the compaction in progress. An
  * executor that runs tasks in the calling thread is supported as well. Writers then do the work
@@ -29,9 +29,7 @@ public final class Maintenance {
      */
     String name();
 
-    /**
-     * {@return how many jobs of this kind may run concurrently, at least 1}
-     */
+    /** {@return how many jobs of this kind may run concurrently, at least 1} */
     default int mostAtOnce() {
       return 1;
     }

@@ -191,8 +191,8 @@ public final class TableFiles implements TableAccess {
   }
 
   /**
-   * Reads a whole table and verifies it. Returns the corruption, or null. A table that cannot be opened
-   * at the moment is not corrupted.
+   * Reads a whole table and verifies it. Returns the corruption, or null. A table that cannot be
+   * opened at the moment is not corrupted.
    */
   @Nullable CorruptionException damageOf(FileMetadata file) {
     try {

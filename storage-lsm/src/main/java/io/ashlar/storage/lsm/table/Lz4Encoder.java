@@ -129,8 +129,7 @@ final class Lz4Encoder {
       byte[] source, int from, int literals, int distance, int matched, byte[] target, int to) {
     int out = to + 1;
     int match = matched - SHORTEST_MATCH;
-    target[to] =
-        (byte) ((Math.min(literals, MAX_IN_TOKEN) << 4) | Math.min(match, MAX_IN_TOKEN));
+    target[to] = (byte) ((Math.min(literals, MAX_IN_TOKEN) << 4) | Math.min(match, MAX_IN_TOKEN));
     if (literals >= MAX_IN_TOKEN) {
       out = putLength(literals - MAX_IN_TOKEN, target, out);
     }

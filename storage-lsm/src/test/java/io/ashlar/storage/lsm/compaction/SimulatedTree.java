@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A tree of which only the metadata exist, and the sets of keys that decide how much a merge saves.
- * An entry takes 100 bytes. Compactions are done immediately, one at a time, unless a test begins and
- * ends them.
+ * An entry takes 100 bytes. Compactions are done immediately, one at a time, unless a test begins
+ * and ends them.
  */
 final class SimulatedTree {
   static final int ENTRY_BYTES = 100;

@@ -253,7 +253,8 @@ class StrategyTest {
   }
 
   /**
-   * Red when a file that overlaps nothing is always renamed: its tombstones would stay indefinitely.
+   * Red when a file that overlaps nothing is always renamed: its tombstones would stay
+   * indefinitely.
    */
   @Test
   void filesThatDeleteAreNotJustMovedToTheLastLevel() {

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A cursor over a list. It spoils its arrays whenever it moves, so that a caller that keeps them longer
- * than allowed is found out.
+ * A cursor over a list. It spoils its arrays whenever it moves, so that a caller that keeps them
+ * longer than allowed is found out.
  */
 public final class ListCursor extends Cursor {
   private final List<Entry> entries;

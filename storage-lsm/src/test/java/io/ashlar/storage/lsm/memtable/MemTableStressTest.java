@@ -21,7 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Threads that really run concurrently: what was added is found, in order, and never another's bytes.
+ * Threads that really run concurrently: what was added is found, in order, and never another's
+ * bytes.
  */
 @Tag("jdk")
 class MemTableStressTest {

@@ -129,8 +129,8 @@ class MemTableTest {
   }
 
   /**
-   * A pitfall: memtable chunk recycled under an iterator, snapshot or scoped reader. Red when {@code
-   * ReaderCount} runs its action without looking at the sum.
+   * A pitfall: memtable chunk recycled under an iterator, snapshot or scoped reader. Red when
+   * {@code ReaderCount} runs its action without looking at the sum.
    */
   @Test
   void aMemtableChunkIsNotRecycledUnderAnIteratorSnapshotOrScopedReader() {

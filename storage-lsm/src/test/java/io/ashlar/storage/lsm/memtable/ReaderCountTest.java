@@ -52,8 +52,8 @@ class ReaderCountTest {
   }
 
   /**
-   * A pitfall: one contended refcount on the read path. Red when {@code Stripes.current} is the same
-   * for all, or stripes lie side by side.
+   * A pitfall: one contended refcount on the read path. Red when {@code Stripes.current} is the
+   * same for all, or stripes lie side by side.
    */
   @Test
   void oneContendedRefcountOnTheReadPathIsSpreadOverCacheLines() throws InterruptedException {

@@ -146,9 +146,9 @@ class BlockCacheTest {
   }
 
   /**
-   * Pitfall: a file's number is used again, after a crash or by another store, and the cache returns
-   * with the old file's block. Here the same path holds another table while the first is still
-   * open.
+   * Pitfall: a file's number is used again, after a crash or by another store, and the cache
+   * returns with the old file's block. Here the same path holds another table while the first is
+   * still open.
    */
   @Test
   void neverTakesABlockForThatOfAnotherFileOfTheSameName() throws Exception {

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever happens to a file, a table returns the correct value or reports that it is corrupted. */
+/**
+ * Whatever happens to a file, a table returns the correct value or reports that it is corrupted.
+ */
 class TableDamageTest {
   private static final TableOptions OPTIONS =
       SampleTable.options().withBlockBytes(256).withUniqueId(0xABCDL);
@@ -130,8 +132,8 @@ class TableDamageTest {
   }
 
   /**
-   * Pitfall: a file's number that is used again after a crash. Red when {@code TableReader.open} does
-   * not compare the ids.
+   * Pitfall: a file's number that is used again after a crash. Red when {@code TableReader.open}
+   * does not compare the ids.
    */
   @Test
   void noticesAnotherTablesFileUnderItsName() {

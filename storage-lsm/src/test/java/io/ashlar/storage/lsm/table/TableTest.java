@@ -92,7 +92,9 @@ class TableTest {
     }
   }
 
-  /** Pitfall: signed comparison of bytes. Red when {@code Block.findBehind} compares signed bytes. */
+  /**
+   * Pitfall: signed comparison of bytes. Red when {@code Block.findBehind} compares signed bytes.
+   */
   @Test
   void ordersBytesAsUnsigned() {
     Path path = directory.resolve("table");
@@ -112,8 +114,8 @@ class TableTest {
   }
 
   /**
-   * Pitfall: a Bloom filter over the internal key, which includes the sequence number, misses always.
-   * Red when {@code TableWriter} hashes more than the user's key.
+   * Pitfall: a Bloom filter over the internal key, which includes the sequence number, misses
+   * always. Red when {@code TableWriter} hashes more than the user's key.
    */
   @Test
   void asksTheFilterForTheUsersKeyWhateverItsSequenceNumber() {

@@ -36,7 +36,8 @@ public final class Generator {
   /**
    * Runs one stage and waits for its last responses.
    *
-   * @throws IOException if the connections to the server cannot be restored, or it gives no response
+   * @throws IOException if the connections to the server cannot be restored, or it gives no
+   *     response
    */
   public LoadResult run(LoadStage stage) throws IOException {
     LoadTally tally = new LoadTally(stage);

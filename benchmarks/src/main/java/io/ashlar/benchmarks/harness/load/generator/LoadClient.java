@@ -37,8 +37,8 @@ public interface LoadClient extends Closeable {
   void send(int line) throws IOException;
 
   /**
-   * Drops the request in flight on a line, if there is one. A late response is not reported, and the
-   * line can be used again.
+   * Drops the request in flight on a line, if there is one. A late response is not reported, and
+   * the line can be used again.
    */
   void abandon(int line) throws IOException;
 

@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
  *
  * @param windowNanos length of the measuring time
  * @param intendedRate requests per second that were due in the measuring time
- * @param achievedRate requests per second that were due in the measuring time and served
- *     correctly within it
+ * @param achievedRate requests per second that were due in the measuring time and served correctly
+ *     within it
  * @param errors number of wrong responses
  * @param unanswered number of requests without a response when the generator gave up
  * @param latency nanoseconds from the intended start to the response, which is what a user
@@ -50,8 +50,9 @@ public record LoadResult(
   }
 
   /**
-   * Returns the number of requests that were due in the measuring time and not completed at its end.
-   * Up to the number of lines, they may have been in flight. Any more are a backlog of the server.
+   * Returns the number of requests that were due in the measuring time and not completed at its
+   * end. Up to the number of lines, they may have been in flight. Any more are a backlog of the
+   * server.
    */
   long backlog() {
     double seconds = windowNanos / 1e9;

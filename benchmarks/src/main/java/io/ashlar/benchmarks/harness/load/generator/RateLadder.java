@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Determines the highest rate that a server can handle: it serves at least 99 % of the due
- * requests without an error, and its 99th percentile stays within a bound. Requests in flight at
- * the end of the window do not count as missing. By Little's law, their number is at most the rate
- * times the latency.
+ * Determines the highest rate that a server can handle: it serves at least 99 % of the due requests
+ * without an error, and its 99th percentile stays within a bound. Requests in flight at the end of
+ * the window do not count as missing. By Little's law, their number is at most the rate times the
+ * latency.
  *
  * <p>The ladder doubles the rate until a step fails, and then halves the gap on a logarithmic scale
  * until it is narrow enough. A failed step is repeated, because otherwise one disturbance on a

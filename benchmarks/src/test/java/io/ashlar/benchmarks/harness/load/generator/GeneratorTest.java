@@ -242,7 +242,10 @@ class GeneratorTest {
     return new LoadStage(rate, Arrivals.UNIFORM, 1, lines, warmUpMillis * MILLI, millis * MILLI);
   }
 
-  /** Responds to the first requests and no more; breaks immediately if told to answer less than none. */
+  /**
+   * Responds to the first requests and no more; breaks immediately if told to answer less than
+   * none.
+   */
   private static final class Deaf implements LoadClient {
     private final List<Integer> abandoned = new ArrayList<>();
     private final Deque<Integer> underWay = new ArrayDeque<>();

@@ -30,10 +30,10 @@ class OpenLoopTest {
   }
 
   /**
-   * Coordinated omission: a server that responds in 1 ms stalls once, for one second of ten. A tenth
-   * of the users meet the stall, waiting half a second on average. Red when the latency is measured
-   * from the actual send ({@code now - sent} in {@link LoadTally#answered}): then 64 requests in
-   * ten thousand show the stall, one a line, and p99 is 1 ms.
+   * Coordinated omission: a server that responds in 1 ms stalls once, for one second of ten. A
+   * tenth of the users meet the stall, waiting half a second on average. Red when the latency is
+   * measured from the actual send ({@code now - sent} in {@link LoadTally#answered}): then 64
+   * requests in ten thousand show the stall, one a line, and p99 is 1 ms.
    */
   @Test
   void delaysEveryRequestThatIsDueDuringAStall() {
