@@ -131,8 +131,7 @@ public final class FrequencySketch {
   public void fadeFaster(double part) {
     sampleSize = Math.max(SAMPLES_PER_ENTRY, (long) (sampleSize * part));
     // Preserves the progress towards the next halving. Otherwise the halving would be due
-    // immediately,
-    // and several times.
+    // immediately, and several times.
     counted = (long) (counted * part);
   }
 

@@ -149,8 +149,7 @@ final class TimeWindow extends CallWindow {
     if (outcome == GOOD) {
       return number - troubled < slices && enough != number && hasEnough(number);
     }
-    // After the total: the thread that reads the bad ones first never finds more of them than
-    // calls.
+    // After the total: a thread that reads the bad ones first never finds more of them than calls.
     if ((outcome & FAILED) != 0) {
       FAILED_CALLS.getAndAdd(slice, 1L);
     }

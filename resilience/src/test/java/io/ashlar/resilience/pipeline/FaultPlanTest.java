@@ -285,8 +285,7 @@ class FaultPlanTest {
     }
     int after = bulkhead.inFlight() + adaptive.inFlight();
     if (somebodyWaits) {
-      // The thread that comes notices whose patience is over, and in some orders they have held
-      // permits.
+      // An arriving call notices waiters that have timed out, which in some orders held permits.
       assertThat(after).isLessThanOrEqualTo(before);
     } else {
       assertThat(after).isEqualTo(before);

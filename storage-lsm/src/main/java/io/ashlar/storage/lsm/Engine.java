@@ -104,8 +104,7 @@ final class Engine implements AutoCloseable {
       Manifest manifest = parts.add(openManifest());
 
       // All but the active memtable may be flushed concurrently, and their memory is needed again
-      // when
-      // it is full.
+      // when it is full.
       ChunkPool pool = ChunkPool.forMemTables(LsmOptions.MEMTABLES - 1, options.memTableBytes);
       MemTables memTables = new MemTables(options.comparator, pool);
       Replay replay = new Replay(memTables, options.memTableBytes, manifest.lastSequence());
