@@ -1,6 +1,15 @@
-/** Sorted maps based on B+trees. */
+/**
+ * B+trees: sorted maps in memory, and an embedded store with transactions and tables.
+ *
+ * <p>Micrometer is optional, and used only by {@link io.ashlar.storage.btree.BTreeMetrics}.
+ */
 module io.ashlar.storage.btree {
+  requires org.slf4j;
+  requires transitive io.ashlar.storage.log;
+  requires static micrometer.core;
   requires static org.jspecify;
 
   exports io.ashlar.storage.btree;
+  exports io.ashlar.storage.btree.picture;
+  exports io.ashlar.storage.btree.table;
 }

@@ -1,5 +1,16 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.btree.counted.CountedTree;
+import io.ashlar.storage.btree.counted.EntryLeaf;
+import io.ashlar.storage.btree.counted.InnerNode;
+import io.ashlar.storage.btree.counted.KeyOrder;
+import io.ashlar.storage.btree.counted.Leaf;
+import io.ashlar.storage.btree.counted.NaturalPrefixes;
+import io.ashlar.storage.btree.counted.Node;
+import io.ashlar.storage.btree.counted.ShapeReader;
+import io.ashlar.storage.btree.counted.TreeVerifier;
+import io.ashlar.storage.btree.picture.StepListener;
+import io.ashlar.storage.btree.picture.TreeShape;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -115,7 +126,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
       return KeyOrder.NATURAL;
     }
     return comparator instanceof KeyPrefixComparator && !compact
-        ? KeyOrder.headed((KeyPrefixComparator<@Nullable Object>) comparator)
+        ? KeyOrder.prefixed((KeyPrefixComparator<@Nullable Object>) comparator)
         : KeyOrder.compact((Comparator<@Nullable Object>) comparator);
   }
 
@@ -243,7 +254,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
     order.compare(key, key);
     if (comparator == null) {
       NaturalPrefixes prefixes = compact ? null : NaturalPrefixes.of(key.getClass());
-      order = prefixes == null ? KeyOrder.NATURAL : KeyOrder.headed(prefixes);
+      order = prefixes == null ? KeyOrder.NATURAL : KeyOrder.prefixed(prefixes);
       tree.reset(new EntryLeaf(tree.newId(), order.hasPrefixes()));
     }
   }
@@ -404,7 +415,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
       } else {
         leaf.linkAfter(last);
       }
-      order.addHeads(leaf);
+      order.addPrefixes(leaf);
       int wrong = order.firstOutOfOrder(last, leaf);
       if (wrong < leaf.size) {
         throw new IllegalArgumentException(
@@ -568,7 +579,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   /**
    * Returns a description of the current tree, in O(n).
    *
-   * @return all nodes, with their keys as text
+   * @return all nodes, with their keys as strings
    */
   public TreeShape shape() {
     return ShapeReader.read(tree);

@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.btree.counted.NodeLimits;
 import java.io.IOException;
 import java.io.ObjectInput;
 import java.io.ObjectOutput;
@@ -83,7 +84,7 @@ public final class BPlusTreeMapBuilder {
   }
 
   /**
-   * Stores no heads of keys. This saves 8 bytes per entry, but searches must then access the keys
+   * Stores no key prefixes. This saves 8 bytes per entry, but searches must then access the keys
    * themselves. See {@link KeyPrefixComparator}.
    *
    * @return this builder
@@ -106,7 +107,7 @@ public final class BPlusTreeMapBuilder {
 
   /**
    * Creates an empty map ordered by a comparator. If it is a {@link KeyPrefixComparator}, the map
-   * uses its heads.
+   * uses its prefixes.
    *
    * @param comparator determines the order of keys, and which keys are equal
    * @param <K> the type of the keys

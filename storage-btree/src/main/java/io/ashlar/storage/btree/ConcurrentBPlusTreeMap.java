@@ -1,9 +1,15 @@
 package io.ashlar.storage.btree;
 
-import io.ashlar.storage.btree.BLinkIterator.Direction;
-import io.ashlar.storage.btree.BLinkIterator.Element;
-import io.ashlar.storage.btree.BLinkNode.Leaf;
-import io.ashlar.storage.btree.BLinkTree.Condition;
+import io.ashlar.storage.btree.blink.BLinkIterator;
+import io.ashlar.storage.btree.blink.BLinkIterator.Direction;
+import io.ashlar.storage.btree.blink.BLinkIterator.Element;
+import io.ashlar.storage.btree.blink.BLinkNode.Leaf;
+import io.ashlar.storage.btree.blink.BLinkRange;
+import io.ashlar.storage.btree.blink.BLinkSpliterator;
+import io.ashlar.storage.btree.blink.BLinkTree;
+import io.ashlar.storage.btree.blink.BLinkTree.Condition;
+import io.ashlar.storage.btree.blink.Cut;
+import io.ashlar.storage.btree.blink.WritableEntry;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;

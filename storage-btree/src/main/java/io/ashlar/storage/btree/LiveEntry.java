@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.btree.counted.EntryLeaf;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,12 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.btree.counted.CountedTree;
+import io.ashlar.storage.btree.counted.InnerNode;
+import io.ashlar.storage.btree.counted.KeyOrder;
+import io.ashlar.storage.btree.counted.LongLeaf;
+import io.ashlar.storage.btree.counted.Node;
+import io.ashlar.storage.btree.counted.NodeLimits;
+import io.ashlar.storage.btree.counted.TreeVerifier;
 import java.util.Objects;
 
 /**

@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.btree.counted.Bound;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;

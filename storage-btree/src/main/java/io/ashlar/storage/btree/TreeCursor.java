@@ -1,5 +1,8 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.btree.counted.CountedTree;
+import io.ashlar.storage.btree.counted.EntryLeaf;
+import io.ashlar.storage.btree.counted.Leaf;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.Map;

@@ -2,9 +2,11 @@ package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.storage.btree.BLinkNode.Branch;
-import io.ashlar.storage.btree.BLinkNode.Contents;
-import io.ashlar.storage.btree.BLinkNode.Leaf;
+import io.ashlar.storage.btree.blink.BLinkNode;
+import io.ashlar.storage.btree.blink.BLinkNode.Branch;
+import io.ashlar.storage.btree.blink.BLinkNode.Contents;
+import io.ashlar.storage.btree.blink.BLinkNode.Leaf;
+import io.ashlar.storage.btree.blink.BLinkTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

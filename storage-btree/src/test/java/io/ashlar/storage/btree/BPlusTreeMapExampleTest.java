@@ -2,6 +2,7 @@ package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.btree.picture.NodeShape;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,8 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.btree.picture.NodeShape;
+import io.ashlar.storage.btree.picture.TreeStep;
 import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -158,7 +160,7 @@ class BPlusTreeMapTrapsTest {
   }
 
   @Test
-  void signedHeads() {
+  void signedPrefixes() {
     assertOrdered(Integer.MIN_VALUE, -1, 0, 1, Integer.MAX_VALUE);
     assertOrdered(Long.MIN_VALUE, -1L, 0L, 1L, Long.MAX_VALUE);
     assertOrdered(
@@ -203,7 +205,7 @@ class BPlusTreeMapTrapsTest {
   }
 
   @Test
-  void equalHeadsWithDifferentLength() {
+  void equalPrefixesWithDifferentLength() {
     BPlusTreeMap<byte[], Integer> bytes =
         BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
     for (int length = 12; length >= 0; length--) {

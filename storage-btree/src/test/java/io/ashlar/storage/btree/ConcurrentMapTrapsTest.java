@@ -3,7 +3,8 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.btree.BLinkInvariants.Fill;
-import io.ashlar.storage.btree.BLinkNode.Branch;
+import io.ashlar.storage.btree.blink.BLinkNode;
+import io.ashlar.storage.btree.blink.BLinkNode.Branch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.btree.picture.TreeFilm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,10 @@ package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.btree.picture.NodeShape;
+import io.ashlar.storage.btree.picture.TreeFilm;
+import io.ashlar.storage.btree.picture.TreeShape;
+import io.ashlar.storage.btree.picture.TreeStep;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,8 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.btree.counted.EntryLeaf;
+import io.ashlar.storage.btree.counted.InnerNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +62,7 @@ class TreeVerifierTest {
   void findsAHeadThatIsNotTheKeys() {
     first.prefixes[0]--;
 
-    assertBroken("head");
+    assertBroken("prefix");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.state.TableSet;
 import io.ashlar.storage.lsm.table.Spares;
 import io.ashlar.storage.lsm.version.KeyRange;

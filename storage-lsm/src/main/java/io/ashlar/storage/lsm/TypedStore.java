@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.log.StorageCodec;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Function;

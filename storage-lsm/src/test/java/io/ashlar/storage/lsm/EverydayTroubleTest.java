@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.state.FilterMemory;
 import io.ashlar.storage.lsm.state.OpenTable;

@@ -16,7 +16,7 @@ class ReadmeTest {
   private static final String BIRDS =
       """
           // snippet: first
-          import io.ashlar.storage.lsm.StorageCodec;
+          import io.ashlar.storage.log.StorageCodec;
           import io.ashlar.storage.lsm.LsmStore;
           import io.ashlar.storage.lsm.TypedStore;
           import java.nio.file.Path;

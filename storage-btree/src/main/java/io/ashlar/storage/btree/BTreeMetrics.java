@@ -1,0 +1,105 @@
+package io.ashlar.storage.btree;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes a store's {@link BTreeStats} as Micrometer meters named {@code ashlar.btree.*}, each
+ * with the tag {@code name}. Closing the store removes them. Requires {@code
+ * io.micrometer:micrometer-core}, which is not a transitive dependency of this module.
+ */
+public final class BTreeMetrics implements MeterBinder {
+  private final BTreeStore store;
+  private final Tags tags;
+
+  /**
+   * Creates the meters of one store. They replace those of an earlier store with the same name.
+   *
+   * @param store the store to measure
+   */
+  public BTreeMetrics(BTreeStore store) {
+    this(store, Tags.empty());
+  }
+
+  /**
+   * Creates the meters of one store. They replace those of an earlier store with the same name and
+   * tags.
+   *
+   * @param store the store to measure
+   * @param tags further tags of all meters
+   */
+  public BTreeMetrics(BTreeStore store, Iterable<Tag> tags) {
+    this.store = store;
+    this.tags = Tags.of(tags).and("name", store.name());
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    Meters meters = new Meters(registry);
+    meters.counter("commits", "Committed transactions that wrote", BTreeStats::commits);
+    meters.counter("conflicts", "Transactions that failed validation", BTreeStats::conflicts);
+    meters.counter("exclusive", "Transactions that ran alone", BTreeStats::exclusiveRuns);
+    meters.counter("checkpoints", "Checkpoints since the creation", BTreeStats::checkpoints);
+    meters.counter("pages.read", "Pages read from the file", BTreeStats::pagesRead);
+    meters.counter("pages.written", "Pages written to the file", BTreeStats::pagesWritten);
+    meters.gauge("readers", null, "Open snapshots and transactions", BTreeStats::openReaders);
+    meters.gauge("memory.clean", "bytes", "Cached pages", BTreeStats::cleanBytes);
+    meters.gauge("memory.dirty", "bytes", "Pages not yet written", BTreeStats::dirtyBytes);
+    meters.gauge("file.size", "bytes", "Size of the data file", BTreeStats::fileBytes);
+    meters.gauge("file.free", "bytes", "Reusable pages", BTreeStats::freeBytes);
+    meters.gauge("retained", "bytes", "Old versions of pages", BTreeStats::oldVersionBytes);
+    meters.gauge("log", "bytes", "Commits since the last checkpoint", BTreeStats::logBytes);
+    meters.gauge("writable", null, "0 after a failed fsync", stats -> stats.writable() ? 1 : 0);
+    // Meters that a successor has replaced are equal to its own, so they are compared by identity.
+    store.onClose(
+        () -> registry.getMeters().stream().filter(meters.own::contains).forEach(registry::remove));
+  }
+
+  /** The meters in one registry. */
+  private final class Meters {
+    final MeterRegistry registry;
+    final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    Meters(MeterRegistry registry) {
+      this.registry = registry;
+    }
+
+    void counter(String noun, String description, ToDoubleFunction<BTreeStats> value) {
+      own.add(
+          FunctionCounter.builder(claim(noun), store, open -> value.applyAsDouble(open.stats()))
+              .description(description)
+              .tags(tags)
+              .register(registry));
+    }
+
+    void gauge(
+        String noun,
+        @Nullable String unit,
+        String description,
+        ToDoubleFunction<BTreeStats> value) {
+      own.add(
+          Gauge.builder(claim(noun), store, open -> value.applyAsDouble(open.stats()))
+              .description(description)
+              .baseUnit(unit)
+              .tags(tags)
+              .register(registry));
+    }
+
+    /** Removes a predecessor's meter, which Micrometer would otherwise keep. */
+    private String claim(String noun) {
+      String name = "ashlar.btree." + noun;
+      registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+      return name;
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.ashlar.storage.btree;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.storage.log.Durability;
+import java.time.Duration;
+
+/**
+ * Builds {@link BTreeOptions}. A value out of range causes an {@link IllegalArgumentException}. Not
+ * thread-safe.
+ */
+public final class BTreeOptionsBuilder {
+  String name = "btree";
+  long memoryBytes = 64 << 20;
+  int pageBytes = 4096;
+  Durability durability = Durability.SYNC;
+  long logBytes = 32 << 20;
+  long maxTransactionBytes = 16 << 20;
+  long reserveBytes = 256 << 10;
+  Duration maxWait = Duration.ofSeconds(30);
+  boolean createIfMissing = true;
+
+  BTreeOptionsBuilder() {}
+
+  /**
+   * Sets the name in meters. The default is {@code btree}.
+   *
+   * @param value not blank
+   * @return this builder
+   */
+  public BTreeOptionsBuilder name(String value) {
+    require(!value.isBlank(), "name", value, "not blank");
+    name = value;
+    return this;
+  }
+
+  /**
+   * Sets the limit for all pages on the heap, clean and dirty. The default is 64 MiB. The writes of
+   * open transactions are not included.
+   *
+   * @param value at least 16 KiB
+   * @return this builder
+   */
+  public BTreeOptionsBuilder memoryBytes(long value) {
+    require(value >= 16 << 10, "memoryBytes", value, "at least 16384");
+    memoryBytes = value;
+    return this;
+  }
+
+  /**
+   * Sets the page size of a new store; an existing store keeps its own. The default is 4 KiB. A key
+   * can take a quarter of a page, and an entry above half a page gets overflow pages.
+   *
+   * @param value a power of two from 256 to 32,768
+   * @return this builder
+   */
+  public BTreeOptionsBuilder pageBytes(int value) {
+    require(
+        value >= 256 && value <= 32_768 && Integer.bitCount(value) == 1,
+        "pageBytes",
+        value,
+        "a power of two from 256 to 32768");
+    pageBytes = value;
+    return this;
+  }
+
+  /**
+   * Sets the failures that a commit survives. The default is {@link Durability#SYNC}. Every commit
+   * is logged, so {@link Durability#NONE} acts as {@link Durability#OS_BUFFERED}.
+   *
+   * @param value the level
+   * @return this builder
+   */
+  public BTreeOptionsBuilder durability(Durability value) {
+    requireNonNull(value, "durability");
+    durability = value;
+    return this;
+  }
+
+  /**
+   * Sets the length of the log that causes a checkpoint, and so bounds the time of a recovery. The
+   * default is 32 MiB. The log takes up to twice that on the disk.
+   *
+   * @param value at least 1
+   * @return this builder
+   */
+  public BTreeOptionsBuilder logBytes(long value) {
+    require(value >= 1, "logBytes", value, "at least 1");
+    logBytes = value;
+    return this;
+  }
+
+  /**
+   * Sets the limit for a transaction's writes, which are on the heap until it commits. Each counts
+   * with its key, its value and about 100 bytes. The default is 16 MiB.
+   *
+   * @param value from 1 KiB to 1 GiB
+   * @return this builder
+   */
+  public BTreeOptionsBuilder maxTransactionBytes(long value) {
+    require(
+        value >= 1 << 10 && value <= 1 << 30,
+        "maxTransactionBytes",
+        value,
+        "from 1024 to 1073741824");
+    maxTransactionBytes = value;
+    return this;
+  }
+
+  /**
+   * Sets the free space in the data file that only deletions and compaction may use. Copy-on-write
+   * needs free pages even to delete, so this is the way out of a full disk. The default is 256 KiB.
+   *
+   * @param value from 0 to 1 GiB
+   * @return this builder
+   */
+  public BTreeOptionsBuilder reserveBytes(long value) {
+    require(value >= 0 && value <= 1 << 30, "reserveBytes", value, "from 0 to 1073741824");
+    reserveBytes = value;
+    return this;
+  }
+
+  /**
+   * Sets how long a commit waits for the commit lock before it fails. Long waits are caused by a
+   * transaction that runs alone, or by a slow disk. The default is 30 seconds.
+   *
+   * @param value positive
+   * @return this builder
+   */
+  public BTreeOptionsBuilder maxWait(Duration value) {
+    require(!value.isNegative() && !value.isZero(), "maxWait", value, "positive");
+    maxWait = value;
+    return this;
+  }
+
+  /**
+   * Sets whether opening creates a missing store. The default is true.
+   *
+   * @param value false to fail instead, as when a volume is not mounted
+   * @return this builder
+   */
+  public BTreeOptionsBuilder createIfMissing(boolean value) {
+    createIfMissing = value;
+    return this;
+  }
+
+  /** {@return the options} */
+  public BTreeOptions build() {
+    return new BTreeOptions(this);
+  }
+
+  private static void require(boolean valid, String option, Object value, String range) {
+    if (!valid) {
+      throw new IllegalArgumentException(option + "=" + value + ", must be " + range);
+    }
+  }
+}

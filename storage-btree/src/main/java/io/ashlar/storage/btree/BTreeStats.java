@@ -1,0 +1,38 @@
+package io.ashlar.storage.btree;
+
+/**
+ * The statistics of a store. Counts begin when it is opened, unless noted. While other threads use
+ * the store, the values are not from exactly the same moment.
+ *
+ * @param commits committed transactions that wrote
+ * @param conflicts transactions that failed validation
+ * @param exclusiveRuns transactions that ran alone after three conflicts
+ * @param checkpoints checkpoints since the store was created
+ * @param recoveredCommits commits that opening has replayed from the log
+ * @param openReaders open snapshots and transactions. If this grows steadily, some are not closed
+ * @param cleanBytes memory of the pages that are also in the file
+ * @param dirtyBytes memory of the pages that the next checkpoint writes
+ * @param fileBytes the size of the data file
+ * @param freeBytes the part of it that can be reused
+ * @param oldVersionBytes replaced pages that open readers or the last checkpoint still reach
+ * @param logBytes the commits since the last checkpoint
+ * @param pagesRead pages read from the file, mostly cache misses
+ * @param pagesWritten pages written to the file
+ * @param writable false after a failed fsync, and after closing
+ */
+public record BTreeStats(
+    long commits,
+    long conflicts,
+    long exclusiveRuns,
+    long checkpoints,
+    long recoveredCommits,
+    long openReaders,
+    long cleanBytes,
+    long dirtyBytes,
+    long fileBytes,
+    long freeBytes,
+    long oldVersionBytes,
+    long logBytes,
+    long pagesRead,
+    long pagesWritten,
+    boolean writable) {}

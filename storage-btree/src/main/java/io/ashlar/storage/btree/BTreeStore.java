@@ -1,0 +1,267 @@
+package io.ashlar.storage.btree;
+
+import io.ashlar.storage.btree.mvcc.Engine;
+import io.ashlar.storage.btree.mvcc.TransactionState;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageException;
+import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An embedded, ordered key-value store with serializable transactions: a copy-on-write B+tree with
+ * a write-ahead log. Thread-safe. One process at a time can open a directory.
+ *
+ * <pre>{@code
+ * try (BTreeStore store = BTreeStore.open(directory)) {
+ *   store.update(tx -> tx.tree("users", longs(), strings()).put(42L, "Ann"));
+ *   String name = store.read(snapshot -> snapshot.tree("users", longs(), strings()).get(42L));
+ * }
+ * }</pre>
+ *
+ * <p>Readers take no locks. Writers run concurrently, and are validated when they commit. A commit
+ * is visible only when it is as durable as requested. Interrupts do not affect the store, and the
+ * flag stays set. I/O errors are thrown as a {@link StorageException}, and corruption as a {@link
+ * CorruptionException}. A closed store throws an {@link IllegalStateException}.
+ */
+public final class BTreeStore implements AutoCloseable {
+  private static final int OPTIMISTIC_ATTEMPTS = 3;
+
+  private final Path directory;
+  private final Engine engine;
+  private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
+
+  /** Set while a thread runs the function of an update. */
+  @SuppressWarnings("ThreadLocalUsage") // An update may use another store.
+  private final ThreadLocal<Boolean> updating = ThreadLocal.withInitial(() -> false);
+
+  private BTreeStore(Path directory, BTreeOptions options) {
+    this.directory = directory;
+    engine = Engine.open(directory, options);
+  }
+
+  /**
+   * Opens or creates a store with the default options.
+   *
+   * @param directory the store's own directory
+   * @return the store
+   */
+  public static BTreeStore open(Path directory) {
+    return open(directory, BTreeOptions.ofDefaults());
+  }
+
+  /**
+   * Opens or creates a store. This reads the meta pages and the space map, and replays the log
+   * since the last checkpoint.
+   *
+   * @param directory the store's own directory
+   * @param options the options, which can differ from those of earlier runs
+   * @return the store
+   * @throws CorruptionException if files are corrupt, missing, or from different stores
+   * @throws StorageException if the store is already open, or a file cannot be read or written
+   */
+  public static BTreeStore open(Path directory, BTreeOptions options) {
+    return new BTreeStore(directory, options);
+  }
+
+  /**
+   * Runs a serializable transaction, as {@link #updateAndGet(Isolation, Function)} does.
+   *
+   * @param transaction <b>may run up to four times</b>
+   */
+  public void update(Consumer<Transaction> transaction) {
+    update(Isolation.SERIALIZABLE, transaction);
+  }
+
+  /**
+   * Runs a transaction, as {@link #updateAndGet(Isolation, Function)} does.
+   *
+   * @param isolation the isolation level
+   * @param transaction <b>may run up to four times</b>
+   */
+  public void update(Isolation isolation, Consumer<Transaction> transaction) {
+    Boolean unused =
+        updateAndGet(
+            isolation,
+            tx -> {
+              transaction.accept(tx);
+              return true;
+            });
+  }
+
+  /**
+   * Runs a serializable transaction, as {@link #updateAndGet(Isolation, Function)} does.
+   *
+   * @param transaction <b>may run up to four times</b>
+   * @param <R> the type of the result
+   * @return the result of the run that has committed
+   */
+  public <R extends @Nullable Object> R updateAndGet(Function<Transaction, R> transaction) {
+    return updateAndGet(Isolation.SERIALIZABLE, transaction);
+  }
+
+  /**
+   * Runs a function in a transaction, and commits it. If the function throws, the transaction is
+   * rolled back, and the exception is rethrown.
+   *
+   * <p><b>After a conflict the function runs again, so it must have no other effects</b>, such as
+   * sending mail. After three conflicts it runs alone: other commits wait for it, and it cannot
+   * conflict. So it must not wait for another writer.
+   *
+   * @param isolation the isolation level
+   * @param transaction reads and writes
+   * @param <R> the type of the result
+   * @return the result of the run that has committed
+   * @throws IllegalStateException if this thread is already inside an update of this store
+   * @throws StorageException as {@link Transaction#commit} does
+   */
+  public <R extends @Nullable Object> R updateAndGet(
+      Isolation isolation, Function<Transaction, R> transaction) {
+    requireOutsideUpdate();
+    for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS; attempt++) {
+      try (Transaction tx = begin(isolation)) {
+        R result = run(transaction, tx);
+        try {
+          tx.finish();
+          return result;
+        } catch (ConflictException e) {
+          continue; // Not around the function, whose own exceptions are never retried.
+        }
+      }
+    }
+    return engine.runExclusively(() -> {
+      try (Transaction tx = begin(isolation)) {
+        R result = run(transaction, tx);
+        tx.finish();
+        return result;
+      }
+    });
+  }
+
+  private <R extends @Nullable Object> R run(Function<Transaction, R> function, Transaction tx) {
+    updating.set(true);
+    try {
+      return function.apply(tx);
+    } finally {
+      updating.set(false);
+    }
+  }
+
+  private void requireOutsideUpdate() {
+    if (updating.get()) {
+      throw new IllegalStateException(
+          "transactions cannot be nested (the limit is one per thread inside update); use the"
+              + " transaction that was passed in, which update commits");
+    }
+  }
+
+  /**
+   * Begins a transaction that the caller commits or closes. Conflicts are not retried.
+   *
+   * @param isolation the isolation level
+   * @return the transaction, whose snapshot is taken now
+   * @throws IllegalStateException if this thread is inside an update of this store
+   */
+  public Transaction begin(Isolation isolation) {
+    requireOutsideUpdate();
+    return new Transaction(
+        new TransactionState(engine, isolation),
+        engine.options().durability(),
+        this::requireOutsideUpdate);
+  }
+
+  /**
+   * Runs a function once on a snapshot.
+   *
+   * @param reads must not return a tree, a cursor or a lazy iteration
+   * @param <R> the type of the result
+   * @return the function's result
+   */
+  public <R extends @Nullable Object> R read(Function<Snapshot, R> reads) {
+    try (Snapshot snapshot = snapshot()) {
+      return reads.apply(snapshot);
+    }
+  }
+
+  /** {@return a snapshot with all acknowledged commits, which the caller closes} */
+  public Snapshot snapshot() {
+    return new Snapshot(engine);
+  }
+
+  /**
+   * Writes all commits to the data file, and frees the log. The store also does this by itself.
+   * Afterwards, all commits survive a power loss.
+   */
+  public void checkpoint() {
+    engine.checkpoint();
+  }
+
+  /**
+   * Shrinks the data file, while reads and commits continue. It reads all leaves, and works on a
+   * full disk. Pages that open snapshots reach cannot be freed, so close those first.
+   */
+  public void compact() {
+    engine.compact();
+  }
+
+  /**
+   * Writes a snapshot as a store of its own, while reads and commits continue. To restore it, open
+   * that directory, or replace the whole directory of this store with it.
+   *
+   * @param target a directory without a store, which is created if necessary
+   * @return the version that the backup contains
+   * @throws StorageException if the backup fails. The directory then holds no store
+   */
+  public long backup(Path target) {
+    return engine.backup(target);
+  }
+
+  /**
+   * Takes a checkpoint and reads all of it from the file, while reads and commits continue. It
+   * verifies checksums, order and counts, and that each page is either reachable or free.
+   *
+   * @return the numbers of entries and pages
+   * @throws CorruptionException at the first finding
+   */
+  public CheckReport check() {
+    return engine.check();
+  }
+
+  /** {@return the name in meters} */
+  public String name() {
+    return engine.options().name();
+  }
+
+  /** {@return the current statistics, also after closing} */
+  public BTreeStats stats() {
+    return engine.stats();
+  }
+
+  void onClose(Runnable action) {
+    closeActions.add(action);
+  }
+
+  /**
+   * Takes a checkpoint, and closes the files. Open transactions are rolled back. Reads in progress
+   * either complete or throw an {@link IllegalStateException}. If the checkpoint fails, that is
+   * logged, and the next opening replays the log. Idempotent.
+   *
+   * @throws StorageException if a commit has not ended within {@link BTreeOptionsBuilder#maxWait}.
+   *     The store stays open
+   */
+  @Override
+  public void close() {
+    engine.close();
+    for (Runnable action; (action = closeActions.poll()) != null; ) {
+      action.run();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "BTreeStore[" + name() + ", " + directory + "]";
+  }
+}

@@ -1,0 +1,21 @@
+package io.ashlar.storage.btree;
+
+import io.ashlar.storage.log.StorageException;
+
+/**
+ * Thrown by {@link Transaction#commit} if another transaction has changed data on which this one
+ * depends. Nothing was written, and the transaction can be retried, as {@link BTreeStore#update}
+ * does.
+ */
+public final class ConflictException extends StorageException {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Creates an exception.
+   *
+   * @param message the tree and the key
+   */
+  public ConflictException(String message) {
+    super(message, null);
+  }
+}

@@ -1,0 +1,174 @@
+package io.ashlar.storage.btree;
+
+import io.ashlar.storage.btree.cow.EntryCursor;
+import io.ashlar.storage.btree.cow.KeyRange;
+import io.ashlar.storage.btree.cow.Keys;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+
+/**
+ * A position in a range of a tree, which moves in both directions. Not thread-safe.
+ *
+ * <p>A transaction can write while its cursor is open: each move sees the writes so far. At {@link
+ * Isolation#SERIALIZABLE}, only the keys that the cursor has passed can cause a conflict. After a
+ * move has failed, the cursor throws an {@link IllegalStateException} until the next seek, so that
+ * a loop cannot mistake the failure for the end.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public final class Cursor<K, V> {
+  private final TreeReader<K, V> tree;
+  private final KeyRange range;
+  private final EntryCursor entries;
+  private boolean ascending;
+  private boolean failed;
+
+  Cursor(TreeReader<K, V> tree, KeyRange range) {
+    this.tree = tree;
+    this.range = range;
+    entries = tree.state.cursor(range);
+  }
+
+  /** Moves to the first entry. */
+  public void seekToFirst() {
+    seekUp(range.from());
+  }
+
+  /** Moves to the last entry. */
+  public void seekToLast() {
+    seekDown(range.to());
+  }
+
+  /**
+   * Moves to the first entry at or above a key.
+   *
+   * @param key any key, also outside the range
+   */
+  public void seek(K key) {
+    byte[] stored = tree.stored(key);
+    seekUp(Keys.isBelow(stored, range.from()) ? range.from() : stored);
+  }
+
+  /**
+   * Moves to the last entry at or below a key.
+   *
+   * @param key any key, also outside the range
+   */
+  public void seekForPrev(K key) {
+    byte[] above = Keys.successor(tree.stored(key));
+    seekDown(Keys.isBelow(above, range.to()) ? above : range.to());
+  }
+
+  private void seekUp(byte[] key) {
+    tree.state.requireOpen();
+    ascending = true;
+    failed = true;
+    entries.seek(key);
+    failed = false;
+  }
+
+  private void seekDown(byte[] key) {
+    tree.state.requireOpen();
+    ascending = false;
+    failed = true;
+    entries.seekBelow(key);
+    failed = false;
+  }
+
+  /**
+   * Moves to the next entry, or beyond the last.
+   *
+   * @throws NoSuchElementException if the cursor is not at an entry
+   */
+  public void next() {
+    requireEntry();
+    if (!ascending) {
+      seekUp(Keys.successor(entries.key(0)));
+      return;
+    }
+    failed = true;
+    entries.next();
+    failed = false;
+  }
+
+  /**
+   * Moves to the previous entry, or before the first.
+   *
+   * @throws NoSuchElementException if the cursor is not at an entry
+   */
+  public void prev() {
+    requireEntry();
+    if (ascending) {
+      seekDown(entries.key(0));
+      return;
+    }
+    failed = true;
+    entries.previous();
+    failed = false;
+  }
+
+  /** {@return whether the cursor is at an entry} */
+  public boolean isValid() {
+    if (failed) {
+      throw new IllegalStateException("the cursor's last move has failed; seek again");
+    }
+    return entries.isValid();
+  }
+
+  /**
+   * Returns the current key.
+   *
+   * @return the key
+   * @throws NoSuchElementException if the cursor is not at an entry
+   */
+  public K key() {
+    requireEntry();
+    return tree.keys.decode(entries.key(tree.prefix.length));
+  }
+
+  /**
+   * Returns the current value, as it was when the cursor moved here.
+   *
+   * @return the value
+   * @throws NoSuchElementException if the cursor is not at an entry
+   */
+  public V value() {
+    requireEntry();
+    return tree.values.decode(entries.value());
+  }
+
+  private void requireEntry() {
+    tree.state.requireOpen();
+    if (!isValid()) {
+      throw new NoSuchElementException("the cursor is not at an entry; seek, and check isValid()");
+    }
+  }
+
+  /** Moves only when the next entry is requested, so that it sees the writes of a loop's body. */
+  Iterator<Map.Entry<K, V>> iterator() {
+    seekToFirst();
+    return new Iterator<>() {
+      private boolean isConsumed;
+
+      @Override
+      public boolean hasNext() {
+        if (isConsumed) {
+          isConsumed = false;
+          Cursor.this.next();
+        }
+        return isValid();
+      }
+
+      @Override
+      public Map.Entry<K, V> next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException("the range has no further entry");
+        }
+        isConsumed = true;
+        return Map.entry(key(), value());
+      }
+    };
+  }
+}

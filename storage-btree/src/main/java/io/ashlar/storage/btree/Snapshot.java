@@ -1,0 +1,26 @@
+package io.ashlar.storage.btree;
+
+import io.ashlar.storage.btree.mvcc.Engine;
+import io.ashlar.storage.btree.mvcc.SnapshotState;
+import io.ashlar.storage.log.StorageCodec;
+
+/**
+ * All trees of a store as one commit has left them. A snapshot never waits for writers, delays
+ * none, and never conflicts. While it is open, the store keeps at most one old version of each page
+ * for it. Thread-safe, except for its cursors.
+ */
+public final class Snapshot extends ReadView {
+  Snapshot(Engine engine) {
+    super(new SnapshotState(engine));
+  }
+
+  @Override
+  public TreeReader<byte[], byte[]> tree(String name) {
+    return tree(name, TreeReader.BYTES, TreeReader.BYTES);
+  }
+
+  @Override
+  public <K, V> TreeReader<K, V> tree(String name, StorageCodec<K> keys, StorageCodec<V> values) {
+    return new TreeReader<>(state, name, keys, values);
+  }
+}

@@ -1,0 +1,152 @@
+package io.ashlar.storage.btree;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.storage.btree.cow.KeyRange;
+import io.ashlar.storage.btree.cow.Keys;
+import io.ashlar.storage.btree.cow.PageShapes;
+import io.ashlar.storage.btree.mvcc.ReadState;
+import io.ashlar.storage.btree.picture.TreeShape;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageCodec;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of one named tree, sorted by the unsigned bytes of their keys. Valid until its {@link
+ * ReadView} is closed. Keys and values are never null, and can be empty. Returned arrays are
+ * copies.
+ *
+ * <p>A range is from a key, inclusive, to another, exclusive. A null bound is open, and a range
+ * whose bounds are reversed is empty. A read throws a {@link CorruptionException} rather than
+ * return bytes that were not written.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public sealed class TreeReader<K, V> permits Tree {
+  static final StorageCodec<byte[]> BYTES = StorageCodec.bytes();
+
+  private static final StorageCodec<String> NAMES = StorageCodec.strings();
+
+  final ReadState state;
+  final byte[] prefix;
+  final StorageCodec<K> keys;
+  final StorageCodec<V> values;
+  private final String name;
+
+  TreeReader(ReadState state, String name, StorageCodec<K> keys, StorageCodec<V> values) {
+    byte[] bytes = NAMES.encode(name);
+    if (bytes.length == 0 || bytes.length > Keys.MAX_NAME_BYTES) {
+      throw new IllegalArgumentException(
+          "tree name '" + name + "' must have 1 to " + Keys.MAX_NAME_BYTES + " bytes");
+    }
+    this.state = state;
+    this.name = name;
+    this.prefix = Keys.prefix(bytes);
+    this.keys = requireNonNull(keys, "keys");
+    this.values = requireNonNull(values, "values");
+  }
+
+  /**
+   * Returns the value of a key.
+   *
+   * @param key the key
+   * @return the value, or null if there is none
+   */
+  public final @Nullable V get(K key) {
+    return decode(state.get(stored(key)));
+  }
+
+  /**
+   * Returns the value of a key, or a default.
+   *
+   * @param key the key
+   * @param absent the result if the key has no value
+   * @return the value
+   */
+  public final V getOrDefault(K key, V absent) {
+    return Objects.requireNonNullElse(get(key), absent);
+  }
+
+  /** {@return the number of entries, in O(log n)} */
+  public final long size() {
+    return countRange(null, null);
+  }
+
+  /**
+   * Counts the entries of a range in O(log n), plus that much for each own write in the range.
+   *
+   * @param from the first key, or null
+   * @param to the key after the range, or null
+   * @return the exact number
+   */
+  public final long countRange(@Nullable K from, @Nullable K to) {
+    return state.count(range(from, to));
+  }
+
+  /**
+   * Counts the committed entries of a range, for a query planner. Unlike {@link #countRange}, this
+   * ignores the transaction's own writes, and never causes a conflict.
+   *
+   * @param from the first key, or null
+   * @param to the key after the range, or null
+   * @return the number
+   */
+  public final long estimate(@Nullable K from, @Nullable K to) {
+    return state.committed().count(range(from, to));
+  }
+
+  /**
+   * Returns a cursor over a range, without a position.
+   *
+   * @param from the first key, or null
+   * @param to the key after the range, or null
+   * @return the cursor, which needs no closing
+   */
+  public final Cursor<K, V> cursor(@Nullable K from, @Nullable K to) {
+    return new Cursor<>(this, range(from, to));
+  }
+
+  /**
+   * Returns the entries of a range in ascending order. They are read as the iteration proceeds.
+   *
+   * @param from the first key, or null
+   * @param to the key after the range, or null
+   * @return the entries
+   */
+  public final Iterable<Map.Entry<K, V>> entries(@Nullable K from, @Nullable K to) {
+    KeyRange range = range(from, to);
+    return () -> new Cursor<>(this, range).iterator();
+  }
+
+  /**
+   * Describes the pages that hold the committed entries, for drawing a small tree.
+   *
+   * @param labels formats a key
+   * @return the pages with their keys. This reads the whole tree
+   */
+  public final TreeShape shape(Function<? super K, String> labels) {
+    return PageShapes.read(state.committed(), prefix, key -> labels.apply(keys.decode(key)));
+  }
+
+  final byte[] stored(K key) {
+    return Keys.concat(prefix, keys.encode(requireNonNull(key, "key")));
+  }
+
+  final KeyRange range(@Nullable K from, @Nullable K to) {
+    return new KeyRange(
+        from == null ? prefix : stored(from), to == null ? Keys.end(prefix) : stored(to));
+  }
+
+  final @Nullable V decode(byte @Nullable [] value) {
+    return value == null ? null : values.decode(value);
+  }
+
+  @Override
+  public final String toString() {
+    return "Tree[" + name + "]";
+  }
+}

@@ -1,0 +1,25 @@
+package io.ashlar.storage.btree.cow;
+
+/** A position in a range of stored keys. It moves in the direction of its last seek. */
+public interface EntryCursor {
+  /** Returns whether the cursor is at an entry. */
+  boolean isValid();
+
+  /** Moves to the first entry at or above a key, which is not below the range. */
+  void seek(byte[] key);
+
+  /** Moves to the last entry below a key, which is not above the range. */
+  void seekBelow(byte[] key);
+
+  /** Moves from an entry to the next one, after {@link #seek}. */
+  void next();
+
+  /** Moves from an entry to the previous one, after {@link #seekBelow}. */
+  void previous();
+
+  /** Returns a copy of the key without its first bytes. */
+  byte[] key(int skipped);
+
+  /** Returns a copy of the value. */
+  byte[] value();
+}

@@ -1,0 +1,64 @@
+package io.ashlar.storage.btree.cow;
+
+import io.ashlar.storage.btree.page.PageLayout;
+import java.util.Arrays;
+import java.util.Comparator;
+
+/**
+ * The key space. All named trees share one B+tree: a stored key is the length of a tree's name, the
+ * name, and the user's key. Pages store common prefixes once, so the name costs almost nothing, and
+ * one root is a snapshot of all trees. The empty name belongs to the {@link Overflow} chunks.
+ */
+public final class Keys {
+  /** A bound below all keys. */
+  public static final byte[] MIN = {};
+
+  /** A bound above all keys. */
+  public static final byte[] MAX = {(byte) 0xFF};
+
+  /** The maximum length of a tree's name in UTF-8. */
+  public static final int MAX_NAME_BYTES = 254;
+
+  /** The unsigned order of bytes. */
+  public static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
+
+  private Keys() {}
+
+  /** Returns the prefix of a tree's keys. */
+  public static byte[] prefix(byte[] name) {
+    return concat(new byte[] {(byte) name.length}, name);
+  }
+
+  /** Returns the name of the tree to which a stored key belongs. */
+  public static byte[] name(byte[] key) {
+    return Arrays.copyOfRange(key, 1, 1 + (key[0] & 0xFF));
+  }
+
+  /** Returns the bound above a tree's keys. No name ends in 0xFF, which UTF-8 does not use. */
+  public static byte[] end(byte[] prefix) {
+    byte[] end = prefix.clone();
+    end[end.length - 1]++;
+    return end;
+  }
+
+  /** Returns the smallest key above a key. */
+  public static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
+  /** Returns a new array with both parts. */
+  public static byte[] concat(byte[] left, byte[] right) {
+    byte[] both = Arrays.copyOf(left, left.length + right.length);
+    System.arraycopy(right, 0, both, left.length, right.length);
+    return both;
+  }
+
+  /** Returns whether one key is less than another. */
+  public static boolean isBelow(byte[] left, byte[] right) {
+    return Arrays.compareUnsigned(left, right) < 0;
+  }
+
+  static boolean isInSameTree(byte[] key, byte[] bound) {
+    return PageLayout.commonPrefix(key, bound) > (key[0] & 0xFF);
+  }
+}

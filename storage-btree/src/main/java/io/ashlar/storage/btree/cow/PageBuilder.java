@@ -1,0 +1,212 @@
+package io.ashlar.storage.btree.cow;
+
+import io.ashlar.storage.btree.page.Branch;
+import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.btree.page.Page;
+import io.ashlar.storage.btree.page.PageLayout;
+import io.ashlar.storage.btree.page.Pager;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Creates the pages of one new version, and records the pages that they replace. Nothing that a
+ * reader can reach changes, so {@link #discard} is all that a failed commit needs.
+ */
+public final class PageBuilder {
+  private final Pager pager;
+  private final long version;
+  private final Consumer<Page> spill;
+  private final Set<Page> created = Collections.newSetFromMap(new IdentityHashMap<>(8));
+  private final Set<Page> underfull = Collections.newSetFromMap(new IdentityHashMap<>(2));
+  private final List<Page> replaced = new ArrayList<>();
+
+  /**
+   * Begins a version.
+   *
+   * @param spill gets each new page, and writes it if memory is short
+   */
+  public PageBuilder(Pager pager, long version, Consumer<Page> spill) {
+    this.pager = pager;
+    this.version = version;
+    this.spill = spill;
+  }
+
+  Pager pager() {
+    return pager;
+  }
+
+  long version() {
+    return version;
+  }
+
+  /** Returns a leaf without entries. */
+  public Page emptyRoot() {
+    return create(0, PageLayout.encode(0, List.of()));
+  }
+
+  Page create(long entries, Object content) {
+    Page page = pager.create(version, entries, content);
+    created.add(page);
+    spill.accept(page);
+    return page;
+  }
+
+  /** Records that the new version does not contain a page. Its content must not be loaded again. */
+  void retire(Page page) {
+    underfull.remove(page);
+    if (created.remove(page)) {
+      pager.reclaim(page);
+    } else {
+      replaced.add(page);
+    }
+  }
+
+  /** Returns the pages of older versions that the new one does not contain. */
+  public List<Page> replaced() {
+    return replaced;
+  }
+
+  /** Frees all new pages. */
+  public void discard() {
+    created.forEach(pager::reclaim);
+    created.clear();
+  }
+
+  /** Creates the pages for cells of a level, and returns their cells for the parent. */
+  List<Cell> pack(int level, byte[] lowerBound, List<Cell> cells, Packing packing) {
+    List<Cell> parents = new ArrayList<>(2);
+    byte[] previous = null;
+    for (List<Cell> part : packing.split(cells, pager.file().pageBytes())) {
+      byte[] first = part.get(0).key();
+      byte[] bound = previous == null ? lowerBound : level > 0 ? first : separator(previous, first);
+      parents.add(Cell.ofChild(bound, create(level, part)));
+      previous = part.get(part.size() - 1).key();
+    }
+    return parents;
+  }
+
+  /** Returns the shortest key above one key and not above the next (suffix truncation). */
+  static byte[] separator(byte[] left, byte[] right) {
+    return Arrays.copyOf(right, PageLayout.commonPrefix(left, right) + 1);
+  }
+
+  private Page create(int level, List<Cell> cells) {
+    byte[] bytes = PageLayout.encode(level, cells);
+    if (level == 0) {
+      return create(cells.size(), bytes);
+    }
+    Page[] children = cells.stream().map(Cell::page).toArray(Page[]::new);
+    return create(PageTree.entries(children, 0, children.length), new Branch(bytes, children));
+  }
+
+  /**
+   * Packs the cells of a page that has shrunk. If they fill under a third, the parent merges it.
+   */
+  List<Cell> packShrunk(int level, byte[] lowerBound, List<Cell> cells) {
+    List<Cell> parents = pack(level, lowerBound, cells, Packing.EVEN);
+    if (parents.size() == 1
+        && cells.stream().mapToInt(Cell::bytes).sum() < pager.file().pageBytes() / 3) {
+      underfull.add(parents.get(0).page());
+    }
+    return parents;
+  }
+
+  /** Decodes a page, whose first separator is its lower bound, and retires it. */
+  List<Cell> take(Page page, byte[] lowerBound) {
+    List<Cell> cells = cells(pager.content(page), lowerBound);
+    retire(page);
+    return cells;
+  }
+
+  static List<Cell> cells(Object content, byte[] lowerBound) {
+    List<Cell> cells = new ArrayList<>();
+    if (content instanceof Branch branch) {
+      for (int i = 0; i < branch.children().length; i++) {
+        cells.add(Cell.ofChild(i == 0 ? lowerBound : branch.separator(i), branch.children()[i]));
+      }
+    } else {
+      byte[] leaf = (byte[]) content;
+      for (int i = 0; i < PageLayout.count(leaf); i++) {
+        cells.add(PageLayout.cell(leaf, i));
+      }
+    }
+    return cells;
+  }
+
+  /** Copies an inner page, in which some children are replaced by any number of pages. */
+  List<Cell> replaceChildren(
+      Page page, Branch branch, byte[] lowerBound, Map<Integer, List<Cell>> changes) {
+    retire(page);
+    if (keepsSeparators(changes)) {
+      Page[] children = branch.children().clone();
+      long entries = page.entries();
+      for (Map.Entry<Integer, List<Cell>> change : changes.entrySet()) {
+        Page child = change.getValue().get(0).page();
+        entries += child.entries() - children[change.getKey()].entries();
+        children[change.getKey()] = child;
+      }
+      Page copy = create(entries, new Branch(branch.separators(), children));
+      return List.of(Cell.ofChild(lowerBound, copy));
+    }
+    List<Cell> old = cells(branch, lowerBound);
+    List<Cell> cells = new ArrayList<>();
+    for (int i = 0; i < old.size(); i++) {
+      cells.addAll(changes.getOrDefault(i, old.subList(i, i + 1)));
+    }
+    if (!cells.isEmpty()) {
+      cells.set(0, Cell.ofChild(lowerBound, cells.get(0).page()));
+    }
+    int level = PageLayout.level(branch.separators());
+    mergeUnderfull(level - 1, cells);
+    return cells.size() < old.size()
+        ? packShrunk(level, lowerBound, cells)
+        : pack(level, lowerBound, cells, Packing.EVEN);
+  }
+
+  private boolean keepsSeparators(Map<Integer, List<Cell>> changes) {
+    for (List<Cell> pages : changes.values()) {
+      if (pages.size() != 1 || underfull.contains(pages.get(0).page())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Joins each underfull page with a sibling. If two pages remain, they share the cells evenly. */
+  private void mergeUnderfull(int level, List<Cell> siblings) {
+    int index = 0;
+    while (index < siblings.size() && siblings.size() > 1) {
+      if (!underfull.contains(siblings.get(index).page())) {
+        index++;
+        continue;
+      }
+      index = Math.min(index, siblings.size() - 2);
+      List<Cell> pair = siblings.subList(index, index + 2);
+      byte[] lowerBound = pair.get(0).key();
+      List<Cell> cells = take(pair.get(0).page(), lowerBound);
+      cells.addAll(take(pair.get(1).page(), pair.get(1).key()));
+      pair.clear();
+      pair.addAll(packShrunk(level, lowerBound, cells));
+    }
+  }
+
+  /** Returns the root above some pages of one level. This adds or removes levels as needed. */
+  Page root(List<Cell> pages) {
+    if (pages.isEmpty()) {
+      return emptyRoot();
+    }
+    Page first = pages.get(0).page();
+    if (pages.size() > 1) {
+      return root(pack(new PageTree(pager, first).height(), Keys.MIN, pages, Packing.EVEN));
+    }
+    return pager.content(first) instanceof Branch branch && branch.children().length == 1
+        ? root(take(first, Keys.MIN))
+        : first;
+  }
+}

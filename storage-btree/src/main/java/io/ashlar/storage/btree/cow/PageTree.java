@@ -1,0 +1,134 @@
+package io.ashlar.storage.btree.cow;
+
+import io.ashlar.storage.btree.page.Branch;
+import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.btree.page.Page;
+import io.ashlar.storage.btree.page.PageLayout;
+import io.ashlar.storage.btree.page.PageWriter;
+import io.ashlar.storage.btree.page.Pager;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The entries below one root, which never change. Thread-safe. */
+public record PageTree(Pager pager, Page root) {
+  /** Returns a copy of the value of a key, or null. */
+  public byte @Nullable [] get(byte[] key) {
+    Object content = pager.content(root);
+    while (content instanceof Branch branch) {
+      content = pager.content(branch.children()[branch.indexOf(key)]);
+    }
+    byte[] leaf = (byte[]) content;
+    int index = PageLayout.search(leaf, key);
+    return index < 0 ? null : value(leaf, index);
+  }
+
+  byte[] value(byte[] leaf, int index) {
+    return PageLayout.isOverflow(leaf, index)
+        ? Overflow.read(this, PageLayout.cell(leaf, index))
+        : PageLayout.value(leaf, index);
+  }
+
+  /** Counts the entries of a range in two descents. */
+  public long count(KeyRange range) {
+    if (range.isEmpty()) {
+      return 0;
+    }
+    Object content = pager.content(root);
+    while (content instanceof Branch branch) {
+      int first = branch.indexOf(range.from());
+      int last = branch.indexOf(range.to());
+      Page[] children = branch.children();
+      if (first < last) {
+        return entries(children, first, last)
+            - rank(children[first], range.from())
+            + rank(children[last], range.to());
+      }
+      content = pager.content(children[first]);
+    }
+    return (long) ceiling((byte[]) content, range.to()) - ceiling((byte[]) content, range.from());
+  }
+
+  /** Returns the number of entries of a subtree that are below a key. */
+  private long rank(Page page, byte[] key) {
+    Object content = pager.content(page);
+    if (content instanceof Branch branch) {
+      int index = branch.indexOf(key);
+      return entries(branch.children(), 0, index) + rank(branch.children()[index], key);
+    }
+    return ceiling((byte[]) content, key);
+  }
+
+  static long entries(Page[] children, int from, int to) {
+    long sum = 0;
+    for (int i = from; i < to; i++) {
+      sum += children[i].entries();
+    }
+    return sum;
+  }
+
+  /** Returns the index of the first entry at or above a key. */
+  static int ceiling(byte[] leaf, byte[] key) {
+    int index = PageLayout.search(leaf, key);
+    return index < 0 ? ~index : index;
+  }
+
+  /** Returns the first key of a range whose entry differs in another tree, or null. */
+  public byte @Nullable [] firstDifference(PageTree other, KeyRange range) {
+    LeafCursor mine = new LeafCursor(this, range);
+    LeafCursor theirs = new LeafCursor(other, range);
+    mine.seekToFirst();
+    theirs.seekToFirst();
+    while (mine.isValid() && theirs.isValid()) {
+      if (mine.isAtSameCell(theirs)) {
+        mine.skipLeaf();
+        theirs.skipLeaf();
+        continue;
+      }
+      Cell left = mine.cell();
+      Cell right = theirs.cell();
+      if (!isEqual(left, right)) {
+        return Keys.isBelow(left.key(), right.key()) ? left.key() : right.key();
+      }
+      mine.next();
+      theirs.next();
+    }
+    return mine.isValid() ? mine.key(0) : theirs.isValid() ? theirs.key(0) : null;
+  }
+
+  private static boolean isEqual(Cell left, Cell right) {
+    return Arrays.equals(left.key(), right.key())
+        && left.overflow() == right.overflow()
+        && Arrays.equals(
+            left.source(),
+            left.offset(),
+            left.offset() + left.length(),
+            right.source(),
+            right.offset(),
+            right.offset() + right.length());
+  }
+
+  /** Returns the number of levels. */
+  public int height() {
+    return pager.content(root) instanceof Branch branch
+        ? PageLayout.level(branch.separators()) + 1
+        : 1;
+  }
+
+  /** Writes a copy of all pages to another file, and returns its root. */
+  public Page copyTo(Pager target) {
+    return copy(root, target, new PageWriter(target));
+  }
+
+  private Page copy(Page page, Pager target, PageWriter writer) {
+    Object content = pager.peek(page);
+    if (!(content instanceof Branch branch)) {
+      return target.create(page.born(), page.entries(), content);
+    }
+    Page[] children = new Page[branch.children().length];
+    Arrays.setAll(children, i -> copy(branch.children()[i], target, writer));
+    Page copy =
+        target.create(page.born(), page.entries(), new Branch(branch.separators(), children));
+    writer.write(copy);
+    return copy;
+  }
+}

@@ -1,0 +1,176 @@
+package io.ashlar.storage.btree.cow;
+
+import io.ashlar.storage.btree.page.Branch;
+import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.btree.page.Page;
+import io.ashlar.storage.btree.page.Pager;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Applies a commit to a tree by path copying. The changes are sorted, so one descent distributes
+ * them to their leaves, and each affected page is rebuilt once. On the way back, a page is replaced
+ * by none, one or several: deletion, copy and split are the same step.
+ */
+public final class TreeEditor {
+  private final PageBuilder builder;
+  private final Pager pager;
+
+  /** The chunks of large values that were overwritten or deleted. */
+  private final List<KeyRange> obsoleteChunks = new ArrayList<>();
+
+  private Page root;
+
+  private TreeEditor(PageBuilder builder, Page root) {
+    this.builder = builder;
+    this.pager = builder.pager();
+    this.root = root;
+  }
+
+  /** Deletes ranges, then puts and deletes sorted entries, and returns the new root. */
+  public static Page apply(
+      PageBuilder builder, Page root, List<KeyRange> deleted, List<Cell> edits) {
+    TreeEditor editor = new TreeEditor(builder, root);
+    for (KeyRange range : deleted) {
+      editor.findChunks(range);
+      editor.delete(range);
+    }
+    editor.write(edits);
+    editor.obsoleteChunks.forEach(editor::delete);
+    return editor.root;
+  }
+
+  private void write(List<Cell> edits) {
+    int pageBytes = pager.file().pageBytes();
+    List<Cell> chunks = new ArrayList<>();
+    List<Cell> entries = new ArrayList<>(edits.size());
+    for (Cell edit : edits) {
+      entries.add(
+          Overflow.isNeeded(edit, pageBytes)
+              ? Overflow.split(edit, builder.version(), pageBytes, chunks)
+              : edit);
+    }
+    for (List<Cell> sorted : List.of(chunks, entries)) {
+      if (!sorted.isEmpty()) {
+        root = builder.root(write(root, new KeyRange(Keys.MIN, Keys.MAX), sorted));
+      }
+    }
+  }
+
+  private List<Cell> write(Page page, KeyRange bounds, List<Cell> edits) {
+    if (!(pager.content(page) instanceof Branch branch)) {
+      return writeLeaf(builder.take(page, bounds.from()), bounds, edits);
+    }
+    Map<Integer, List<Cell>> changes = new HashMap<>(4);
+    int from = 0;
+    while (from < edits.size()) {
+      int index = branch.indexOf(edits.get(from).key());
+      KeyRange childBounds = bounds(branch, index, bounds);
+      int to = from + 1;
+      while (to < edits.size() && Keys.isBelow(edits.get(to).key(), childBounds.to())) {
+        to++;
+      }
+      changes.put(index, write(branch.children()[index], childBounds, edits.subList(from, to)));
+      from = to;
+    }
+    return builder.replaceChildren(page, branch, bounds.from(), changes);
+  }
+
+  static KeyRange bounds(Branch branch, int index, KeyRange parent) {
+    return new KeyRange(
+        index == 0 ? parent.from() : branch.separator(index),
+        index == branch.children().length - 1 ? parent.to() : branch.separator(index + 1));
+  }
+
+  private List<Cell> writeLeaf(List<Cell> old, KeyRange bounds, List<Cell> edits) {
+    List<Cell> cells = new ArrayList<>(old.size() + edits.size());
+    int next = 0;
+    for (Cell edit : edits) {
+      while (next < old.size() && Keys.isBelow(old.get(next).key(), edit.key())) {
+        cells.add(old.get(next++));
+      }
+      if (next < old.size() && Arrays.equals(old.get(next).key(), edit.key())) {
+        forget(old.get(next++));
+      }
+      if (!edit.isDeletion()) {
+        cells.add(edit);
+      }
+    }
+    int edited = cells.size();
+    cells.addAll(old.subList(next, old.size()));
+    if (cells.size() < old.size()) {
+      return builder.packShrunk(0, bounds.from(), cells);
+    }
+    byte[] following = next < old.size() ? old.get(next).key() : bounds.to();
+    boolean appends = edited > 0 && !Keys.isInSameTree(cells.get(edited - 1).key(), following);
+    return appends
+        ? append(bounds.from(), cells, edited)
+        : builder.pack(0, bounds.from(), cells, Packing.EVEN);
+  }
+
+  /**
+   * Packs a leaf that has grown at the end of a named tree. An even split would leave each leaf of
+   * an ascending load half empty. Entries of the following trees get a leaf of their own.
+   */
+  private List<Cell> append(byte[] lowerBound, List<Cell> cells, int own) {
+    if (own == cells.size() || Packing.DENSE.split(cells, pager.file().pageBytes()).size() == 1) {
+      return builder.pack(0, lowerBound, cells, Packing.DENSE);
+    }
+    List<Cell> pages = builder.pack(0, lowerBound, cells.subList(0, own), Packing.DENSE);
+    byte[] boundary = PageBuilder.separator(cells.get(own - 1).key(), cells.get(own).key());
+    pages.addAll(builder.pack(0, boundary, cells.subList(own, cells.size()), Packing.EVEN));
+    return pages;
+  }
+
+  private void forget(Cell entry) {
+    if (entry.overflow()) {
+      obsoleteChunks.add(Overflow.chunksOf(entry));
+    }
+  }
+
+  /** Without large values in the store, deleting a range reads only the leaves at its ends. */
+  private void findChunks(KeyRange range) {
+    PageTree tree = new PageTree(pager, root);
+    if (tree.count(Overflow.CHUNKS) > 0) {
+      LeafCursor entries = new LeafCursor(tree, range);
+      for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+        forget(entries.cell());
+      }
+    }
+  }
+
+  private void delete(KeyRange range) {
+    int level = new PageTree(pager, root).height() - 1;
+    root = builder.root(delete(root, level, new KeyRange(Keys.MIN, Keys.MAX), range));
+  }
+
+  private List<Cell> delete(Page page, int level, KeyRange bounds, KeyRange range) {
+    if (!Keys.isBelow(bounds.from(), range.from()) && !Keys.isBelow(range.to(), bounds.to())) {
+      drop(page, level);
+      return List.of();
+    }
+    if (!(pager.content(page) instanceof Branch branch)) {
+      List<Cell> cells = builder.take(page, bounds.from());
+      cells.removeIf(cell -> range.contains(cell.key()));
+      return builder.packShrunk(0, bounds.from(), cells);
+    }
+    Map<Integer, List<Cell>> changes = new HashMap<>();
+    int last = branch.indexOf(range.to());
+    for (int i = branch.indexOf(range.from()); i <= last; i++) {
+      changes.put(i, delete(branch.children()[i], level - 1, bounds(branch, i, bounds), range));
+    }
+    return builder.replaceChildren(page, branch, bounds.from(), changes);
+  }
+
+  private void drop(Page page, int level) {
+    if (level > 0) {
+      for (Page child : ((Branch) pager.peek(page)).children()) {
+        drop(child, level - 1);
+      }
+    }
+    builder.retire(page);
+  }
+}

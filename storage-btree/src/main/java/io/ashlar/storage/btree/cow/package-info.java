@@ -1,0 +1,5 @@
+/** The copy-on-write B+tree of the store: searches, cursors, changes, and checks. */
+@NullMarked
+package io.ashlar.storage.btree.cow;
+
+import org.jspecify.annotations.NullMarked;

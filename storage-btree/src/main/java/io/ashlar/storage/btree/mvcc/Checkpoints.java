@@ -1,0 +1,184 @@
+package io.ashlar.storage.btree.mvcc;
+
+import io.ashlar.storage.btree.CheckReport;
+import io.ashlar.storage.btree.cow.PageTree;
+import io.ashlar.storage.btree.cow.TreeCheck;
+import io.ashlar.storage.btree.page.MetaPage;
+import io.ashlar.storage.btree.page.Page;
+import io.ashlar.storage.btree.page.PageWriter;
+import io.ashlar.storage.btree.page.Pager;
+import io.ashlar.storage.btree.page.SpaceMapFormat;
+import io.ashlar.storage.log.StorageException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the latest version durable in the data file (shadow paging: Lorie, 1977). Thread-safe.
+ *
+ * <ol>
+ *   <li>Under the commit lock: retain the version, and begin a log segment.
+ *   <li>While commits continue: write the dirty pages and the space map to free addresses.
+ *   <li>Fsync; write one meta page; fsync; write the other; fsync.
+ *   <li>Release the previous checkpoint's pages, and the older log segments.
+ * </ol>
+ *
+ * <p>No page that a meta page reaches is overwritten, so there are no torn pages to repair. The
+ * dirty pages of open snapshots are written too, because only then can they be evicted.
+ */
+final class Checkpoints {
+  private final Pager pager;
+  private final Versions versions;
+  private final long spillBytes;
+
+  /** Guards the fields below. A thread that needs the commit lock too takes that one first. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final PageWriter writer;
+  private Version durable;
+  private SpaceMapFormat.SpaceMap map;
+  private volatile MetaPage meta;
+  private volatile @Nullable StorageException failure;
+
+  Checkpoints(Versions versions, MetaPage meta, SpaceMapFormat.SpaceMap map, long memoryBytes) {
+    this.versions = versions;
+    this.meta = meta;
+    this.map = map;
+    durable = versions.retainLatest();
+    pager = durable.tree.pager();
+    writer = new PageWriter(pager);
+    spillBytes = memoryBytes / 4 * 3;
+  }
+
+  /**
+   * Writes a new page of a commit if memory is short. This first waits for a checkpoint in
+   * progress, which is the write stall. No meta page reaches the page, so a crash needs no undo.
+   */
+  void spill(Page page) {
+    if (pager.cache().dirtyBytes() <= spillBytes) {
+      return;
+    }
+    lock.lock();
+    try {
+      requireNoFailure();
+      if (pager.cache().dirtyBytes() > spillBytes) {
+        writer.write(page);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Takes a checkpoint unless the last one is current. The caller holds the commit lock.
+   *
+   * @param commitsMayContinue is run exactly once, when the commit lock is no longer needed
+   */
+  void take(RedoLog log, Runnable commitsMayContinue) {
+    List<Version> retained = List.of();
+    lock.lock();
+    try {
+      long position;
+      long logBytes = log.bytes();
+      try {
+        requireNoFailure();
+        if (durable.number == versions.latest().number && meta.logPosition() != 0) {
+          return;
+        }
+        position = log.roll();
+        retained = versions.retainAll();
+      } finally {
+        commitsMayContinue.run();
+      }
+      retained.forEach(version -> writer.write(version.tree.root()));
+      log.sync(position); // The meta page must not refer to a position that a power loss removes.
+      commit(retained.get(0), position);
+      log.release(position, logBytes);
+    } finally {
+      retained.forEach(versions::release);
+      versions.reclaim();
+      lock.unlock();
+    }
+  }
+
+  private void commit(Version version, long logPosition) {
+    BitSet listed = versions.addressesSince(version);
+    map.pages().forEach(page -> listed.clear(page.address()));
+    SpaceMapFormat.SpaceMap nextMap = SpaceMapFormat.write(pager.file(), pager.space(), listed);
+    MetaPage next =
+        new MetaPage(
+            meta.pageBytes(),
+            meta.storeId(),
+            meta.checkpoint() + 1,
+            version.number,
+            logPosition,
+            version.tree.root(),
+            nextMap.pages().get(0));
+    version.references.incrementAndGet(); // Even a failed write may have reached the disk.
+    try {
+      pager.file().commit(next);
+    } catch (StorageException e) {
+      failure = e;
+      throw e;
+    }
+    versions.release(durable);
+    map.pages().forEach(pager::reclaim);
+    durable = version;
+    map = nextMap;
+    meta = next;
+  }
+
+  private void requireNoFailure() {
+    if (failure != null) {
+      throw new StorageException("an earlier checkpoint has failed; reopen the store", failure);
+    }
+  }
+
+  /** Verifies the last checkpoint as the file has it. Commits and checkpoints can continue. */
+  CheckReport check() {
+    Version retained;
+    MetaPage stored;
+    SpaceMapFormat.SpaceMap storedMap;
+    int filePages;
+    int usedPages;
+    lock.lock();
+    try {
+      stored = pager.file().readMeta();
+      storedMap = SpaceMapFormat.read(pager.file(), stored.spaceMap());
+      filePages = pager.space().filePages();
+      usedPages = pager.space().usedPages();
+      retained = durable;
+      retained.references.incrementAndGet();
+    } finally {
+      lock.unlock();
+    }
+    try {
+      PageTree tree = new PageTree(pager, stored.root());
+      int treePages = TreeCheck.run(tree, storedMap.listed());
+      int metadataPages = pager.file().firstAddress() + storedMap.pages().size();
+      return new CheckReport(
+          TreeCheck.userEntries(tree),
+          tree.height(),
+          treePages,
+          metadataPages,
+          usedPages - treePages - metadataPages,
+          filePages - usedPages);
+    } finally {
+      versions.release(retained);
+    }
+  }
+
+  boolean isRunning() {
+    return lock.isLocked();
+  }
+
+  long count() {
+    return meta.checkpoint();
+  }
+
+  /** Returns the failure of an fsync or of a meta page, or null. */
+  @Nullable StorageException failure() {
+    return failure;
+  }
+}

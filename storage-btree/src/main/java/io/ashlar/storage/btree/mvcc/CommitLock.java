@@ -1,0 +1,85 @@
+package io.ashlar.storage.btree.mvcc;
+
+import io.ashlar.storage.log.StorageException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders the commits. A transaction that runs alone holds it while user code runs, so each wait is
+ * bounded, and its failure names the holder. Waits ignore interrupts, as the store's I/O does.
+ */
+final class CommitLock {
+  private static final long HAND_OVER_NANOS = 200_000;
+
+  /** Exposes the owner. */
+  private static final class OwnedLock extends ReentrantLock {
+    private static final long serialVersionUID = 1;
+
+    String owner() {
+      return String.valueOf(getOwner());
+    }
+  }
+
+  private final OwnedLock lock = new OwnedLock();
+  private final Duration maxWait;
+
+  CommitLock(Duration maxWait) {
+    this.maxWait = maxWait;
+  }
+
+  void lock() {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          if (lock.tryLock(TimeUnit.NANOSECONDS.convert(maxWait), TimeUnit.NANOSECONDS)) {
+            return;
+          }
+          throw new StorageException(
+              "%s has held the commit lock for maxWait=%s. Its transaction runs alone after three conflicts and is blocked, or the disk is slow; nothing was written"
+                  .formatted(lock.owner(), maxWait),
+              null);
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  void unlock() {
+    lock.unlock();
+  }
+
+  <R extends @Nullable Object> R call(Supplier<R> action) {
+    lock();
+    try {
+      return action.get();
+    } finally {
+      unlock();
+    }
+  }
+
+  void run(Runnable action) {
+    lock();
+    try {
+      action.run();
+    } finally {
+      unlock();
+    }
+  }
+
+  /** The lock is unfair, so a loop that takes it again immediately would starve other threads. */
+  void yieldToWaiters() {
+    if (lock.hasQueuedThreads()) {
+      LockSupport.parkNanos(HAND_OVER_NANOS);
+    }
+  }
+}

@@ -1,0 +1,381 @@
+package io.ashlar.storage.btree.mvcc;
+
+import io.ashlar.storage.btree.BTreeOptions;
+import io.ashlar.storage.btree.BTreeStats;
+import io.ashlar.storage.btree.CheckReport;
+import io.ashlar.storage.btree.ConflictException;
+import io.ashlar.storage.btree.cow.CompactionPass;
+import io.ashlar.storage.btree.cow.PageBuilder;
+import io.ashlar.storage.btree.cow.PageTree;
+import io.ashlar.storage.btree.page.FreeSpace;
+import io.ashlar.storage.btree.page.MetaPage;
+import io.ashlar.storage.btree.page.Page;
+import io.ashlar.storage.btree.page.PageFile;
+import io.ashlar.storage.btree.page.Pager;
+import io.ashlar.storage.btree.page.SpaceMapFormat;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.StoreDirectory;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the commits of a store. Thread-safe.
+ *
+ * <h2>A commit</h2>
+ *
+ * Transactions run concurrently on snapshots, and keep their writes to themselves. Under the commit
+ * lock, a commit validates its reads, builds the next version in memory, reserves disk space for
+ * its pages, and appends one log record. Until that append nothing has changed, so any failure
+ * leaves the store as it was. The commit then releases the lock, waits for an fsync that it shares
+ * with others, and only then publishes its version to readers. The next commit is validated against
+ * the unpublished version, so the fsync is never under the lock.
+ *
+ * <h2>Threads</h2>
+ *
+ * The store has no threads. A committer that finds half of the memory dirty, or the log too long,
+ * first takes a checkpoint, while the others continue.
+ */
+public final class Engine implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+
+  /** Moving pages copies their parents, which can land above the limit again. */
+  private static final int MOVING_PASSES = 3;
+
+  final Versions versions;
+
+  private final StoreDirectory directory;
+  private final BTreeOptions options;
+  private final Pager pager;
+  private final Checkpoints checkpoints;
+  private final RedoLog log;
+  private final CommitLock commitLock;
+  private final long recoveredCommits;
+  private final LongAdder readers = new LongAdder();
+  private final LongAdder commits = new LongAdder();
+  private final LongAdder conflicts = new LongAdder();
+  private final LongAdder exclusiveRuns = new LongAdder();
+  private volatile boolean closed;
+
+  private Engine(StoreDirectory directory, PageFile file, BTreeOptions options) {
+    this.directory = directory;
+    this.options = options;
+    commitLock = new CommitLock(options.maxWait());
+    MetaPage meta = file.readMeta();
+    SpaceMapFormat.SpaceMap map = SpaceMapFormat.read(file, meta.spaceMap());
+    pager = new Pager(file, map.used(), options.memoryBytes());
+    versions = new Versions(new Version(meta.version(), new PageTree(pager, meta.root()), 0));
+    checkpoints = new Checkpoints(versions, meta, map, options.memoryBytes());
+    log = new RedoLog(directory.path().resolve(StoreFiles.LOG), meta, options, this::redo);
+    recoveredCommits = versions.visibleNumber() - meta.version();
+    if (meta.logPosition() == 0) { // From now on, a missing log is noticed.
+      try {
+        checkpoints.take(log, () -> {});
+      } catch (Throwable e) {
+        log.close();
+        throw e;
+      }
+    }
+  }
+
+  /** Opens or creates a store, and replays the commits after its last checkpoint. */
+  public static Engine open(Path path, BTreeOptions options) {
+    StoreDirectory directory = StoreDirectory.lock(path, options.createIfMissing());
+    PageFile file = null;
+    try {
+      file = StoreFiles.open(directory, options);
+      Engine engine = new Engine(directory, file, options);
+      if (engine.recoveredCommits > 0) {
+        LOG.info("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
+      }
+      return engine;
+    } catch (Throwable e) {
+      try (directory) {
+        if (file != null) {
+          file.close();
+        }
+      }
+      throw e;
+    }
+  }
+
+  private void redo(WriteSet writes) {
+    PageBuilder builder = nextBuilder();
+    versions.publish(add(builder, writes.applyTo(builder, versions.latest().tree.root()), 0));
+  }
+
+  private PageBuilder nextBuilder() {
+    return new PageBuilder(pager, versions.latest().number + 1, checkpoints::spill);
+  }
+
+  private Version add(PageBuilder builder, Page root, long syncPosition) {
+    Version next =
+        new Version(versions.latest().number + 1, new PageTree(pager, root), syncPosition);
+    versions.add(next, builder.replaced());
+    return next;
+  }
+
+  Version openReader() {
+    requireOpen();
+    readers.increment();
+    return versions.retainVisible();
+  }
+
+  void closeReader(Version version) {
+    versions.release(version);
+    readers.decrement();
+  }
+
+  /** Validates and commits writes, and returns the number of their version. */
+  long commit(WriteSet writes, Consumer<PageTree> validation, Durability durability) {
+    checkpointIfDue();
+    Version version;
+    try {
+      version =
+          commitLock.call(() -> {
+            requireWritable();
+            validation.accept(versions.latest().tree);
+            return append(writes, durability, writes::applyTo);
+          });
+    } catch (ConflictException e) {
+      conflicts.increment();
+      publish(versions.retainLatest()); // A retry must see the commit that has won.
+      throw e;
+    }
+    publish(version);
+    commits.increment();
+    return version.number;
+  }
+
+  private Version append(
+      WriteSet writes, Durability durability, BiFunction<PageBuilder, Page, Page> change) {
+    try {
+      return appendOnce(writes, durability, change);
+    } catch (CorruptionException e) {
+      throw e;
+    } catch (StorageException first) {
+      try {
+        checkpoints.take(log, () -> {}); // It frees log segments and the pages of old versions.
+        return appendOnce(writes, durability, change);
+      } catch (StorageException e) {
+        e.addSuppressed(first);
+        throw new StorageException(
+            "the commit has failed: %s (%s). If the disk is full, free space, or delete entries and call compact()"
+                .formatted(e.getMessage(), e.getCause()),
+            e);
+      }
+    }
+  }
+
+  /** Returns the new version, or the retained latest one if the change returns the same root. */
+  private Version appendOnce(
+      WriteSet writes, Durability durability, BiFunction<PageBuilder, Page, Page> change) {
+    Version latest = versions.latest();
+    PageBuilder builder = nextBuilder();
+    Page root;
+    long position;
+    try {
+      root = change.apply(builder, latest.tree.root());
+      if (root.equals(latest.tree.root())) {
+        return versions.retainLatest();
+      }
+      // Deletions and compaction may use the reserve, because they are the way out of a full disk.
+      pager.space().reserve(checkpointPages() + (writes.onlyDeletes() ? 0 : reservePages()));
+      position = log.append(latest.number + 1, writes);
+    } catch (Throwable e) {
+      builder.discard();
+      throw e;
+    }
+    return add(builder, root, durability == Durability.SYNC ? position : latest.syncPosition);
+  }
+
+  private long checkpointPages() {
+    return pager.cache().dirtyPages()
+        + SpaceMapFormat.maxPages(pager.space().filePages(), pager.file().pageBytes());
+  }
+
+  private long reservePages() {
+    return options.reserveBytes() / pager.file().pageBytes();
+  }
+
+  private void publish(Version version) {
+    try {
+      log.sync(version.syncPosition);
+    } catch (StorageException e) {
+      throw new StorageException(
+          "the log's fsync has failed, so the outcome of the last commits is unknown; reopen the store in "
+              + directory,
+          e);
+    }
+    versions.publish(version);
+  }
+
+  /** Runs a transaction while no other can commit, so that it cannot conflict. */
+  public <R extends @Nullable Object> R runExclusively(Supplier<R> transaction) {
+    return commitLock.call(() -> {
+      requireOpen();
+      exclusiveRuns.increment();
+      publish(versions.retainLatest());
+      return transaction.get();
+    });
+  }
+
+  private void checkpointIfDue() {
+    if (isCheckpointDue()) {
+      checkpointIf(this::isCheckpointDue);
+    }
+  }
+
+  private boolean isCheckpointDue() {
+    return (pager.cache().dirtyBytes() > options.memoryBytes() / 2
+            || log.bytes() > options.logBytes())
+        && !checkpoints.isRunning();
+  }
+
+  /** Makes all commits durable in the data file, and frees the log. */
+  public void checkpoint() {
+    checkpointIf(() -> true);
+  }
+
+  private void checkpointIf(BooleanSupplier isNeeded) {
+    commitLock.lock();
+    boolean isHandedOver = false;
+    try {
+      requireWritable();
+      versions.reclaim();
+      isHandedOver = isNeeded.getAsBoolean();
+    } finally {
+      if (!isHandedOver) {
+        commitLock.unlock();
+      }
+    }
+    if (isHandedOver) {
+      checkpoints.take(log, commitLock::unlock);
+    }
+  }
+
+  /** Repacks sparse leaves, moves pages to the front of the file, and truncates it. */
+  public void compact() {
+    run(CompactionPass.repacking());
+    for (int pass = 0; pass < MOVING_PASSES; pass++) {
+      run(CompactionPass.moving(pager.space().usedPages()));
+    }
+    commitLock.run(() -> {
+      requireWritable();
+      pager.space().truncate(checkpointPages() + reservePages());
+    });
+  }
+
+  /** Each step is a commit without writes, so that the log has a record for each version. */
+  private void run(CompactionPass pass) {
+    while (!pass.isDone()) {
+      checkpointIfDue();
+      publish(
+          commitLock.call(() -> {
+            requireWritable();
+            return append(new WriteSet(), Durability.OS_BUFFERED, pass::step);
+          }));
+      pass.advance();
+      commitLock.yieldToWaiters();
+    }
+    checkpoint();
+  }
+
+  /** Writes the visible version to a directory, and returns its number. */
+  public long backup(Path target) {
+    Version version = openReader();
+    try {
+      StoreFiles.backup(version, target);
+      return version.number;
+    } finally {
+      closeReader(version);
+    }
+  }
+
+  /** Takes a checkpoint and verifies it. */
+  public CheckReport check() {
+    checkpoint();
+    return checkpoints.check();
+  }
+
+  /** Returns the current statistics. */
+  public BTreeStats stats() {
+    versions.reclaim();
+    long pageBytes = pager.file().pageBytes();
+    FreeSpace space = pager.space();
+    return new BTreeStats(
+        commits.sum(),
+        conflicts.sum(),
+        exclusiveRuns.sum(),
+        checkpoints.count(),
+        recoveredCommits,
+        readers.sum(),
+        pager.cache().cleanBytes(),
+        pager.cache().dirtyBytes(),
+        pageBytes * space.filePages(),
+        pageBytes * (space.filePages() - space.usedPages()),
+        pageBytes * versions.garbagePages(),
+        log.bytes(),
+        pager.file().reads(),
+        pager.file().writes(),
+        !closed && failure() == null);
+  }
+
+  /** Returns the options with which the store was opened. */
+  public BTreeOptions options() {
+    return options;
+  }
+
+  /** Three separators of this length fit into an inner page. */
+  int maxKeyBytes() {
+    return pager.file().pageBytes() / 4;
+  }
+
+  /** Throws an exception if the store is closed. */
+  public void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the store in " + directory + " is closed");
+    }
+  }
+
+  private void requireWritable() {
+    requireOpen();
+    StorageException failure = failure();
+    if (failure != null) {
+      throw new StorageException(
+          "the store in %s is read-only, because an fsync or a meta page has failed; reopen it"
+              .formatted(directory),
+          failure);
+    }
+  }
+
+  private @Nullable StorageException failure() {
+    return log.failure() != null ? log.failure() : checkpoints.failure();
+  }
+
+  @Override
+  public void close() {
+    commitLock.run(() -> {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      PageFile file = pager.file();
+      try (directory;
+          file;
+          log) {
+        checkpoints.take(log, () -> {});
+      } catch (StorageException e) {
+        LOG.warn("The store in {} was not closed cleanly, and will replay its log", directory, e);
+      }
+    });
+  }
+}

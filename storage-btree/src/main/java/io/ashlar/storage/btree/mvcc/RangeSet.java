@@ -1,0 +1,60 @@
+package io.ashlar.storage.btree.mvcc;
+
+import io.ashlar.storage.btree.cow.KeyRange;
+import io.ashlar.storage.btree.cow.Keys;
+import java.util.Collection;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Disjoint ranges of keys. Ranges that overlap or touch are joined. Not thread-safe. */
+final class RangeSet {
+  /** The heap that an element of a set takes beyond its keys. */
+  static final int ELEMENT_BYTES = 96;
+
+  private final NavigableMap<byte[], KeyRange> ranges = new TreeMap<>(Keys.ORDER);
+  private long bytes;
+
+  void add(KeyRange range) {
+    if (range.isEmpty()) {
+      return;
+    }
+    byte[] from = range.from();
+    byte[] to = range.to();
+    Map.Entry<byte[], KeyRange> floor;
+    while ((floor = ranges.floorEntry(to)) != null && !Keys.isBelow(floor.getValue().to(), from)) {
+      KeyRange joined = floor.getValue();
+      ranges.remove(joined.from());
+      bytes -= bytes(joined);
+      from = Keys.isBelow(joined.from(), from) ? joined.from() : from;
+      to = Keys.isBelow(to, joined.to()) ? joined.to() : to;
+    }
+    KeyRange union = new KeyRange(from, to);
+    ranges.put(from, union);
+    bytes += bytes(union);
+  }
+
+  static int bytes(KeyRange range) {
+    return ELEMENT_BYTES + range.from().length + range.to().length;
+  }
+
+  /** Returns the range that contains a key, or null. */
+  @Nullable KeyRange find(byte[] key) {
+    Map.Entry<byte[], KeyRange> floor = ranges.floorEntry(key);
+    return floor != null && floor.getValue().contains(key) ? floor.getValue() : null;
+  }
+
+  /** Replaces the ranges with one that covers them all. */
+  void coarsen() {
+    add(new KeyRange(ranges.firstKey(), ranges.lastEntry().getValue().to()));
+  }
+
+  Collection<KeyRange> ranges() {
+    return ranges.values();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+}

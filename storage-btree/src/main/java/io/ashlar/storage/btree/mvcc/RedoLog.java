@@ -1,0 +1,126 @@
+package io.ashlar.storage.btree.mvcc;
+
+import io.ashlar.storage.btree.BTreeOptions;
+import io.ashlar.storage.btree.page.MetaPage;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.LogOptions;
+import io.ashlar.storage.log.LogPosition;
+import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.WriteAheadLog;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The commits since the last checkpoint. Appending, rolling and closing need the commit lock; the
+ * rest is thread-safe.
+ */
+final class RedoLog implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RedoLog.class);
+
+  private final Path directory;
+  private final long storeId;
+  private final WriteAheadLog log;
+  private final AtomicLong bytes = new AtomicLong();
+  private long lastReplayed;
+  private volatile @Nullable StorageException failure;
+
+  /** Opens the log, and passes each commit after a checkpoint to a consumer. */
+  RedoLog(Path directory, MetaPage meta, BTreeOptions options, Consumer<WriteSet> redo) {
+    this.directory = directory;
+    storeId = meta.storeId();
+    lastReplayed = meta.version();
+    if (meta.logPosition() != 0 && !StoreFiles.hasFiles(directory)) {
+      throw mismatch("is missing", null);
+    }
+    int step = (int) Math.max(512, Math.min(options.logBytes() / 16, 1 << 20));
+    boolean mapped = options.durability() != Durability.SYNC;
+    try {
+      log =
+          WriteAheadLog.open(
+              directory,
+              new LogOptions(mapped, step, 1, 1 << 30),
+              meta.logPosition(),
+              RecoveryMode.POINT_IN_TIME,
+              (position, record, offset, length) ->
+                  replay(ByteBuffer.wrap(record, offset, length), redo));
+    } catch (IllegalArgumentException e) {
+      throw mismatch("ends before the checkpoint", e);
+    }
+  }
+
+  private void replay(ByteBuffer record, Consumer<WriteSet> redo) {
+    bytes.addAndGet(record.remaining());
+    CommitFormat commit = CommitFormat.decode(record);
+    if (commit.storeId() != storeId) {
+      throw mismatch("belongs to another store", null);
+    }
+    if (commit.version() != ++lastReplayed) {
+      throw mismatch("has commit " + commit.version() + " instead of " + lastReplayed, null);
+    }
+    redo.accept(commit.writes());
+  }
+
+  private CorruptionException mismatch(String finding, @Nullable Throwable cause) {
+    return new CorruptionException(
+        "the log in %s %s; restore the whole directory of the store from one backup"
+            .formatted(directory, finding),
+        cause);
+  }
+
+  /** Appends a commit, and returns the position after it. */
+  long append(long version, WriteSet writes) {
+    byte[] record = new CommitFormat(storeId, version, writes).encode();
+    long position = log.append(record);
+    bytes.addAndGet(record.length);
+    return position;
+  }
+
+  /** Waits for an fsync, which all waiting threads share. */
+  void sync(long position) {
+    try {
+      log.sync(position);
+    } catch (StorageException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  /** Begins a segment, and returns the position after all commits so far. */
+  long roll() {
+    try {
+      log.roll();
+    } catch (StorageException e) {
+      // On a full disk the checkpoint must still free pages.
+      LOG.debug("The checkpoint keeps the current segment of {}", directory, e);
+    }
+    return log.written();
+  }
+
+  /** Frees the segments before a position, and subtracts the size of the commits before it. */
+  void release(long position, long releasedBytes) {
+    bytes.addAndGet(-releasedBytes);
+    log.release(LogPosition.segment(position));
+  }
+
+  /** Returns the size of the commits that a recovery would replay. */
+  long bytes() {
+    return bytes.get();
+  }
+
+  /** Returns the failure of an fsync, or null. */
+  @Nullable StorageException failure() {
+    return failure;
+  }
+
+  @Override
+  public void close() {
+    log.close();
+  }
+}

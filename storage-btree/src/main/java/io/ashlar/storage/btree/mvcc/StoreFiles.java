@@ -1,0 +1,96 @@
+package io.ashlar.storage.btree.mvcc;
+
+import io.ashlar.storage.btree.BTreeOptions;
+import io.ashlar.storage.btree.cow.PageBuilder;
+import io.ashlar.storage.btree.page.MetaPage;
+import io.ashlar.storage.btree.page.Page;
+import io.ashlar.storage.btree.page.PageFile;
+import io.ashlar.storage.btree.page.PageWriter;
+import io.ashlar.storage.btree.page.Pager;
+import io.ashlar.storage.btree.page.SpaceMapFormat;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.StoreDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.BitSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+
+/** The files in a store's directory. */
+final class StoreFiles {
+  static final String PAGES = "pages";
+  static final String LOG = "log";
+
+  private StoreFiles() {}
+
+  /** Opens the data file, which is created if the directory has no store. */
+  static PageFile open(StoreDirectory directory, BTreeOptions options) {
+    Path path = directory.path();
+    if (!Files.exists(path.resolve(PAGES))) {
+      if (Files.exists(path.resolve(LOG))) {
+        throw new CorruptionException(
+            path.resolve(PAGES) + " is missing, although there is a log; restore a backup");
+      }
+      if (Files.exists(directory.current())) {
+        throw new StorageException(path + " holds an LsmStore; choose another directory", null);
+      }
+      if (!options.createIfMissing()) {
+        throw new StorageException(path + " holds no store, and createIfMissing is false", null);
+      }
+      create(
+          directory,
+          options.pageBytes(),
+          0,
+          pager -> new PageBuilder(pager, 0, page -> {}).emptyRoot());
+    }
+    return PageFile.open(path.resolve(PAGES));
+  }
+
+  /** Writes a version as a new store. It gets its own id, so that no other log is applied to it. */
+  static void backup(Version version, Path target) {
+    try (StoreDirectory directory = StoreDirectory.lock(target, true)) {
+      if (Files.exists(target.resolve(PAGES)) || Files.exists(target.resolve(LOG))) {
+        throw new StorageException(target + " holds a store; back up to a new directory", null);
+      }
+      int pageBytes = version.tree.pager().file().pageBytes();
+      create(directory, pageBytes, version.number, version.tree::copyTo);
+    }
+  }
+
+  /** The file gets its name when it is complete, so a crash leaves a whole store or none. */
+  private static void create(
+      StoreDirectory directory, int pageBytes, long version, Function<Pager, Page> tree) {
+    Path unfinished = directory.path().resolve(PAGES + ".new");
+    try {
+      Files.deleteIfExists(unfinished);
+      try {
+        write(unfinished, pageBytes, version, tree);
+        Files.move(unfinished, directory.path().resolve(PAGES), StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(unfinished);
+      }
+    } catch (IOException e) {
+      throw new StorageException("cannot create a store in " + directory, e);
+    }
+    directory.force();
+  }
+
+  private static void write(Path path, int pageBytes, long version, Function<Pager, Page> tree) {
+    try (PageFile file = PageFile.create(path, pageBytes)) {
+      Pager pager = new Pager(file, new BitSet(), 0);
+      Page root = tree.apply(pager);
+      new PageWriter(pager).write(root);
+      Page map = SpaceMapFormat.write(file, pager.space(), pager.space().used()).pages().get(0);
+      long storeId = ThreadLocalRandom.current().nextLong();
+      file.commit(new MetaPage(pageBytes, storeId, 0, version, 0, root, map));
+    }
+  }
+
+  /** Returns whether a directory exists and is not empty. */
+  static boolean hasFiles(Path directory) {
+    return Files.isDirectory(directory) && !StoreDirectory.readOnly(directory).files().isEmpty();
+  }
+}

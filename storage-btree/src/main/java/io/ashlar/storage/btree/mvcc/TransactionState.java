@@ -1,0 +1,271 @@
+package io.ashlar.storage.btree.mvcc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.storage.btree.ConflictException;
+import io.ashlar.storage.btree.Isolation;
+import io.ashlar.storage.btree.cow.EntryCursor;
+import io.ashlar.storage.btree.cow.KeyRange;
+import io.ashlar.storage.btree.cow.Keys;
+import io.ashlar.storage.btree.cow.PageTree;
+import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.log.Durability;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** A transaction's snapshot, reads and writes. Not thread-safe. */
+public final class TransactionState implements ReadState {
+  private final Engine engine;
+  private final Isolation isolation;
+  private final long maxBytes;
+  private final WriteSet writes = new WriteSet();
+  private final ReadSet reads;
+
+  /** At READ_COMMITTED, earlier versions that cursors may still use. */
+  private final List<Version> scannedVersions = new ArrayList<>(0);
+
+  private Version snapshot;
+  private boolean hasCursor;
+  private int statementDepth;
+  private boolean closed;
+
+  /** A rejected write. A caller that ignores it must not commit the other writes. */
+  private @Nullable RuntimeException rejection;
+
+  /** Begins a transaction at the visible version. */
+  public TransactionState(Engine engine, Isolation isolation) {
+    this.engine = engine;
+    this.isolation = requireNonNull(isolation, "isolation");
+    maxBytes = engine.options().maxTransactionBytes();
+    reads = new ReadSet(maxBytes);
+    snapshot = engine.openReader();
+  }
+
+  @Override
+  public PageTree committed() {
+    requireOpen();
+    if (isolation == Isolation.READ_COMMITTED
+        && statementDepth == 0
+        && engine.versions.visibleNumber() != snapshot.number) {
+      Version previous = snapshot;
+      snapshot = engine.versions.retainVisible();
+      if (hasCursor) {
+        scannedVersions.add(previous);
+      } else {
+        engine.versions.release(previous);
+      }
+      hasCursor = false;
+    }
+    return snapshot.tree;
+  }
+
+  @Override
+  public <R extends @Nullable Object> R statement(Supplier<R> statement) {
+    PageTree unused = committed();
+    statementDepth++;
+    try {
+      return statement.get();
+    } finally {
+      statementDepth--;
+    }
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    return get(key, (read, value) -> scanned(KeyRange.of(read)));
+  }
+
+  /** Reads a key, and validates that at any isolation level. */
+  public byte @Nullable [] getForUpdate(byte[] key) {
+    return get(
+        key,
+        (read, value) -> {
+          if (reads.acceptsResults()) {
+            reads.addValue(read, value);
+          } else {
+            validateAgainstSnapshot(KeyRange.of(read));
+          }
+        });
+  }
+
+  private byte @Nullable [] get(byte[] key, BiConsumer<byte[], byte @Nullable []> onRead) {
+    PageTree tree = committed();
+    Cell own = writes.entries.get(key);
+    if (own != null || writes.deleted.find(key) != null) {
+      return own == null || own.isDeletion() ? null : own.source().clone();
+    }
+    byte[] value = tree.get(key);
+    onRead.accept(key, value);
+    return value;
+  }
+
+  private void scanned(KeyRange range) {
+    if (isolation == Isolation.SERIALIZABLE) {
+      reads.add(range);
+    }
+  }
+
+  private void validateAgainstSnapshot(KeyRange range) {
+    if (isolation == Isolation.READ_COMMITTED) {
+      throw tooLarge("reads for update");
+    }
+    reads.add(range);
+  }
+
+  @Override
+  public long count(KeyRange range) {
+    PageTree tree = committed();
+    return isolation == Isolation.SERIALIZABLE ? countForUpdate(range) : count(range, tree::count);
+  }
+
+  /** Counts a range, and validates the number at any isolation level. */
+  public long countForUpdate(KeyRange range) {
+    PageTree tree = committed();
+    return count(
+        range,
+        part -> {
+          long count = tree.count(part);
+          if (reads.acceptsResults()) {
+            reads.addCount(part, count);
+          } else {
+            validateAgainstSnapshot(part);
+          }
+          return count;
+        });
+  }
+
+  private long count(KeyRange range, ToLongFunction<KeyRange> committed) {
+    if (range.isEmpty()) {
+      return 0;
+    }
+    long count = committed.applyAsLong(range);
+    for (KeyRange deleted : writes.deleted.ranges()) {
+      KeyRange part = deleted.intersection(range);
+      count -= part.isEmpty() ? 0 : committed.applyAsLong(part);
+    }
+    for (Cell own : writes.within(range)) {
+      count += own.isDeletion() ? 0 : 1;
+      if (writes.deleted.find(own.key()) == null) {
+        count -= committed.applyAsLong(KeyRange.of(own.key()));
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public EntryCursor cursor(KeyRange range) {
+    PageTree tree = committed();
+    hasCursor = true;
+    return new MergingCursor(tree, range, writes, this::scanned);
+  }
+
+  /** Sets or deletes an entry. The arrays belong to this transaction from now on. */
+  public void write(byte[] key, byte @Nullable [] value) {
+    requireOpen();
+    requireFits(key);
+    writes.put(Cell.of(key, value));
+    requireSmall();
+  }
+
+  /** Deletes the entries of a range. */
+  public void delete(KeyRange range) {
+    requireOpen();
+    requireFits(range.from());
+    requireFits(range.to());
+    writes.delete(range);
+    requireSmall();
+  }
+
+  private void requireFits(byte[] key) {
+    int prefix = 1 + (key[0] & 0xFF);
+    if (key.length > engine.maxKeyBytes()) {
+      throw reject(
+          new IllegalArgumentException(
+              "key length %s exceeds the maximum of %s in tree %s; shorten or hash the key, or create the store with a larger pageBytes"
+                  .formatted(key.length - prefix, engine.maxKeyBytes() - prefix, treeOf(key))));
+    }
+  }
+
+  private void requireSmall() {
+    if (writes.bytes() > maxBytes) {
+      throw tooLarge("writes");
+    }
+  }
+
+  private RuntimeException tooLarge(String part) {
+    return reject(
+        new IllegalArgumentException(
+            "the transaction's %s exceed maxTransactionBytes=%s; split the transaction, or raise the limit"
+                .formatted(part, maxBytes)));
+  }
+
+  private RuntimeException reject(RuntimeException reason) {
+    rejection = reason;
+    return reason;
+  }
+
+  /** Commits and closes this transaction, and returns its place in the serial order. */
+  public long commit(Durability durability) {
+    requireOpen();
+    try {
+      if (rejection != null) {
+        throw new IllegalStateException(
+            "the transaction was rolled back after a rejection: " + rejection.getMessage(),
+            rejection);
+      }
+      if (writes.isEmpty()) {
+        return snapshot.number;
+      }
+      if (isolation == Isolation.REPEATABLE_READ) { // The first committer wins.
+        writes.entries.keySet().forEach(key -> reads.add(KeyRange.of(key)));
+        writes.deleted.ranges().forEach(reads::add);
+      }
+      return engine.commit(writes, this::validate, durability);
+    } finally {
+      close();
+    }
+  }
+
+  private void validate(PageTree latest) {
+    byte[] key = reads.firstConflict(snapshot.tree, latest);
+    if (key != null) {
+      int from = 1 + (key[0] & 0xFF);
+      throw new ConflictException(
+          "another transaction has changed tree %s at key 0x%s; this %s transaction was rolled back, and can be retried"
+              .formatted(treeOf(key), HexFormat.of().formatHex(key, from, key.length), isolation));
+    }
+  }
+
+  private static String treeOf(byte[] key) {
+    return new String(Keys.name(key), UTF_8);
+  }
+
+  @Override
+  public long version() {
+    return snapshot.number;
+  }
+
+  @Override
+  public void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException(
+          "the transaction has ended; its trees and cursors cannot be used outside of it");
+    }
+    engine.requireOpen();
+  }
+
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      scannedVersions.forEach(engine.versions::release);
+      engine.closeReader(snapshot);
+    }
+  }
+}

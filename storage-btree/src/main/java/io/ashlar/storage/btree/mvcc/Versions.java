@@ -1,0 +1,159 @@
+package io.ashlar.storage.btree.mvcc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.storage.btree.page.Page;
+import io.ashlar.storage.btree.page.Pager;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/**
+ * The retained versions, and the reclamation of the pages that none of them reaches. Thread-safe;
+ * retaining and releasing take no lock.
+ *
+ * <p>A page belongs to the versions from its birth until the commit that replaces it. LMDB keeps
+ * every page that was replaced after its oldest reader began, so one reader makes the file grow
+ * with each commit. Here a page is kept only for a version <em>from its lifetime</em>, as with the
+ * dead lists of ZFS. A replaced page is in the garbage of the newest retained version that reaches
+ * it. When that version is released, the page moves to the next older one if it was born by then,
+ * and is reclaimed otherwise. The last checkpoint retains its version like any reader.
+ */
+@SuppressWarnings("NonAtomicVolatileUpdate") // The count is written under the lock.
+final class Versions {
+  private final Pager pager;
+  private final AtomicReference<Version> visible;
+  private final Queue<Version> released = new ConcurrentLinkedQueue<>();
+
+  /** Guards the links and the garbage of all versions. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Retained by its committer until it is published, and then as the visible version. */
+  private volatile Version latest;
+
+  private volatile long garbagePages;
+
+  Versions(Version first) {
+    pager = first.tree.pager();
+    latest = first;
+    visible = new AtomicReference<>(first);
+  }
+
+  /** Returns the last commit, which may not be durable yet. The caller holds the commit lock. */
+  Version latest() {
+    return latest;
+  }
+
+  long visibleNumber() {
+    return requireNonNull(visible.get()).number;
+  }
+
+  Version retainVisible() {
+    Version version;
+    do {
+      version = requireNonNull(visible.get());
+    } while (!version.tryRetain());
+    return version;
+  }
+
+  Version retainLatest() {
+    Version version;
+    do {
+      version = latest;
+    } while (!version.tryRetain());
+    return version;
+  }
+
+  /** Retains all versions that are still retained, and returns the latest first. */
+  List<Version> retainAll() {
+    lock.lock();
+    try {
+      return Stream.iterate(latest, Objects::nonNull, version -> version.older)
+          .filter(Version::tryRetain)
+          .toList();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void release(Version version) {
+    if (version.references.decrementAndGet() == 0) {
+      released.add(version);
+    }
+  }
+
+  /** Appends a version that replaces some pages of the latest one. */
+  void add(Version next, List<Page> replaced) {
+    lock.lock();
+    try {
+      latest.garbage.addAll(replaced);
+      garbagePages += replaced.size();
+      latest.newer = next;
+      next.older = latest;
+      latest = next;
+      reclaim();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Makes a version visible unless a newer one is, and takes over the caller's reference. */
+  void publish(Version version) {
+    Version before = visible.getAndUpdate(old -> old.number < version.number ? version : old);
+    release(before.number < version.number ? before : version);
+  }
+
+  /** Processes the garbage of released versions. Readers leave that to the writers. */
+  void reclaim() {
+    lock.lock();
+    try {
+      for (Version version; (version = released.poll()) != null; ) {
+        unlink(version);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void unlink(Version version) {
+    Version older = version.older;
+    for (Page page : version.garbage) {
+      if (older != null && page.born() <= older.number) {
+        older.garbage.add(page);
+      } else {
+        pager.reclaim(page);
+        garbagePages--;
+      }
+    }
+    version.garbage.clear();
+    requireNonNull(version.newer).older = older;
+    if (older != null) {
+      older.newer = version.newer;
+    }
+    version.older = null;
+    version.newer = null;
+  }
+
+  /** Returns the allocated addresses, except those that only versions before a given one reach. */
+  BitSet addressesSince(Version first) {
+    lock.lock();
+    try {
+      BitSet used = pager.space().used();
+      for (Version version = first.older; version != null; version = version.older) {
+        version.garbage.stream().mapToInt(Page::address).filter(a -> a != 0).forEach(used::clear);
+      }
+      return used;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  long garbagePages() {
+    return garbagePages;
+  }
+}

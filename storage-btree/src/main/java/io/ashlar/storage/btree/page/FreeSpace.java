@@ -1,0 +1,109 @@
+package io.ashlar.storage.btree.page;
+
+import java.util.BitSet;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Allocates addresses in the file, the lowest first. The file grows when a commit creates dirty
+ * pages, not when they are written: a full disk then fails that commit, and never the checkpoint
+ * that would free space. Thread-safe.
+ */
+@SuppressWarnings("NonAtomicVolatileUpdate") // The counts are written under the lock.
+public final class FreeSpace {
+  private static final int GROWTH_PAGES = 16;
+
+  private final PageFile file;
+
+  /** Guards the fields below. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final BitSet used;
+  private int lowestFree;
+
+  /** Volatile for statistics. */
+  private volatile int usedPages;
+
+  private volatile int filePages;
+
+  FreeSpace(PageFile file, BitSet used) {
+    this.file = file;
+    this.used = used;
+    used.set(0, file.firstAddress());
+    usedPages = used.cardinality();
+    filePages = file.pageCount();
+  }
+
+  /** Grows the file until it has a number of free pages. */
+  public void reserve(long pages) {
+    lock.lock();
+    try {
+      while (filePages - usedPages < pages) {
+        int count = Math.toIntExact((long) filePages + GROWTH_PAGES);
+        file.writeZeros(filePages, GROWTH_PAGES);
+        filePages = count;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  int allocate() {
+    lock.lock();
+    try {
+      reserve(1);
+      int address = used.nextClearBit(lowestFree);
+      used.set(address);
+      usedPages++;
+      lowestFree = address + 1;
+      return address;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void free(int address) {
+    lock.lock();
+    try {
+      if (!used.get(address)) {
+        throw new AssertionError("page " + address + " was freed twice");
+      }
+      used.clear(address);
+      usedPages--;
+      lowestFree = Math.min(lowestFree, address);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Cuts free pages off the end of the file, but keeps a number of free pages. */
+  public void truncate(long keptFree) {
+    lock.lock();
+    try {
+      int pages = (int) Math.min(filePages, Math.max(used.length(), usedPages + keptFree));
+      filePages = pages;
+      file.truncate(pages);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns a copy of the allocated addresses. */
+  public BitSet used() {
+    lock.lock();
+    try {
+      return (BitSet) used.clone();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the number of allocated pages, including the meta pages. */
+  public int usedPages() {
+    return usedPages;
+  }
+
+  /** Returns the size of the file in pages. */
+  public int filePages() {
+    return filePages;
+  }
+}

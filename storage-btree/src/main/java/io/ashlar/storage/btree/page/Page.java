@@ -1,0 +1,67 @@
+package io.ashlar.storage.btree.page;
+
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reference to an immutable page, which is in memory, in the file, or both.
+ *
+ * <p>A parent holds these objects directly (pointer swizzling), so a descent needs no lookup in a
+ * page table, and no latch or pin: a reader that has the content keeps it alive for the garbage
+ * collector. A page is <em>dirty</em> until it has an address. Only clean pages are evicted.
+ */
+public final class Page {
+  private static final AtomicReferenceFieldUpdater<Page, Object> CONTENT =
+      AtomicReferenceFieldUpdater.newUpdater(Page.class, Object.class, "content");
+
+  private final long born;
+  private final long entries;
+
+  /** The number of the page in the file, or 0. Set by the one thread that writes pages. */
+  int address;
+
+  int checksum;
+
+  /** The {@code byte[]} of a leaf, a {@link Branch}, or null if the page is not in memory. */
+  volatile @Nullable Object content;
+
+  /** The reference bit of CLOCK. A lost update only affects which page is evicted. */
+  boolean referenced;
+
+  Page(long born, long entries, Object content) {
+    this.born = born;
+    this.entries = entries;
+    this.content = content;
+  }
+
+  Page(long born, long entries, int address, int checksum) {
+    this.born = born;
+    this.entries = entries;
+    this.address = address;
+    this.checksum = checksum;
+  }
+
+  /** Returns the first version of the store that contains this page. */
+  public long born() {
+    return born;
+  }
+
+  /** Returns the number of entries in the leaves at or below this page. */
+  public long entries() {
+    return entries;
+  }
+
+  /** Returns the number of this page in the file, or 0 if it is dirty. */
+  public int address() {
+    return address;
+  }
+
+  boolean load(Object loaded) {
+    return CONTENT.compareAndSet(this, null, loaded);
+  }
+
+  /** Removes the content. Of several threads that do so, only one gets it. */
+  @Nullable Object unload() {
+    return CONTENT.getAndSet(this, null);
+  }
+}

@@ -1,0 +1,105 @@
+package io.ashlar.storage.btree.page;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Bounds the memory of all pages. Clean pages get what the dirty ones leave, and are evicted by
+ * CLOCK. A hit writes at most one flag, and a miss takes no lock. Thread-safe.
+ */
+public final class PageCache {
+  /** The headers of a page's objects, and its node in the queue. */
+  private static final int PAGE_OVERHEAD = 64;
+
+  /** A {@link Page} and the pointer to it. */
+  private static final int CHILD_BYTES = 52;
+
+  private static final int MIN_STALE_NODES = 1024;
+
+  private final long maxBytes;
+  private final Queue<Page> clock = new ConcurrentLinkedQueue<>();
+  private final AtomicLong cleanBytes = new AtomicLong();
+  private final AtomicLong cleanPages = new AtomicLong();
+  private final AtomicLong dirtyBytes = new AtomicLong();
+  private final AtomicLong dirtyPages = new AtomicLong();
+
+  /** An upper bound for the nodes of reclaimed pages in {@link #clock}. */
+  private final AtomicLong staleNodes = new AtomicLong();
+
+  PageCache(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Returns the bytes that the content of a page takes on the heap. */
+  public static int weight(Object content) {
+    return PAGE_OVERHEAD
+        + (content instanceof Branch branch
+            ? branch.separators().length + CHILD_BYTES * branch.children().length
+            : ((byte[]) content).length);
+  }
+
+  void addDirty(Object content) {
+    dirtyPages.incrementAndGet();
+    dirtyBytes.addAndGet(weight(content));
+    evict();
+  }
+
+  void removeDirty(Object content) {
+    dirtyPages.decrementAndGet();
+    dirtyBytes.addAndGet(-weight(content));
+  }
+
+  void addClean(Page page, Object content) {
+    cleanPages.incrementAndGet();
+    cleanBytes.addAndGet(weight(content));
+    clock.add(page);
+    evict();
+  }
+
+  /** Accounts for a clean page that was reclaimed before it was evicted. */
+  void removeClean(Object content) {
+    subtract(content);
+    if (staleNodes.incrementAndGet() > cleanPages.get() + MIN_STALE_NODES) {
+      staleNodes.set(0);
+      clock.removeIf(page -> page.content == null);
+    }
+  }
+
+  private void subtract(Object content) {
+    cleanPages.decrementAndGet();
+    cleanBytes.addAndGet(-weight(content));
+  }
+
+  private void evict() {
+    // Bounded, because readers can set the reference bits as fast as this thread clears them.
+    long secondChances = cleanPages.get();
+    Page page;
+    while (cleanBytes.get() + dirtyBytes.get() > maxBytes && (page = clock.poll()) != null) {
+      if (page.referenced && secondChances-- > 0) {
+        page.referenced = false;
+        clock.add(page);
+      } else {
+        Object content = page.unload();
+        if (content != null) {
+          subtract(content);
+        }
+      }
+    }
+  }
+
+  /** Returns the memory of the pages that are also in the file. */
+  public long cleanBytes() {
+    return cleanBytes.get();
+  }
+
+  /** Returns the memory of the pages that have not been written. */
+  public long dirtyBytes() {
+    return dirtyBytes.get();
+  }
+
+  /** Returns the number of pages that have not been written. */
+  public long dirtyPages() {
+    return dirtyPages.get();
+  }
+}

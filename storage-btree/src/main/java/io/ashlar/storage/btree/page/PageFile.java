@@ -1,0 +1,147 @@
+package io.ashlar.storage.btree.page;
+
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.file.SteadyChannel;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.zip.CRC32C;
+
+/** The data file: two meta pages, and then numbered pages. Thread-safe. */
+public final class PageFile implements AutoCloseable {
+  private final SteadyChannel channel;
+  private final int pageBytes;
+  private final LongAdder reads = new LongAdder();
+  private final LongAdder writes = new LongAdder();
+
+  private PageFile(SteadyChannel channel, int pageBytes) {
+    this.channel = channel;
+    this.pageBytes = pageBytes;
+  }
+
+  /** Creates an empty file. */
+  public static PageFile create(Path path, int pageBytes) {
+    return new PageFile(SteadyChannel.create(path), pageBytes);
+  }
+
+  /** Opens a file, and makes both meta pages equal and durable before any page can be reused. */
+  public static PageFile open(Path path) {
+    SteadyChannel channel = SteadyChannel.openToWrite(path);
+    try {
+      MetaPage first = MetaPage.read(channel, 0);
+      MetaPage second = MetaPage.read(channel, 1);
+      MetaPage newest = first != null ? first : second; // The first is always written first.
+      if (newest == null) {
+        throw new CorruptionException(
+            path + " has no valid meta page: it is corrupt, or not the file of a BTreeStore");
+      }
+      if (second != null && second.checkpoint() > newest.checkpoint()) {
+        newest = second; // The disk has lost a write.
+        first = null;
+      }
+      PageFile file = new PageFile(channel, newest.pageBytes());
+      channel.force(true); // After a kill, the newest meta page may be in the page cache only.
+      if (first == null) {
+        file.writeMeta(newest, 0);
+      } else if (second == null || second.checkpoint() < newest.checkpoint()) {
+        file.writeMeta(newest, 1);
+      }
+      return file;
+    } catch (Throwable e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  /** Reads the meta pages, which must both be valid. */
+  public MetaPage readMeta() {
+    MetaPage first = MetaPage.read(channel, 0);
+    if (first == null || MetaPage.read(channel, 1) == null) {
+      throw corruption("a meta page has a wrong checksum; the next checkpoint replaces it");
+    }
+    return first;
+  }
+
+  /**
+   * Makes all written pages durable, then one meta page, and then the other. So one of them is
+   * valid at any moment, and afterwards neither refers to pages of the previous checkpoint.
+   */
+  public void commit(MetaPage meta) {
+    channel.force(true);
+    writeMeta(meta, 0);
+    writeMeta(meta, 1);
+  }
+
+  private void writeMeta(MetaPage meta, int slot) {
+    channel.write(meta.encode(), (long) slot * MetaPage.BLOCK_BYTES);
+    channel.force(false);
+  }
+
+  /** Returns the size of a page. */
+  public int pageBytes() {
+    return pageBytes;
+  }
+
+  /** Returns the number of pages that the two meta pages occupy. */
+  public int firstAddress() {
+    return Math.max(1, 2 * MetaPage.BLOCK_BYTES / pageBytes);
+  }
+
+  int pageCount() {
+    return (int) (channel.size() / pageBytes);
+  }
+
+  /** Reads a page, and compares it with the checksum in its parent. */
+  byte[] read(Page page) {
+    byte[] bytes = new byte[pageBytes];
+    int length = channel.read(ByteBuffer.wrap(bytes), (long) page.address * pageBytes);
+    reads.increment();
+    int actual = checksum(bytes, 0, pageBytes);
+    if (length < pageBytes || actual != page.checksum) {
+      throw corruption(
+          "page %s has %s bytes and the checksum %08x, but its parent expects %08x; restore a backup"
+              .formatted(page.address, length, actual, page.checksum));
+    }
+    return bytes;
+  }
+
+  void write(int address, byte[] pages, int count) {
+    channel.write(ByteBuffer.wrap(pages, 0, count * pageBytes), (long) address * pageBytes);
+    writes.add(count);
+  }
+
+  /** Allocates disk space. A sparse extension would only fail when it is written. */
+  void writeZeros(int address, int count) {
+    channel.write(ByteBuffer.allocate(count * pageBytes), (long) address * pageBytes);
+  }
+
+  void truncate(int pages) {
+    channel.truncate((long) pages * pageBytes);
+  }
+
+  static int checksum(byte[] bytes, int offset, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, offset, length);
+    return (int) crc.getValue();
+  }
+
+  /** Returns an exception that names this file. */
+  public CorruptionException corruption(String finding) {
+    return new CorruptionException(channel.path() + ": " + finding);
+  }
+
+  /** Returns the number of pages read so far. */
+  public long reads() {
+    return reads.sum();
+  }
+
+  /** Returns the number of pages written so far. */
+  public long writes() {
+    return writes.sum();
+  }
+
+  @Override
+  public void close() {
+    channel.close();
+  }
+}

@@ -1,0 +1,214 @@
+package io.ashlar.storage.btree.page;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The format of leaves and inner pages, which {@code docs/formats/btree.md} specifies.
+ *
+ * <pre>
+ * level | cell count | prefix length | common prefix | abbreviated keys | cell offsets | cells
+ * </pre>
+ *
+ * <p>The prefix that all keys share is stored once. The next four bytes of each key, its
+ * abbreviated key, lie together, so a binary search reads two or three cache lines and rarely a
+ * whole key (the "poor man's normalized keys" of Graefe, Modern B-Tree Techniques, 2011). Pages are
+ * immutable, so they have no gaps. The first cell of an inner page has no key: its lower bound is
+ * in the parent.
+ */
+public final class PageLayout {
+  /** An abbreviated key, an offset and a key length. */
+  public static final int CELL_OVERHEAD = 8;
+
+  /** The header, and the offset at which the last cell ends. */
+  public static final int PAGE_OVERHEAD = 8;
+
+  static final int REFERENCE_BYTES = 24;
+
+  private static final int LEVEL = 0;
+  private static final int COUNT = 2;
+  private static final int PREFIX_LENGTH = 4;
+  private static final int PREFIX = 6;
+  private static final int OVERFLOW_FLAG = 0x8000;
+  private static final VarHandle CHAR =
+      MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+  private PageLayout() {}
+
+  private static int unsigned16(byte[] page, int offset) {
+    return (char) CHAR.get(page, offset);
+  }
+
+  /** Returns 0 for a leaf, and otherwise one more than the level of the children. */
+  public static int level(byte[] page) {
+    return unsigned16(page, LEVEL);
+  }
+
+  /** Returns the number of cells. */
+  public static int count(byte[] page) {
+    return unsigned16(page, COUNT);
+  }
+
+  /** Returns the number of bytes before the padding. */
+  public static int usedBytes(byte[] page) {
+    return cellOffset(page, count(page));
+  }
+
+  private static int cellOffset(byte[] page, int index) {
+    return unsigned16(page, PREFIX + unsigned16(page, PREFIX_LENGTH) + 4 * count(page) + 2 * index);
+  }
+
+  private static int suffixLength(byte[] page, int cell) {
+    return unsigned16(page, cell) & ~OVERFLOW_FLAG;
+  }
+
+  /** Returns the index of a key, or the complement of the index at which it would be inserted. */
+  public static int search(byte[] page, byte[] key) {
+    int low = level(page) == 0 ? 0 : 1;
+    int high = count(page) - 1;
+    int prefix = unsigned16(page, PREFIX_LENGTH);
+    int afterPrefix = PREFIX + prefix;
+    int order =
+        Arrays.compareUnsigned(key, 0, Math.min(key.length, prefix), page, PREFIX, afterPrefix);
+    if (order != 0) {
+      return order < 0 ? ~low : ~(high + 1);
+    }
+    int abbreviated = abbreviate(key, prefix);
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      order = Integer.compareUnsigned(abbreviated, (int) INT.get(page, afterPrefix + 4 * middle));
+      if (order == 0) {
+        int cell = cellOffset(page, middle);
+        int end = cell + 2 + suffixLength(page, cell);
+        order = Arrays.compareUnsigned(key, prefix, key.length, page, cell + 2, end);
+        if (order == 0) {
+          return middle;
+        }
+      }
+      if (order < 0) {
+        high = middle - 1;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return ~low;
+  }
+
+  private static int abbreviate(byte[] key, int from) {
+    if (key.length - from >= 4) {
+      return (int) INT.get(key, from);
+    }
+    int abbreviated = 0;
+    for (int i = from; i < from + 4; i++) {
+      abbreviated = abbreviated << 8 | (i < key.length ? key[i] & 0xFF : 0);
+    }
+    return abbreviated;
+  }
+
+  /** Returns a copy of a key without its first {@code skipped} bytes. */
+  public static byte[] key(byte[] page, int index, int skipped) {
+    int prefix = unsigned16(page, PREFIX_LENGTH);
+    int cell = cellOffset(page, index);
+    int suffix = suffixLength(page, cell);
+    byte[] key = new byte[prefix + suffix - skipped];
+    if (skipped < prefix) {
+      System.arraycopy(page, PREFIX + skipped, key, 0, prefix - skipped);
+      System.arraycopy(page, cell + 2, key, prefix - skipped, suffix);
+    } else {
+      System.arraycopy(page, cell + 2 + skipped - prefix, key, 0, key.length);
+    }
+    return key;
+  }
+
+  /** Returns a copy of a value, or of the pointer to its overflow pages. */
+  public static byte[] value(byte[] page, int index) {
+    return Arrays.copyOfRange(page, valueOffset(page, index), cellOffset(page, index + 1));
+  }
+
+  static int valueOffset(byte[] page, int index) {
+    int cell = cellOffset(page, index);
+    return cell + 2 + suffixLength(page, cell);
+  }
+
+  /** Returns whether a value lies in overflow pages. */
+  public static boolean isOverflow(byte[] page, int index) {
+    return (unsigned16(page, cellOffset(page, index)) & OVERFLOW_FLAG) != 0;
+  }
+
+  /** Decodes an entry of a leaf. */
+  public static Cell cell(byte[] page, int index) {
+    int offset = valueOffset(page, index);
+    int length = cellOffset(page, index + 1) - offset;
+    return new Cell(key(page, index, 0), page, offset, length, isOverflow(page, index), null);
+  }
+
+  /** Returns the length of the common prefix of two keys. */
+  public static int commonPrefix(byte[] left, byte[] right) {
+    int mismatch = Arrays.mismatch(left, right);
+    return mismatch < 0 ? left.length : mismatch;
+  }
+
+  /** Encodes sorted cells, without padding. */
+  public static byte[] encode(int level, List<Cell> cells) {
+    int count = cells.size();
+    int firstKey = level == 0 ? 0 : 1;
+    int prefix =
+        count > firstKey ? commonPrefix(cells.get(firstKey).key(), cells.get(count - 1).key()) : 0;
+    int size = PAGE_OVERHEAD + prefix;
+    for (int i = 0; i < count; i++) {
+      size += cells.get(i).bytes() - (i < firstKey ? cells.get(i).key().length : prefix);
+    }
+    byte[] page = new byte[size];
+    CHAR.set(page, LEVEL, (char) level);
+    CHAR.set(page, COUNT, (char) count);
+    CHAR.set(page, PREFIX_LENGTH, (char) prefix);
+    if (prefix > 0) {
+      System.arraycopy(cells.get(firstKey).key(), 0, page, PREFIX, prefix);
+    }
+    int offsets = PREFIX + prefix + 4 * count;
+    int at = offsets + 2 * (count + 1);
+    for (int i = 0; i < count; i++) {
+      Cell cell = cells.get(i);
+      int start = i < firstKey ? cell.key().length : prefix;
+      int suffix = cell.key().length - start;
+      INT.set(page, PREFIX + prefix + 4 * i, abbreviate(cell.key(), start));
+      CHAR.set(page, offsets + 2 * i, (char) at);
+      CHAR.set(page, at, (char) (suffix | (cell.overflow() ? OVERFLOW_FLAG : 0)));
+      System.arraycopy(cell.key(), start, page, at + 2, suffix);
+      System.arraycopy(cell.source(), cell.offset(), page, at + 2 + suffix, cell.length());
+      at += 2 + suffix + cell.length();
+    }
+    CHAR.set(page, offsets + 2 * count, (char) at);
+    return page;
+  }
+
+  static void putReference(ByteBuffer target, int offset, Page page) {
+    target.putInt(offset, page.address).putInt(offset + 4, page.checksum);
+    target.putLong(offset + 8, page.born()).putLong(offset + 16, page.entries());
+  }
+
+  static Page reference(ByteBuffer source, int offset) {
+    return new Page(
+        source.getLong(offset + 8),
+        source.getLong(offset + 16),
+        source.getInt(offset),
+        source.getInt(offset + 4));
+  }
+
+  /** Returns the content of a page that was read from the file. */
+  static Object decode(byte[] page) {
+    if (level(page) == 0) {
+      return page;
+    }
+    ByteBuffer source = ByteBuffer.wrap(page);
+    Page[] children = new Page[count(page)];
+    Arrays.setAll(children, i -> reference(source, valueOffset(page, i)));
+    return new Branch(page, children);
+  }
+}

@@ -1,0 +1,100 @@
+package io.ashlar.storage.btree.page;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Writes dirty pages to free addresses, children before their parents, and adjacent pages in one
+ * system call. Only one thread at a time may write the pages of a file.
+ */
+public final class PageWriter {
+  private static final int BUFFER_BYTES = 128 << 10;
+
+  private final Pager pager;
+  private final int pageBytes;
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+
+  /** The pages in the buffer. They have addresses, but must not be evicted yet. */
+  private final List<Page> buffered = new ArrayList<>();
+
+  /** Creates a writer with an empty buffer. */
+  public PageWriter(Pager pager) {
+    this.pager = pager;
+    pageBytes = pager.file().pageBytes();
+  }
+
+  /** Writes the dirty pages of a subtree. After a failure, those not yet written are dirty. */
+  public void write(Page root) {
+    try {
+      add(root);
+      flush();
+    } finally {
+      for (Page unwritten : buffered) {
+        pager.space().free(unwritten.address);
+        unwritten.address = 0;
+      }
+      buffered.clear();
+    }
+  }
+
+  private void add(Page page) {
+    if (page.address != 0) {
+      return;
+    }
+    Object content = requireNonNull(page.content);
+    if (content instanceof Branch branch) {
+      for (Page child : branch.children()) {
+        add(child);
+      }
+    }
+    int address = pager.space().allocate();
+    try {
+      if (!continuesBuffer(address)) {
+        flush();
+      }
+    } catch (Throwable e) {
+      pager.space().free(address);
+      throw e;
+    }
+    page.checksum = encode(content, buffered.size() * pageBytes);
+    page.address = address;
+    buffered.add(page);
+  }
+
+  private boolean continuesBuffer(int address) {
+    return !buffered.isEmpty()
+        && buffered.size() < BUFFER_BYTES / pageBytes
+        && address == buffered.get(0).address + buffered.size();
+  }
+
+  /** Copies a page into the buffer, and returns its checksum. */
+  private int encode(Object content, int offset) {
+    byte[] bytes = content instanceof Branch branch ? branch.separators() : (byte[]) content;
+    buffer.put(offset, bytes);
+    Arrays.fill(buffer.array(), offset + bytes.length, offset + pageBytes, (byte) 0);
+    if (content instanceof Branch branch) {
+      for (int i = 0; i < branch.children().length; i++) {
+        int reference = offset + PageLayout.valueOffset(bytes, i);
+        PageLayout.putReference(buffer, reference, branch.children()[i]);
+      }
+    }
+    return PageFile.checksum(buffer.array(), offset, pageBytes);
+  }
+
+  private void flush() {
+    if (buffered.isEmpty()) {
+      return;
+    }
+    pager.file().write(buffered.get(0).address, buffer.array(), buffered.size());
+    for (Page page : buffered) {
+      Object content = requireNonNull(page.content);
+      pager.cache().removeDirty(content);
+      pager.cache().addClean(page, content);
+    }
+    buffered.clear();
+  }
+}

@@ -1,0 +1,185 @@
+package io.ashlar.storage.btree.picture;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The layout of a tree in an image, in pixels.
+ *
+ * <p>Leaves are placed side by side in key order, and every other node is centred above its
+ * children. The number of leaves determines how much of each can be shown: see {@link Detail}.
+ */
+final class TreeLayout {
+
+  /** The level of detail at which nodes are shown. */
+  enum Detail {
+    /** All keys, side by side. */
+    KEYS,
+    /** The first and last key of each leaf, and each separator above the gap that it represents. */
+    ENDS,
+    /** Only how full each node is. */
+    FILL
+  }
+
+  /**
+   * A node and its position.
+   *
+   * @param ports the horizontal positions of the pointers to the children, from left to right
+   * @param separators the horizontal centres of the keys
+   */
+  record Box(
+      NodeShape node,
+      double left,
+      double top,
+      double width,
+      double height,
+      List<Double> ports,
+      List<Double> separators,
+      List<Box> children) {
+
+    double middle() {
+      return left + width / 2;
+    }
+
+    double bottom() {
+      return top + height;
+    }
+  }
+
+  private static final int MAX_LABEL_LENGTH = 12;
+  private static final double CHARACTER = 7.9;
+  private static final double PORT = 12;
+  private static final double MARGIN = 16;
+  private static final double ROW = 30;
+  private static final double COLUMN = 78;
+  private static final double BETWEEN_LEVELS = 44;
+  private static final double BETWEEN_THIN_LEVELS = 6;
+  private static final double WIDEST_WITH_KEYS = 1_500;
+  private static final double WIDEST_WITH_ENDS = 2_600;
+  private static final double WIDTH_OF_FILL = 1_300;
+
+  final Detail detail;
+  final int leaves;
+  final Box root;
+  final double width;
+  final double height;
+
+  private final double cell;
+  private final double gap;
+
+  /** The horizontal position of the next leaf. */
+  private double cursor = MARGIN;
+
+  TreeLayout(TreeShape shape) {
+    List<NodeShape> all = new ArrayList<>();
+    collectLeaves(shape.root(), all);
+    leaves = all.size();
+    int longest = 1;
+    int keys = 0;
+    for (NodeShape leaf : all) {
+      keys += Math.max(1, leaf.keys().size());
+      for (String key : leaf.keys()) {
+        longest = Math.max(longest, label(key).length());
+      }
+    }
+    double text = Math.max(24, longest * CHARACTER + 10);
+    if (keys * text + leaves * 26 <= WIDEST_WITH_KEYS) {
+      detail = Detail.KEYS;
+      cell = text;
+      gap = 26;
+    } else if (leaves * (text + 16) <= WIDEST_WITH_ENDS) {
+      detail = Detail.ENDS;
+      cell = text;
+      gap = 16;
+    } else {
+      detail = Detail.FILL;
+      cell = Math.max(1.5, 0.75 * WIDTH_OF_FILL / leaves);
+      gap = cell / 3;
+    }
+    root = place(shape.root(), MARGIN);
+    width = cursor - gap + MARGIN;
+    height = bottomOf(root) + MARGIN;
+  }
+
+  private static void collectLeaves(NodeShape node, List<NodeShape> leaves) {
+    if (node.leaf()) {
+      leaves.add(node);
+    }
+    node.children().forEach(child -> collectLeaves(child, leaves));
+  }
+
+  private static double bottomOf(Box box) {
+    return box.children.isEmpty() ? box.bottom() : bottomOf(box.children.get(0));
+  }
+
+  /** Returns a key as it is shown in a node. */
+  static String label(String key) {
+    return key.length() <= MAX_LABEL_LENGTH ? key : key.substring(0, MAX_LABEL_LENGTH - 1) + "…";
+  }
+
+  private Box place(NodeShape node, double top) {
+    return node.leaf() ? placeLeaf(node, top) : placeInner(node, top);
+  }
+
+  private Box placeLeaf(NodeShape node, double top) {
+    double left = cursor;
+    int cells = detail == Detail.KEYS ? Math.max(1, node.keys().size()) : 1;
+    cursor += cells * cell + gap;
+    List<Double> middles = new ArrayList<>();
+    for (int i = 0; i < cells; i++) {
+      middles.add(left + (i + 0.5) * cell);
+    }
+    double tall = detail == Detail.KEYS ? ROW : COLUMN;
+    return new Box(node, left, top, cells * cell, tall, List.of(), middles, List.of());
+  }
+
+  private Box placeInner(NodeShape node, double top) {
+    double tall = detail == Detail.FILL ? ROW / 3 : ROW;
+    double below = top + tall + (detail == Detail.FILL ? BETWEEN_THIN_LEVELS : BETWEEN_LEVELS);
+    List<Box> children = new ArrayList<>();
+    for (NodeShape child : node.children()) {
+      children.add(place(child, below));
+    }
+    Box first = children.get(0);
+    Box last = children.get(children.size() - 1);
+    return detail == Detail.KEYS
+        ? compact(node, top, (first.middle() + last.middle()) / 2, children)
+        : stretched(node, top, tall, children);
+  }
+
+  /** Returns a node with alternating pointers and keys, as in textbooks. */
+  private Box compact(NodeShape node, double top, double middle, List<Box> children) {
+    double wide = children.size() * PORT + node.keys().size() * cell;
+    double left = middle - wide / 2;
+    List<Double> ports = new ArrayList<>();
+    List<Double> separators = new ArrayList<>();
+    for (int i = 0; i < children.size(); i++) {
+      double port = left + i * (cell + PORT) + PORT / 2;
+      ports.add(port);
+      if (i < node.keys().size()) {
+        separators.add(port + (PORT + cell) / 2);
+      }
+    }
+    return new Box(node, left, top, wide, ROW, ports, separators, children);
+  }
+
+  /**
+   * Returns a node as wide as everything below it, with each separator above the gap that it
+   * represents.
+   */
+  private static Box stretched(NodeShape node, double top, double tall, List<Box> children) {
+    List<Double> ports = new ArrayList<>();
+    List<Double> separators = new ArrayList<>();
+    for (int i = 0; i < children.size(); i++) {
+      ports.add(children.get(i).middle());
+      if (i > 0) {
+        Box before = children.get(i - 1);
+        separators.add((before.left + before.width + children.get(i).left) / 2);
+      }
+    }
+    double left = children.get(0).left;
+    Box last = children.get(children.size() - 1);
+    double wide = last.left + last.width - left;
+    return new Box(node, left, top, wide, tall, ports, separators, children);
+  }
+}

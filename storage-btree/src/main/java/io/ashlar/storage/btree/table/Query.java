@@ -1,0 +1,255 @@
+package io.ashlar.storage.btree.table;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.storage.btree.ReadView;
+import io.ashlar.storage.btree.TreeReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A query on one table. Immutable and thread-safe: each method that refines it returns a new query.
+ * It is planned at each execution, and reads one snapshot at any isolation level. An unknown
+ * column, or a value of another type, causes an {@link IllegalArgumentException}.
+ *
+ * @param <R> the record of a result
+ */
+public final class Query<R extends Record> {
+  /** A result with its position in the order. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Sorted(byte[] key, @Nullable Object[] row) {}
+
+  private final Table<?> table;
+  private final RowType<R> resultType;
+
+  /** The table's column for each component of a result. */
+  private final List<Column> selected;
+
+  private final Filter filter;
+  private final List<Ordering> order;
+  private final long limit;
+
+  private Query(
+      Table<?> table,
+      RowType<R> resultType,
+      List<Column> selected,
+      Filter filter,
+      List<Ordering> order,
+      long limit) {
+    this.table = table;
+    this.resultType = resultType;
+    this.selected = selected;
+    this.filter = filter;
+    this.order = order;
+    this.limit = limit;
+  }
+
+  static <R extends Record> Query<R> of(Table<R> table) {
+    RowType<R> rowType = table.definition.rowType();
+    return new Query<>(table, rowType, rowType.columns, Filter.ALL, List.of(), Long.MAX_VALUE);
+  }
+
+  /**
+   * Adds a condition, in addition to earlier ones.
+   *
+   * @param condition the condition
+   * @return the new query
+   */
+  public Query<R> where(Condition condition) {
+    Filter added = condition.bind(table.definition.rowType());
+    Filter both = filter.equals(Filter.ALL) ? added : new Filter.And(List.of(filter, added));
+    return new Query<>(table, resultType, selected, both, order, limit);
+  }
+
+  /**
+   * Sorts by a column, ascending with nulls last, after the columns of earlier calls.
+   *
+   * @param column the column
+   * @return the new query
+   */
+  public Query<R> orderBy(String column) {
+    return orderBy(new Ordering(table.definition.rowType().column(column), false));
+  }
+
+  private Query<R> orderBy(Ordering next) {
+    List<Ordering> longer = Stream.concat(order.stream(), Stream.of(next)).toList();
+    return new Query<>(table, resultType, selected, filter, longer, limit);
+  }
+
+  /**
+   * Sorts by a column, descending with nulls first, after the columns of earlier calls.
+   *
+   * @param column the column
+   * @return the new query
+   */
+  public Query<R> orderByDescending(String column) {
+    return orderBy(new Ordering(table.definition.rowType().column(column), true));
+  }
+
+  /**
+   * Limits the number of results. A sort then keeps only that many rows in memory.
+   *
+   * @param rows at least 0
+   * @return the new query
+   */
+  public Query<R> limit(long rows) {
+    if (rows < 0) {
+      throw new IllegalArgumentException("limit=" + rows + ", must be at least 0");
+    }
+    return new Query<>(table, resultType, selected, filter, order, rows);
+  }
+
+  /**
+   * Returns only some columns, so that a covering index can serve the query.
+   *
+   * @param projection a record whose components have the names and types of columns
+   * @param <P> the record of a result
+   * @return the new query
+   */
+  public <P extends Record> Query<P> select(Class<P> projection) {
+    RowType<P> type = new RowType<>(projection);
+    List<Column> columns = new ArrayList<>();
+    for (Column component : type.columns) {
+      Column column = table.definition.rowType().column(component.name());
+      if (column.type() != component.type()
+          || (column.type() == ColumnType.ENUM && column.javaType() != component.javaType())) {
+        throw new IllegalArgumentException(
+            "column %s is a %s, not a %s"
+                .formatted(
+                    column.name(),
+                    column.javaType().getSimpleName(),
+                    component.javaType().getSimpleName()));
+      }
+      columns.add(column);
+    }
+    return new Query<>(table, type, columns, filter, order, limit);
+  }
+
+  /**
+   * Returns the results.
+   *
+   * @param view a snapshot or a transaction
+   * @return a new list
+   */
+  public List<R> list(ReadView view) {
+    List<R> results = new ArrayList<>();
+    forEach(view, results::add);
+    return results;
+  }
+
+  /**
+   * Passes the results to an action as they are read, unless they need a sort. To change the rows,
+   * use {@link #list}: this method could meet a changed row again at its new place in an index.
+   *
+   * @param view a snapshot or a transaction
+   * @param action gets each result
+   */
+  public void forEach(ReadView view, Consumer<? super R> action) {
+    Long unused =
+        view.statement(() -> {
+          Planner.Plan plan = planner(view, selected, order).choose(view);
+          Consumer<@Nullable Object[]> sink = row -> action.accept(project(row));
+          return plan.sorts() ? sort(view, plan, sink) : scan(view, plan, limit, sink);
+        });
+  }
+
+  /**
+   * Counts the results by reading them, from an index if one covers the condition.
+   *
+   * @param view a snapshot or a transaction
+   * @return their number, at most the limit
+   */
+  public long count(ReadView view) {
+    return view.statement(
+        () -> scan(view, planner(view, List.of(), List.of()).choose(view), limit, row -> {}));
+  }
+
+  /**
+   * Returns the plan without running the query.
+   *
+   * @param view a snapshot or a transaction
+   * @return the plan for the rows that are committed in the view
+   */
+  public Explanation explain(ReadView view) {
+    return view.statement(() -> planner(view, selected, order).explain(view));
+  }
+
+  private Planner planner(ReadView view, List<Column> results, List<Ordering> ordering) {
+    table.requireCurrent(view);
+    List<Column> needed = new ArrayList<>(results);
+    filter.addColumns(needed);
+    ordering.forEach(each -> needed.add(each.column()));
+    return new Planner(table.definition.indexes(), filter, ordering, limit, needed);
+  }
+
+  /** Passes matching rows to a sink, and returns their number. */
+  private long scan(
+      ReadView view, Planner.Plan plan, long maxRows, Consumer<@Nullable Object[]> sink) {
+    if (maxRows == 0) {
+      return 0;
+    }
+    TableDefinition<?> definition = table.definition;
+    Index index = plan.path().index();
+    TreeReader<byte[], byte[]> rows = view.tree(definition.primary().tree);
+    long[] count = {0};
+    plan.path()
+        .scan(
+            view,
+            plan.path().isDescending(order),
+            (key, value) -> {
+              @Nullable Object[] row;
+              if (plan.looksUp()) {
+                byte[] primaryKey = index.primaryKey(key);
+                row =
+                    definition.decode(
+                        primaryKey, requireNonNull(rows.get(primaryKey), "indexed row"));
+              } else {
+                row = new Object[definition.rowType().columns.size()];
+                index.decode(key, value, row);
+              }
+              if (filter.test(row)) {
+                sink.accept(row);
+                count[0]++;
+              }
+              return count[0] < maxRows;
+            });
+    return count[0];
+  }
+
+  /** Keeps the first rows in a heap whose top is the last of them. */
+  private long sort(ReadView view, Planner.Plan plan, Consumer<@Nullable Object[]> sink) {
+    Comparator<Sorted> ascending = Comparator.comparing(Sorted::key, Arrays::compareUnsigned);
+    PriorityQueue<Sorted> first = new PriorityQueue<>(ascending.reversed());
+    scan(
+        view,
+        plan,
+        Long.MAX_VALUE,
+        row -> {
+          first.add(new Sorted(Ordering.sortKey(order, row), row));
+          if (first.size() > limit) {
+            first.remove();
+          }
+        });
+    first.stream().sorted(ascending).forEachOrdered(sorted -> sink.accept(sorted.row));
+    return first.size();
+  }
+
+  private R project(@Nullable Object[] row) {
+    @Nullable Object[] values = new Object[selected.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = row[selected.get(i).position()];
+    }
+    return resultType.create(values);
+  }
+
+  @Override
+  public String toString() {
+    return "Query[" + Column.names(selected) + " of " + table.name() + "]";
+  }
+}

@@ -1,0 +1,241 @@
+package io.ashlar.storage.btree.table;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.storage.btree.BTreeStore;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Declares a {@link Table}. Columns are named like the components of its record; an unknown name
+ * causes an {@link IllegalArgumentException}. Indexes and constraints are named as in PostgreSQL.
+ * Not thread-safe.
+ *
+ * @param <R> the record of a row
+ */
+public final class TableBuilder<R extends Record> {
+  private record Secondary(List<Column> columns, List<Column> included, boolean unique) {}
+
+  private record Reference(List<Column> columns, Table<?> parent) {}
+
+  private final String name;
+  private final RowType<R> rowType;
+  private final Set<Secondary> secondaries = new LinkedHashSet<>();
+  private final Set<Column> notNull = new TreeSet<>(Comparator.comparingInt(Column::position));
+  private final Map<String, Predicate<? super R>> checks = new TreeMap<>();
+  private final List<Reference> references = new ArrayList<>();
+  private List<Column> primaryKey = List.of();
+
+  TableBuilder(String name, Class<R> rowType) {
+    this.name = requireIdentifier(name);
+    this.rowType = new RowType<>(rowType);
+  }
+
+  private static String requireIdentifier(String name) {
+    if (!name.matches("\\w+")) {
+      throw new IllegalArgumentException("name '" + name + "' must be letters, digits and _");
+    }
+    return name;
+  }
+
+  private List<Column> columns(String... names) {
+    List<Column> columns = Stream.of(names).map(rowType::column).distinct().toList();
+    if (columns.isEmpty() || columns.size() < names.length) {
+      throw new IllegalArgumentException(
+          "columns " + List.of(names) + " must be one or more, and distinct");
+    }
+    return columns;
+  }
+
+  /**
+   * Sets the primary key, by which the rows are clustered. Required.
+   *
+   * @param columns one or more, which cannot be null
+   * @return this builder
+   */
+  public TableBuilder<R> primaryKey(String... columns) {
+    primaryKey = columns(columns);
+    return this;
+  }
+
+  /**
+   * Forbids null in some columns.
+   *
+   * @param columns one or more
+   * @return this builder
+   */
+  public TableBuilder<R> notNull(String... columns) {
+    notNull.addAll(columns(columns));
+    return this;
+  }
+
+  /**
+   * Adds a secondary index.
+   *
+   * @param columns one or more. A query can use any leftmost prefix of them
+   * @return this builder
+   */
+  public TableBuilder<R> index(String... columns) {
+    secondaries.add(new Secondary(columns(columns), List.of(), false));
+    return this;
+  }
+
+  /**
+   * Adds a secondary index with copies of further columns. A query that needs no others does not
+   * look up the rows.
+   *
+   * @param columns the key
+   * @param included the further columns
+   * @return this builder
+   */
+  public TableBuilder<R> coveringIndex(List<String> columns, String... included) {
+    secondaries.add(
+        new Secondary(columns(columns.toArray(String[]::new)), columns(included), false));
+    return this;
+  }
+
+  /**
+   * Adds a unique index. Rows with a null in one of its columns never collide, as in SQL.
+   *
+   * @param columns one or more
+   * @return this builder
+   */
+  public TableBuilder<R> unique(String... columns) {
+    secondaries.add(new Secondary(columns(columns), List.of(), true));
+    return this;
+  }
+
+  /**
+   * Adds a condition that each row must meet.
+   *
+   * @param name letters, digits and underscores. Only the name is stored: rename a changed check,
+   *     so that the existing rows are checked again
+   * @param condition depends on nothing but the row
+   * @return this builder
+   */
+  public TableBuilder<R> check(String name, Predicate<? super R> condition) {
+    if (checks.putIfAbsent(requireIdentifier(name), requireNonNull(condition, "condition"))
+        != null) {
+      throw new IllegalArgumentException("there are two checks named " + name);
+    }
+    return this;
+  }
+
+  /**
+   * Adds a foreign key, and an index for it unless one begins with its columns. A row needs a
+   * parent unless one of the columns is null, and a parent with children cannot be deleted.
+   *
+   * @param parent another table of the same store
+   * @param columns with the types of the parent's primary key
+   * @return this builder
+   */
+  public TableBuilder<R> foreignKey(Table<?> parent, String... columns) {
+    List<Column> own = columns(columns);
+    List<Column> theirs = parent.definition.primary().columns;
+    if (!types(own).equals(types(theirs))) {
+      throw new IllegalArgumentException(
+          "foreign key (%s) has the types %s, but the primary key of %s has %s"
+              .formatted(Column.names(own), types(own), parent.name(), types(theirs)));
+    }
+    references.add(new Reference(own, parent));
+    return this;
+  }
+
+  private static List<ColumnType> types(List<Column> columns) {
+    return columns.stream().map(Column::type).toList();
+  }
+
+  /**
+   * Opens the table, and creates it if necessary. If the stored definition differs, the table is
+   * migrated: all rows are checked, new indexes are built, and those no longer declared are
+   * dropped. New columns must come last, and are null in existing rows. From the start of a
+   * migration, earlier {@code Table} objects for this table throw an {@link IllegalStateException}.
+   *
+   * @param store the store. Its trees {@code tables} and {@code table/...} belong to the tables
+   * @return the table
+   * @throws IllegalArgumentException if there is no primary key, or stored columns or the primary
+   *     key have changed
+   * @throws ConstraintViolationException if a stored row violates a new constraint. The table then
+   *     keeps its old definition
+   */
+  public Table<R> open(BTreeStore store) {
+    if (primaryKey.isEmpty()) {
+      throw new IllegalArgumentException("table " + name + " needs a primaryKey");
+    }
+    notNull.addAll(primaryKey);
+    List<Index> indexes = new ArrayList<>();
+    indexes.add(
+        new Index(
+            name + "_pkey",
+            TableDefinition.treeOf(name),
+            primaryKey,
+            List.of(),
+            rowType.columns,
+            true));
+    secondaries.forEach(secondary -> indexes.add(index(secondary)));
+    List<TableDefinition.ForeignKey> foreignKeys = new ArrayList<>();
+    for (Reference reference : references) {
+      if (!reference.parent.store.equals(store)) {
+        throw new IllegalArgumentException(reference.parent + " is not in " + store);
+      }
+      foreignKeys.add(
+          new TableDefinition.ForeignKey(
+              nameOf(reference.columns, "fkey"),
+              reference.columns,
+              reference.parent.name(),
+              indexFor(reference.columns, indexes)));
+    }
+    TableDefinition<R> definition =
+        new TableDefinition<>(
+            name,
+            rowType,
+            List.copyOf(indexes),
+            List.copyOf(notNull),
+            new TreeMap<>(checks),
+            foreignKeys);
+    return new Table<>(store, definition, Catalog.open(store, definition));
+  }
+
+  private Index indexFor(List<Column> columns, List<Index> indexes) {
+    for (Index index : indexes) {
+      if (Collections.indexOfSubList(index.columns, columns) == 0) {
+        return index;
+      }
+    }
+    Index added = index(new Secondary(columns, List.of(), false));
+    indexes.add(added);
+    return added;
+  }
+
+  /** The tree's name describes its content, so a changed index is a new tree. */
+  private Index index(Secondary index) {
+    String included = index.included.isEmpty() ? "" : "+" + Column.names(index.included);
+    String tree =
+        TableDefinition.treeOf(name)
+            + "/"
+            + Column.names(index.columns)
+            + included
+            + (index.unique ? "!" : "");
+    List<Column> all = Stream.concat(index.columns.stream(), index.included.stream()).toList();
+    return new Index(
+        nameOf(all, index.unique ? "key" : "idx"),
+        tree,
+        index.columns,
+        primaryKey,
+        index.included,
+        index.unique);
+  }
+
+  private String nameOf(List<Column> columns, String suffix) {
+    return name + "_" + Column.names(columns).replace(',', '_') + "_" + suffix;
+  }
+}

@@ -1,0 +1,205 @@
+package io.ashlar.storage.btree;
+
+import static io.ashlar.storage.log.StorageCodec.ints;
+import static io.ashlar.storage.log.StorageCodec.strings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.storage.btree.picture.TreeShape;
+import io.ashlar.storage.btree.table.Condition;
+import io.ashlar.storage.btree.table.Explanation;
+import io.ashlar.storage.btree.table.Table;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.files.FileOperation;
+import io.ashlar.testkit.files.OperationKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The course's experiments on database internals. Each prints its result. */
+@Timeout(120)
+class ExperimentsExampleTest {
+  /** A disk in memory, which can lose power. */
+  private final CrashFileSystem disk = CrashFileSystem.create();
+
+  private final BTreeStore store = BTreeStore.open(disk.getPath("/bank"));
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void setBalance(int cents) {
+    store.update(tx -> tx.tree("accounts", strings(), ints()).put("Ann", cents));
+  }
+
+  private static int balance(ReadView view) {
+    return view.tree("accounts", strings(), ints()).get("Ann");
+  }
+
+  @Test
+  void readerKeepsItsSnapshotWhileAWriterCommits() {
+    setBalance(100);
+
+    try (Transaction repeatable = store.begin(Isolation.REPEATABLE_READ);
+        Transaction committed = store.begin(Isolation.READ_COMMITTED)) {
+      System.out.println(
+          "before the commit: " + balance(repeatable) + " and " + balance(committed));
+      setBalance(70);
+      System.out.println("REPEATABLE_READ still reads " + balance(repeatable));
+      System.out.println("READ_COMMITTED now reads " + balance(committed));
+
+      assertThat(balance(repeatable)).isEqualTo(100);
+      assertThat(balance(committed)).isEqualTo(70);
+    }
+  }
+
+  /** The versions of a key are not linked to each other: each is in the leaf of another root. */
+  @Test
+  void versionChainOfAKeyHasOneEntryForEachOpenSnapshot() {
+    Deque<Snapshot> newestFirst = new ArrayDeque<>();
+    for (int cents : new int[] {100, 70, 40, 90}) {
+      setBalance(cents);
+      if (cents != 70) {
+        newestFirst.push(store.snapshot());
+      }
+    }
+
+    String chain =
+        newestFirst.stream()
+            .map(view -> "v" + view.version() + ": " + balance(view))
+            .collect(Collectors.joining(" -> "));
+    System.out.println(chain + "; version 2 had no reader, and is already gone");
+
+    assertThat(chain).isEqualTo("v4: 90 -> v3: 40 -> v1: 100");
+    assertThat(store.check().snapshotPages()).isEqualTo(2);
+    newestFirst.forEach(Snapshot::close);
+    assertThat(store.check().snapshotPages()).isZero();
+  }
+
+  @Test
+  void writeReachesTheLogAtItsCommitAndTheDataFileAtTheCheckpoint() {
+    setBalance(100); // The files grow ahead of time.
+    List<FileOperation> operations = new ArrayList<>();
+    disk.onOperation(operations::add);
+
+    try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
+      tx.tree("accounts", strings(), ints()).put("Ann", 70);
+      System.out.println("put, in memory only: " + operations);
+      assertThat(operations).isEmpty();
+
+      tx.commit();
+      System.out.println("commit: " + operations);
+      assertThat(operations)
+          .extracting(FileOperation::kind)
+          .containsExactly(OperationKind.WRITE, OperationKind.FORCE);
+      assertThat(operations).allMatch(operation -> operation.path().endsWith(".log"));
+    }
+
+    store.checkpoint();
+    operations.removeIf(operation -> !operation.path().endsWith("pages"));
+    System.out.println("checkpoint: " + operations);
+    assertThat(operations).filteredOn(OperationKind.FORCE).hasSize(3);
+  }
+
+  @Test
+  void checkpointShortensTheRecovery() {
+    IntStream.rangeClosed(1, 1_000).forEach(this::setBalance);
+    assertThat(recoverFromPowerLoss("without a checkpoint", 1_000)).isEqualTo(1_000);
+
+    store.checkpoint();
+    setBalance(1_001);
+    assertThat(recoverFromPowerLoss("one commit after a checkpoint", 1_001)).isEqualTo(1);
+  }
+
+  private long recoverFromPowerLoss(String situation, int expectedBalance) {
+    CrashFileSystem image = disk.crash(CrashPolicy.LOSE_UNSYNCED, new SplittableRandom(1));
+    try (BTreeStore recovered = BTreeStore.open(image.getPath("/bank"))) {
+      assertThat(recovered.read(ExperimentsExampleTest::balance)).isEqualTo(expectedBalance);
+      System.out.println(situation + ", recovery replays " + recovered.stats().recoveredCommits());
+      return recovered.stats().recoveredCommits();
+    }
+  }
+
+  record User(int id, String city, String biography) {}
+
+  /** With {@code -Dashlar.draw=true}, this writes the pictures of the documentation. */
+  @Test
+  void clusteredIndexHoldsTheRowsAndASecondaryIndexTheirPrimaryKeys() throws IOException {
+    List<String> cities = List.of("Rome", "Oslo", "Bern", "Riga");
+    try (BTreeStore small =
+        BTreeStore.open(disk.getPath("/users"), BTreeOptions.builder().pageBytes(256).build())) {
+      Table<User> users =
+          Table.builder("users", User.class).primaryKey("id").index("city").open(small);
+      small.update(tx ->
+          IntStream.rangeClosed(1, 12)
+              .forEach(id -> users.insert(tx, new User(id, cities.get(id % 4), "x".repeat(40)))));
+
+      try (Snapshot view = small.snapshot()) {
+        for (String index : List.of("users_pkey", "users_city_idx")) {
+          TreeShape shape = users.shape(view, index);
+          System.out.println(index + "\n" + shape.toText());
+          Path picture = MarkdownSnippets.moduleDirectory().resolve("docs/" + index + ".svg");
+          if (Boolean.getBoolean("ashlar.draw")) {
+            Files.writeString(picture, shape.toSvg());
+          }
+          assertThat(picture).hasContent(shape.toSvg());
+        }
+        Explanation plan =
+            users
+                .query()
+                .where(Condition.equal("city", "Oslo"))
+                .limit(2)
+                .orderBy("city")
+                .explain(view);
+        System.out.println(plan);
+        assertThat(plan.lookups()).isEqualTo(2);
+      }
+    }
+  }
+
+  /** Counts instead of timing: the writers that can finish while one long report is reading. */
+  @Test
+  void snapshotLetsWritersContinueAndAReadWriteLockDoesNot() {
+    ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    AtomicInteger lockedWrites = new AtomicInteger();
+    lock.readLock().lock(); // The report needs the lock to see consistent data.
+    CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; i < 100 && lock.writeLock().tryLock(); i++) {
+                lockedWrites.incrementAndGet();
+                lock.writeLock().unlock();
+              }
+            })
+        .join();
+    lock.readLock().unlock();
+
+    setBalance(0);
+    try (Snapshot report = store.snapshot()) {
+      CompletableFuture.runAsync(() -> IntStream.rangeClosed(1, 100).forEach(this::setBalance))
+          .join();
+      long snapshotWrites = store.stats().commits() - 1;
+      System.out.printf(
+          "writes during one report: %s with a read-write lock, %s with a snapshot; old pages retained: %s%n",
+          lockedWrites, snapshotWrites, store.check().snapshotPages());
+
+      assertThat(lockedWrites).hasValue(0);
+      assertThat(snapshotWrites).isEqualTo(100);
+      assertThat(balance(report)).isZero();
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package io.ashlar.storage.btree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** I/O errors, a full disk and flipped bits cause typed errors, and never a wrong result. */
+class StoreFaultTest {
+  @AfterEach
+  void clearInterrupt() {
+    Thread.interrupted();
+  }
+
+  static Stream<FileFault> faults() {
+    return Stream.of(
+        FileFault.ioError(),
+        FileFault.noSpace(),
+        FileFault.shortTransfer(1),
+        FileFault.interrupt());
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void losesNothingAcknowledgedWhicheverOperationFails(FileFault fault) {
+    CrashFileSystem counted = CrashFileSystem.create();
+    run(counted);
+    for (long nth = 1; nth <= counted.operationCount(); nth += Tier.select(5, 1, 1)) {
+      CrashFileSystem disk = CrashFileSystem.create();
+      disk.injectAt(nth, fault, operation -> true);
+
+      List<Map<Integer, String>> possible = run(disk);
+
+      Thread.interrupted();
+      assertThat(Stores.afterCrash(disk, CrashPolicy.LOSE_UNSYNCED))
+          .as("%s at operation %s", fault, nth)
+          .isIn(possible);
+    }
+    System.out.println(fault + " at " + counted.operationCount() + " operations");
+  }
+
+  /** Returns the last acknowledged content, and that of later commits whose outcome is unknown. */
+  private static List<Map<Integer, String>> run(CrashFileSystem disk) {
+    List<Map<Integer, String>> possible = new ArrayList<>(List.of(Map.of()));
+    BTreeStore store;
+    try {
+      store = Stores.open(disk);
+    } catch (StorageException e) {
+      return possible;
+    }
+    int failures = 0;
+    for (int i = 0; i < 20; i++) {
+      String value = Integer.toString(i).repeat(i % 6 == 0 ? 200 : 20);
+      Map<Integer, String> next = new TreeMap<>(possible.get(0));
+      IntStream.range(i * 7 % 60, i * 7 % 60 + 10).forEach(key -> next.put(key, value));
+      possible.add(next);
+      try {
+        if (i == 15) {
+          store.compact();
+        }
+        Stores.put(store, i * 7 % 60, i * 7 % 60 + 10, value);
+        possible.retainAll(List.of(next));
+      } catch (StorageException e) {
+        failures++;
+      }
+    }
+    if (store.stats().writable()) {
+      assertThat(failures).as("the store continues after one error").isLessThanOrEqualTo(1);
+    }
+    store.close();
+    return possible;
+  }
+
+  @Test
+  void failedFsyncMakesTheStoreReadOnlyUntilItIsReopened() {
+    CrashFileSystem disk = CrashFileSystem.create();
+    try (BTreeStore store = Stores.open(disk)) {
+      Stores.put(store, 0, 1, "durable");
+      disk.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
+
+      assertThatThrownBy(() -> Stores.put(store, 0, 1, "unknown")).hasMessageContaining("outcome");
+
+      assertThat(Stores.content(store)).containsEntry(0, "durable");
+      assertThatThrownBy(() -> Stores.put(store, 1, 2, "x")).hasMessageContaining("reopen");
+      assertThat(store.stats().writable()).isFalse();
+    }
+    try (BTreeStore store = Stores.open(disk)) {
+      Stores.put(store, 1, 2, "x");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100_000, 133_000, 170_000})
+  void fullDiskFailsTheCommitAndCanBeFreedThroughTheStore(int capacity) {
+    CrashFileSystem disk = withCapacity(capacity);
+    BTreeOptions options = Stores.tiny().reserveBytes(16 << 10).build();
+    AtomicInteger rows = new AtomicInteger();
+    try (BTreeStore store = BTreeStore.open(Stores.directory(disk), options)) {
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  Stores.put(store, rows.get(), rows.get() + 5, "x".repeat(50));
+                  rows.addAndGet(5);
+                }
+              })
+          .isInstanceOf(StorageException.class)
+          .hasMessageContaining("If the disk is full");
+    }
+
+    try (BTreeStore store = BTreeStore.open(Stores.directory(disk), options)) {
+      assertThat(Stores.content(store)).hasSize(rows.get());
+      long fullBytes = store.stats().fileBytes();
+      for (int key = 0; key < rows.get(); key++) {
+        int deleted = key;
+        if (key % 4 != 0) {
+          store.update(tx -> Stores.tree(tx).delete(deleted));
+        }
+      }
+      store.compact();
+
+      assertThat(store.stats().fileBytes()).isLessThan(fullBytes * 2 / 3);
+      Stores.put(store, -100, 0, "x".repeat(50));
+      assertThat(store.check().entries()).isEqualTo((rows.get() + 3) / 4 + 100);
+    }
+  }
+
+  /** Returns a disk that rejects each write which would make its files exceed a size. */
+  private static CrashFileSystem withCapacity(long bytes) {
+    CrashFileSystem disk = CrashFileSystem.create();
+    Map<String, Long> sizes = new HashMap<>();
+    disk.inject(
+        FileFault.noSpace(),
+        operation -> {
+          long size = sizes.getOrDefault(operation.path(), 0L);
+          long growth = Math.max(0, operation.position() + operation.length() - size);
+          switch (operation.kind()) {
+            case WRITE -> {
+              if (growth + sizes.values().stream().mapToLong(Long::longValue).sum() > bytes) {
+                return true;
+              }
+              sizes.put(operation.path(), size + growth);
+            }
+            case TRUNCATE -> sizes.put(operation.path(), Math.min(size, operation.position()));
+            case DELETE -> sizes.remove(operation.path());
+            case RENAME -> {
+              sizes.remove(operation.path());
+              sizes.put(operation.target(), size);
+            }
+            default -> {}
+          }
+          return false;
+        });
+    return disk;
+  }
+
+  @Test
+  void flippedBitInAnyByteGivesTheRightContentOrACorruptionException() throws IOException {
+    CrashFileSystem disk = CrashFileSystem.create();
+    BTreeStore original = Stores.open(disk);
+    Stores.put(original, 0, 60, "small value");
+    Stores.put(original, 7, 8, "large".repeat(100));
+    original.checkpoint();
+    Stores.put(original, 50, 55, "only in the log");
+    Map<Integer, String> withoutLast = Stores.content(original);
+    Stores.put(original, 55, 56, "last");
+    Map<Integer, String> expected = Stores.content(original);
+    disk.sync();
+
+    int flips = 0;
+    int detected = 0;
+    for (Path file : files(Stores.directory(disk))) {
+      for (int at = 0; at < Files.size(file); at += Tier.select(29, 1, 1), flips++) {
+        CrashFileSystem image = disk.crash(CrashPolicy.PROCESS_KILL, new SplittableRandom(0));
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[at] ^= (byte) (1 << at % 8);
+        Files.write(image.getPath(file.toString()), bytes);
+        try (BTreeStore store = Stores.open(image)) {
+          // No log can tell corruption of its very last record from a torn write.
+          assertThat(Stores.content(store))
+              .as("byte %s of %s", at, file)
+              .isIn(expected, file.toString().endsWith(".log") ? withoutLast : expected);
+        } catch (CorruptionException e) {
+          detected++;
+        }
+      }
+    }
+    System.out.println(flips + " flips, " + detected + " detected, the others harmless");
+    assertThat(detected).isGreaterThan(flips / 20);
+  }
+
+  private static List<Path> files(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      return all.filter(path -> Files.isRegularFile(path) && !path.endsWith("LOCK")).toList();
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.ashlar.storage.btree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/** Stores with tiny pages, so that a few hundred entries split, evict and checkpoint many times. */
+final class Stores {
+  private Stores() {}
+
+  static BTreeOptionsBuilder tiny() {
+    return BTreeOptions.builder()
+        .pageBytes(256)
+        .memoryBytes(16 << 10)
+        .logBytes(4096)
+        .reserveBytes(0);
+  }
+
+  static Path directory(CrashFileSystem disk) {
+    return disk.getPath("/store");
+  }
+
+  static BTreeStore open(CrashFileSystem disk) {
+    return BTreeStore.open(directory(disk), tiny().build());
+  }
+
+  static BTreeStore inMemory() {
+    return open(CrashFileSystem.create());
+  }
+
+  static Tree<Integer, String> tree(Transaction tx) {
+    return tx.tree("t", StorageCodec.ints(), StorageCodec.strings());
+  }
+
+  static TreeReader<Integer, String> reader(ReadView view) {
+    return view.tree("t", StorageCodec.ints(), StorageCodec.strings());
+  }
+
+  static void put(BTreeStore store, int from, int to, String value) {
+    store.update(tx -> IntStream.range(from, to).forEach(key -> tree(tx).put(key, value)));
+  }
+
+  static <K, V> Map<K, V> toMap(TreeReader<K, V> tree) {
+    Map<K, V> entries = new LinkedHashMap<>();
+    tree.entries(null, null).forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
+    return entries;
+  }
+
+  static Map<Integer, String> content(BTreeStore store) {
+    return store.read(view -> toMap(reader(view)));
+  }
+
+  /** Returns the content after a crash now, and checks the recovered store. */
+  static Map<Integer, String> afterCrash(CrashFileSystem disk, CrashPolicy policy) {
+    try (BTreeStore store = open(disk.crash(policy, new SplittableRandom(disk.operationCount())))) {
+      assertThat(store.check().snapshotPages()).isZero();
+      return content(store);
+    }
+  }
+
+  /** Runs tasks on a thread each, and rethrows the first failure. */
+  static void inParallel(int threads, IntConsumer task) {
+    CompletableFuture.allOf(
+            IntStream.range(0, threads)
+                .mapToObj(i -> inThread(() -> task.accept(i)))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+
+  static CompletableFuture<Void> inThread(Runnable task) {
+    return CompletableFuture.runAsync(task, runnable -> new Thread(runnable).start());
+  }
+}

@@ -1,0 +1,117 @@
+package io.ashlar.storage.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+
+/**
+ * Converts keys or values of a store to bytes and back. The codecs of this interface preserve the
+ * order of their type: a store with the default comparator sorts the bytes as it would sort the
+ * objects.
+ *
+ * @param <T> the type of the keys or values
+ */
+public interface StorageCodec<T> {
+  /**
+   * Converts an object to bytes.
+   *
+   * @param value the object
+   * @return its bytes
+   */
+  byte[] encode(T value);
+
+  /**
+   * Converts bytes back to an object.
+   *
+   * @param bytes a result of {@link #encode}
+   * @return an equal object
+   */
+  T decode(byte[] bytes);
+
+  /**
+   * Creates a codec from two functions.
+   *
+   * @param encode converts an object to bytes
+   * @param decode converts the bytes back
+   * @param <T> the type of the objects
+   * @return the codec
+   */
+  static <T> StorageCodec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
+    return new StorageCodec<>() {
+      @Override
+      public byte[] encode(T value) {
+        return encode.apply(value);
+      }
+
+      @Override
+      public T decode(byte[] bytes) {
+        return decode.apply(bytes);
+      }
+    };
+  }
+
+  /**
+   * Returns a codec that leaves bytes as they are.
+   *
+   * @return the codec
+   */
+  static StorageCodec<byte[]> bytes() {
+    return of(Function.identity(), Function.identity());
+  }
+
+  /**
+   * Returns a codec for strings in UTF-8, which are sorted by code points. It rejects a string with
+   * an unpaired surrogate, which UTF-8 cannot represent, with an {@link IllegalArgumentException}.
+   *
+   * @return the codec
+   */
+  static StorageCodec<String> strings() {
+    return of(StorageCodec::utf8, bytes -> new String(bytes, UTF_8));
+  }
+
+  private static byte[] utf8(String text) {
+    int index = 0;
+    while (index < text.length()) {
+      int point = text.codePointAt(index);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        throw new IllegalArgumentException("the text has an unpaired surrogate at index " + index);
+      }
+      index += Character.charCount(point);
+    }
+    return text.getBytes(UTF_8);
+  }
+
+  /**
+   * Returns a codec for whole numbers in eight bytes. It rejects bytes of another length, which
+   * another codec has written, with an {@link IllegalArgumentException}.
+   *
+   * @return the codec
+   */
+  static StorageCodec<Long> longs() {
+    return of(
+        // The sign bit is inverted, so that negative numbers come first.
+        number -> ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array(),
+        bytes -> wrap(bytes, Long.BYTES).getLong() ^ Long.MIN_VALUE);
+  }
+
+  /**
+   * Returns a codec for whole numbers in four bytes. It rejects bytes of another length, as {@link
+   * #longs} does.
+   *
+   * @return the codec
+   */
+  static StorageCodec<Integer> ints() {
+    return of(
+        number -> ByteBuffer.allocate(Integer.BYTES).putInt(number ^ Integer.MIN_VALUE).array(),
+        bytes -> wrap(bytes, Integer.BYTES).getInt() ^ Integer.MIN_VALUE);
+  }
+
+  private static ByteBuffer wrap(byte[] bytes, int length) {
+    if (bytes.length != length) {
+      throw new IllegalArgumentException(
+          "length=" + bytes.length + ", must be " + length + ": not written by this codec");
+    }
+    return ByteBuffer.wrap(bytes);
+  }
+}
