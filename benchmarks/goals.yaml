@@ -275,6 +275,42 @@ resilience:
   jar:
     size:
       - {kind: absolute, floor: 250, target: 180}
+btree-store:
+  read:
+    get:
+      - {kind: ratio, peer: lmdb, floor: 1.0, target: 1.8}
+    scan:
+      - {kind: ratio, peer: lmdb, floor: 1.2, target: 3.0}
+    seek-10:
+      - {kind: ratio, peer: lmdb, floor: 1.2, target: 2.0}
+  small-cache:
+    get:
+      - {kind: ratio, peer: sqlite, floor: 1.2, target: 2.5}
+  commit:
+    1-thread:
+      - {kind: ratio, peer: lmdb, floor: 1.5, target: 2.6}
+    16-threads:
+      - {kind: ratio, peer: lmdb, floor: 6.0, target: 12.0}
+  open-snapshot:
+    file:
+      - {kind: absolute, floor: 4.5, target: 3}
+    with-log:
+      - {kind: experiment, peer: lmdb}
+  rows:
+    primary-key:
+      - {kind: ratio, peer: sqlite, floor: 2.0, target: 4.0}
+      - {kind: ratio, peer: h2, floor: 2.0, target: 4.0}
+    secondary-index:
+      - {kind: ratio, peer: sqlite, floor: 2.0, target: 4.0}
+      - {kind: ratio, peer: h2, floor: 2.0, target: 4.0}
+  ycsb:
+    a:
+      - {kind: experiment, peer: lsm}
+    c:
+      - {kind: experiment, peer: lsm}
+    e:
+      - {kind: experiment, peer: lsm}
+
 btree-map:
   get:
     time:

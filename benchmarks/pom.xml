@@ -29,6 +29,8 @@
     <fastutil.version>8.5.19</fastutil.version>
     <artemis.version>2.40.0</artemis.version>
     <leveldb.version>0.12</leveldb.version>
+    <h2.version>2.3.232</h2.version>
+    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <db-scheduler.version>16.6.0</db-scheduler.version>
@@ -373,6 +375,18 @@
       <artifactId>lmdbjava</artifactId>
       <version>${lmdbjava.version}</version>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite-jdbc.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
+      <scope>test</scope>
     </dependency>
 
     <dependency>

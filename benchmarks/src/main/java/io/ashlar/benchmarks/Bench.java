@@ -13,6 +13,7 @@ import io.ashlar.benchmarks.simulators.eviction.CacheSimulator;
 import io.ashlar.benchmarks.simulators.hitratio.HitRatioCommand;
 import io.ashlar.benchmarks.simulators.overload.OverloadCommand;
 import io.ashlar.benchmarks.suites.btree.BTreeMapSuite;
+import io.ashlar.benchmarks.suites.btreestore.BTreeStoreSuite;
 import io.ashlar.benchmarks.suites.cache.CacheSuite;
 import io.ashlar.benchmarks.suites.cache.PolicySuite;
 import io.ashlar.benchmarks.suites.cache.SelfTest;
@@ -77,6 +78,7 @@ public final class Bench {
         PolicySuite.suite(versions),
         ResilienceSuite.suite(versions),
         BTreeMapSuite.suite(versions),
+        BTreeStoreSuite.suite(versions),
         LogSuite.suite(versions),
         LsmSuite.suite(versions),
         LoadBalancerSuite.suite(versions),

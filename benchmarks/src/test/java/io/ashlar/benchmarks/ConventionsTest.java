@@ -31,6 +31,8 @@ import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcMetrics;
 import io.ashlar.rpc.RpcServer;
+import io.ashlar.storage.btree.BTreeMetrics;
+import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogReader;
 import io.ashlar.storage.log.WriteAheadLog;
@@ -296,6 +298,10 @@ class ConventionsTest {
                         LsmStore.open(
                             CrashFileSystem.create().getPath("/db"), LsmOptions.ofDefaults()),
                     LsmMetrics::new),
+            "storage-btree",
+                meterable(
+                    () -> BTreeStore.open(CrashFileSystem.create().getPath("/db")),
+                    BTreeMetrics::new),
             "resilience",
                 tags -> {
                   ResilienceMetrics metrics =

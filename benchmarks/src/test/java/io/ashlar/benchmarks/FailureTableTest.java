@@ -57,6 +57,8 @@ import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.storage.btree.ConflictException;
+import io.ashlar.storage.btree.table.ConstraintViolationException;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.WriteStallException;
@@ -88,6 +90,8 @@ class FailureTableTest {
           CircuitOpenException.class,
           ClockSkewException.class,
           CodecException.class,
+          ConflictException.class,
+          ConstraintViolationException.class,
           CorruptionException.class,
           DeadlineExceededException.class,
           DirtyLimitException.class,

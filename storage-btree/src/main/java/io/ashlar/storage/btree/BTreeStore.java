@@ -124,11 +124,8 @@ public final class BTreeStore implements AutoCloseable {
     for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS; attempt++) {
       try (Transaction tx = begin(isolation)) {
         R result = run(transaction, tx);
-        try {
-          tx.finish();
+        if (commitsWithoutConflict(tx)) {
           return result;
-        } catch (ConflictException e) {
-          continue; // Not around the function, whose own exceptions are never retried.
         }
       }
     }
@@ -139,6 +136,16 @@ public final class BTreeStore implements AutoCloseable {
         return result;
       }
     });
+  }
+
+  /** Only the commit's conflict causes a retry, never an exception of the function. */
+  private static boolean commitsWithoutConflict(Transaction tx) {
+    try {
+      tx.finish();
+      return true;
+    } catch (ConflictException e) {
+      return false;
+    }
   }
 
   private <R extends @Nullable Object> R run(Function<Transaction, R> function, Transaction tx) {

@@ -31,7 +31,7 @@ public final class LsmSuite {
       new Pace(Duration.ofMillis(500), Duration.ofMillis(500), Duration.ofMillis(500));
 
   /** LMDB for Java writes the addresses of its pages into buffers of the JDK. */
-  private static final List<String> LMDB_FLAGS =
+  public static final List<String> LMDB_FLAGS =
       List.of(
           "--add-opens=java.base/java.nio=ALL-UNNAMED",
           "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED");
@@ -71,7 +71,8 @@ public final class LsmSuite {
             LMDB_FLAGS));
   }
 
-  static Optional<String> missingForLmdb(String processor) {
+  /** Returns why LMDB cannot run on a processor, if it cannot. */
+  public static Optional<String> missingForLmdb(String processor) {
     return LMDB_PROCESSORS.contains(processor)
         ? Optional.empty()
         : Optional.of("LMDB for Java has no native library for " + processor);

@@ -145,6 +145,7 @@ public final class LeafCursor implements EntryCursor {
     return PageLayout.cell(leaf, index);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Two versions share the array of an unchanged leaf.
   boolean isAtSameCell(LeafCursor other) {
     return leaf == other.leaf && index == other.index;
   }
