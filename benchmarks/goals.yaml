@@ -294,8 +294,7 @@ btree-store:
   open-snapshot:
     file:
       - {kind: absolute, floor: 4.5, target: 3}
-    with-log:
-      - {kind: experiment, peer: lmdb}
+      - {kind: ratio, peer: lmdb, floor: 25, target: 38} # the same, if LMDB's file is 114 times the data
   rows:
     primary-key:
       - {kind: ratio, peer: sqlite, floor: 2.0, target: 4.0}

@@ -129,6 +129,18 @@ public final class Cursor<K, V> {
   }
 
   /**
+   * Copies the bytes of the current key into an array, to scan without allocating.
+   *
+   * @param target receives the bytes at its start. It is unchanged if it is too short
+   * @return the length of the key
+   * @throws NoSuchElementException if the cursor is not at an entry
+   */
+  public int key(byte[] target) {
+    requireEntry();
+    return entries.copyKey(tree.prefix.length, target);
+  }
+
+  /**
    * Returns the current value, as it was when the cursor moved here.
    *
    * @return the value
@@ -137,6 +149,18 @@ public final class Cursor<K, V> {
   public V value() {
     requireEntry();
     return tree.values.decode(entries.value());
+  }
+
+  /**
+   * Copies the bytes of the current value into an array, to scan without allocating.
+   *
+   * @param target receives the bytes at its start. It is unchanged if it is too short
+   * @return the length of the value
+   * @throws NoSuchElementException if the cursor is not at an entry
+   */
+  public int value(byte[] target) {
+    requireEntry();
+    return entries.copyValue(target);
   }
 
   private void requireEntry() {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Random operations agree with a {@code TreeMap}, across snapshots, compactions and restarts. */
 class StoreModelTest {
@@ -167,8 +168,16 @@ class StoreModelTest {
       assertThat(cursor.isValid() ? cursor.key() : null).isEqualTo(expected);
       if (expected != null) {
         assertThat(cursor.value()).isEqualTo(range.get(expected));
+        assertCopies(cursor::key, expected);
+        assertCopies(cursor::value, range.get(expected));
       }
     }
+  }
+
+  private static void assertCopies(Function<byte[], Integer> copy, String expected) {
+    byte[] target = new byte[copy.apply(new byte[0])];
+    assertThat(copy.apply(target)).isEqualTo(target.length);
+    assertThat(HEX.formatHex(target)).isEqualTo(expected);
   }
 
   private void finish(Snapshot snapshot, Map<String, NavigableMap<String, String>> model) {

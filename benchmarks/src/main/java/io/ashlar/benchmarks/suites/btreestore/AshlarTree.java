@@ -12,7 +12,7 @@ import io.ashlar.storage.log.Durability;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Our store, with serializable transactions. It returns new arrays. */
+/** Our store, with serializable transactions. */
 public final class AshlarTree implements Store {
   private @Nullable BTreeStore store;
 
@@ -40,9 +40,6 @@ public final class AshlarTree implements Store {
     Snapshot snapshot = requireNonNull(store).snapshot();
     TreeReader<byte[], byte[]> tree = snapshot.tree("entries");
     return new Reader() {
-      /** Keeps the copies from being optimized away. */
-      private final byte[][] last = new byte[2][];
-
       @Override
       public byte[] get(byte[] key) {
         return requireNonNull(tree.get(key));
@@ -51,10 +48,12 @@ public final class AshlarTree implements Store {
       @Override
       public int scan(byte[] from, int limit) {
         Cursor<byte[], byte[]> cursor = tree.cursor(from, null);
+        byte[] key = new byte[KEY_BYTES];
+        byte[] value = new byte[VALUE_BYTES];
         int count = 0;
         for (cursor.seekToFirst(); count < limit && cursor.isValid(); cursor.next(), count++) {
-          last[0] = cursor.key();
-          last[1] = cursor.value();
+          cursor.key(key);
+          cursor.value(value);
         }
         return count;
       }

@@ -25,7 +25,7 @@ public final class BTreeStoreSuite {
         Subject.ours("ashlar", "Ashlar", versions.of(NAME, "ashlar", "ashlar-storage-btree"));
     Subject sqlite = Subject.peer("sqlite", "SQLite", versions.of(NAME, "sqlite", "sqlite-jdbc"));
     Subject h2 = Subject.peer("h2", "H2", versions.of(NAME, "h2", "h2"));
-    Subject lsm = Subject.peer("lsm", "LsmStore", versions.of(NAME, "lsm", "ashlar-storage-lsm"));
+    Subject lsm = Subject.mode("lsm", "LsmStore", versions.of(NAME, "lsm", "ashlar-storage-lsm"));
     Contender ours = contender(ashlar, "AshlarTree");
     Contender lmdb =
         new Contender(

@@ -52,7 +52,7 @@ public final class Workloads {
     Map<String, Double> measure(String adapter, Path folder) throws IOException {
       try (Store store = filled(adapter, folder, true, Store.AMPLE_BYTES)) {
         Runnable commit = () -> put(store, random(entries), 1);
-        return Map.of("16-threads", rate(16, 4, commit), "1-thread", rate(1, 1, commit));
+        return Map.of("16-threads", rate(16, 10, commit), "1-thread", rate(1, 1, commit));
       }
     }
   }
@@ -111,7 +111,7 @@ public final class Workloads {
         Runnable insert = () -> put(store, inserted.getAndIncrement(), 1);
         return Map.of(
             "c", rate(2, 2, read),
-            "a", rate(2, 5, () -> (random(2) == 0 ? update : read).run()),
+            "a", rate(2, 7, () -> (random(2) == 0 ? update : read).run()),
             "e", rate(2, 2, () -> (random(20) == 0 ? insert : scan).run()));
       }
     }
@@ -123,7 +123,7 @@ public final class Workloads {
     Map<String, Double> measure(String adapter, Path folder) throws IOException {
       fill(adapter, folder, target -> load(adapter, target));
       try (Rows rows = open(adapter, folder)) {
-        for (int id = 0; id < entries; id += 5) { // Fills the cache.
+        for (int id = 0; id < entries; id += 16) { // Fills the cache.
           expect(id, rows.byId(id).id());
           expect(1, rows.byCustomer(id).size());
         }
@@ -137,7 +137,7 @@ public final class Workloads {
               int id = random(entries);
               expect(id, rows.byCustomer(customer(id)).get(0).id());
             };
-        return Map.of("primary-key", rate(1, 1, byId), "secondary-index", rate(1, 2, byCustomer));
+        return Map.of("primary-key", rate(1, 3, byId), "secondary-index", rate(1, 3, byCustomer));
       }
     }
 

@@ -22,4 +22,21 @@ public interface EntryCursor {
 
   /** Returns a copy of the value. */
   byte[] value();
+
+  /** Copies the key without its first bytes if it fits, and returns that length. */
+  default int copyKey(int skipped, byte[] target) {
+    return copy(key(skipped), target);
+  }
+
+  /** Copies the value if it fits, and returns its length. */
+  default int copyValue(byte[] target) {
+    return copy(value(), target);
+  }
+
+  private static int copy(byte[] source, byte[] target) {
+    if (source.length <= target.length) {
+      System.arraycopy(source, 0, target, 0, source.length);
+    }
+    return source.length;
+  }
 }

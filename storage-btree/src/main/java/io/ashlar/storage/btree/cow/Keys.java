@@ -14,6 +14,7 @@ public final class Keys {
   public static final byte[] MIN = {};
 
   /** A bound above all keys. */
+  @SuppressWarnings("MutablePublicArray") // The package is not exported.
   public static final byte[] MAX = {(byte) 0xFF};
 
   /** The maximum length of a tree's name in UTF-8. */

@@ -141,6 +141,18 @@ public final class LeafCursor implements EntryCursor {
     return tree.value(leaf, index);
   }
 
+  @Override
+  public int copyKey(int skipped, byte[] target) {
+    return PageLayout.copyKey(leaf, index, skipped, target);
+  }
+
+  @Override
+  public int copyValue(byte[] target) {
+    return PageLayout.isOverflow(leaf, index)
+        ? EntryCursor.super.copyValue(target)
+        : PageLayout.copyValue(leaf, index, target);
+  }
+
   Cell cell() {
     return PageLayout.cell(leaf, index);
   }

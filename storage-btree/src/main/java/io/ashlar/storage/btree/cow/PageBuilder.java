@@ -72,6 +72,17 @@ public final class PageBuilder {
     return replaced;
   }
 
+  /**
+   * Returns the number of replaced pages that will never be written, unless a reader keeps them.
+   */
+  public int replacedDirtyPages() {
+    int count = 0;
+    for (Page page : replaced) {
+      count += page.address() == 0 ? 1 : 0;
+    }
+    return count;
+  }
+
   /** Frees all new pages. */
   public void discard() {
     created.forEach(pager::reclaim);

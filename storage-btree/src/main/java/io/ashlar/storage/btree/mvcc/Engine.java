@@ -178,6 +178,7 @@ public final class Engine implements AutoCloseable {
   /** Returns the new version, or the retained latest one if the change returns the same root. */
   private Version appendOnce(
       WriteSet writes, Durability durability, BiFunction<PageBuilder, Page, Page> change) {
+    versions.reclaim();
     Version latest = versions.latest();
     PageBuilder builder = nextBuilder();
     Page root;
@@ -188,7 +189,8 @@ public final class Engine implements AutoCloseable {
         return versions.retainLatest();
       }
       // Deletions and compaction may use the reserve, because they are the way out of a full disk.
-      pager.space().reserve(checkpointPages() + (writes.onlyDeletes() ? 0 : reservePages()));
+      long reserve = writes.onlyDeletes() ? 0 : reservePages();
+      pager.space().reserve(checkpointPages() - builder.replacedDirtyPages() + reserve);
       position = log.append(latest.number + 1, writes);
     } catch (Throwable e) {
       builder.discard();

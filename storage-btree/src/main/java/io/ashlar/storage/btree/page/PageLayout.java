@@ -113,17 +113,41 @@ public final class PageLayout {
 
   /** Returns a copy of a key without its first {@code skipped} bytes. */
   public static byte[] key(byte[] page, int index, int skipped) {
+    byte[] key = new byte[keyLength(page, index) - skipped];
+    copyKey(page, index, skipped, key);
+    return key;
+  }
+
+  private static int keyLength(byte[] page, int index) {
+    return unsigned16(page, PREFIX_LENGTH) + suffixLength(page, cellOffset(page, index));
+  }
+
+  /** Copies a key without its first bytes if it fits, and returns that length. */
+  public static int copyKey(byte[] page, int index, int skipped, byte[] target) {
     int prefix = unsigned16(page, PREFIX_LENGTH);
     int cell = cellOffset(page, index);
     int suffix = suffixLength(page, cell);
-    byte[] key = new byte[prefix + suffix - skipped];
-    if (skipped < prefix) {
-      System.arraycopy(page, PREFIX + skipped, key, 0, prefix - skipped);
-      System.arraycopy(page, cell + 2, key, prefix - skipped, suffix);
-    } else {
-      System.arraycopy(page, cell + 2 + skipped - prefix, key, 0, key.length);
+    int length = prefix + suffix - skipped;
+    if (length > target.length) {
+      return length;
     }
-    return key;
+    if (skipped < prefix) {
+      System.arraycopy(page, PREFIX + skipped, target, 0, prefix - skipped);
+      System.arraycopy(page, cell + 2, target, prefix - skipped, suffix);
+    } else {
+      System.arraycopy(page, cell + 2 + skipped - prefix, target, 0, length);
+    }
+    return length;
+  }
+
+  /** Copies a value that is not in overflow pages if it fits, and returns its length. */
+  public static int copyValue(byte[] page, int index, byte[] target) {
+    int offset = valueOffset(page, index);
+    int length = cellOffset(page, index + 1) - offset;
+    if (length <= target.length) {
+      System.arraycopy(page, offset, target, 0, length);
+    }
+    return length;
   }
 
   /** Returns a copy of a value, or of the pointer to its overflow pages. */

@@ -72,8 +72,9 @@ enum ColumnType {
         out.putLong(((java.util.UUID) value).getLeastSignificantBits());
       }
       case INSTANT -> {
-        LONG.writeKey(out, ((Instant) value).getEpochSecond());
-        out.putInt(((Instant) value).getNano());
+        Instant instant = (Instant) value;
+        LONG.writeKey(out, instant.getEpochSecond());
+        out.putInt(instant.getNano());
       }
       case DATE -> LONG.writeKey(out, ((LocalDate) value).toEpochDay());
     }
@@ -101,9 +102,10 @@ enum ColumnType {
       case DECIMAL -> {
         byte terminator = (byte) (in.get() == 0 ? -1 : 0);
         in.getLong();
-        while (in.get() != terminator) {
-          continue;
-        }
+        byte digit;
+        do {
+          digit = in.get();
+        } while (digit != terminator);
         yield null;
       }
       case STRING, ENUM -> new String(Encoder.getEscaped(in), UTF_8);

@@ -2,6 +2,7 @@ package io.ashlar.storage.btree.table;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,6 +26,7 @@ final class Index {
 
   final List<Column> valueColumns;
   final boolean unique;
+  private final BitSet covered = new BitSet();
 
   Index(
       String name,
@@ -43,11 +45,13 @@ final class Index {
             .filter(column -> !keyColumns.contains(column) || !column.type().isExactInKey())
             .distinct()
             .toList();
+    Stream.concat(keyColumns.stream(), valueColumns.stream())
+        .forEach(column -> covered.set(column.position()));
   }
 
   boolean covers(Collection<Column> needed) {
     for (Column column : needed) {
-      if (!keyColumns.contains(column) && !valueColumns.contains(column)) {
+      if (!covered.get(column.position())) {
         return false;
       }
     }

@@ -1,14 +1,16 @@
 package io.ashlar.storage.btree.table;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.storage.btree.ReadView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the index for one execution of a query. It needs no statistics: inner pages count their
@@ -62,36 +64,54 @@ final class Planner {
         return new Plan(path, 1, !path.index().covers(needed), false);
       }
     }
-    return Collections.min(candidates(view), Comparator.comparingLong(Plan::cost));
+    // If a range costs less than any full scan, the size of the table does not matter.
+    Plan range = cheapest(candidates(view, AccessPath::isRestricted));
+    return range != null && range.cost() <= FULL_SCAN_COST
+        ? range
+        : requireNonNull(cheapest(candidates(view, path -> true)));
   }
 
-  private List<Plan> candidates(ReadView view) {
-    long[] entries = new long[paths.size()];
-    long matches = Long.MAX_VALUE;
-    long tableRows = paths.get(0).countEntries(view);
-    for (int i = 0; i < entries.length; i++) {
-      boolean isKnown = i == 0 || (!paths.get(0).isRestricted() && !paths.get(i).isRestricted());
-      entries[i] = isKnown ? tableRows : paths.get(i).countEntries(view);
-      matches = Math.min(matches, entries[i]);
+  private static @Nullable Plan cheapest(List<Plan> plans) {
+    Plan cheapest = null;
+    for (Plan plan : plans) {
+      cheapest = cheapest == null || plan.cost() < cheapest.cost() ? plan : cheapest;
     }
-    List<Plan> plans = new ArrayList<>();
+    return cheapest;
+  }
+
+  private List<Plan> candidates(ReadView view, Predicate<AccessPath> isConsidered) {
+    long[] entries = new long[paths.size()];
+    long tableRows = -1;
+    long matches = Long.MAX_VALUE;
     for (int i = 0; i < entries.length; i++) {
       AccessPath path = paths.get(i);
-      boolean sorts = !path.provides(order);
-      long rows =
-          sorts || limit >= matches
-              ? entries[i]
-              : (long) Math.ceil((double) entries[i] * limit / matches);
-      plans.add(new Plan(path, rows, !path.index().covers(needed), sorts));
+      if (isConsidered.test(path)) {
+        entries[i] = path.isRestricted() || tableRows < 0 ? path.countEntries(view) : tableRows;
+        tableRows = path.isRestricted() ? tableRows : entries[i];
+        matches = Math.min(matches, entries[i]);
+      }
+    }
+    List<Plan> plans = new ArrayList<>(entries.length);
+    for (int i = 0; i < entries.length; i++) {
+      if (isConsidered.test(paths.get(i))) {
+        plans.add(plan(paths.get(i), entries[i], matches));
+      }
     }
     return plans;
+  }
+
+  private Plan plan(AccessPath path, long entries, long maxMatches) {
+    boolean sorts = !path.provides(order);
+    boolean endsEarly = !sorts && limit < maxMatches;
+    long rows = endsEarly ? (long) Math.ceil((double) entries * limit / maxMatches) : entries;
+    return new Plan(path, rows, !path.index().covers(needed), sorts);
   }
 
   Explanation explain(ReadView view) {
     Plan chosen = choose(view);
     AccessPath path = chosen.path();
     Map<String, String> unused = new LinkedHashMap<>();
-    for (Plan other : candidates(view)) {
+    for (Plan other : candidates(view, each -> true)) {
       if (!other.path().equals(path)) {
         unused.put(other.path().index().name, whyNot(other, chosen));
       }

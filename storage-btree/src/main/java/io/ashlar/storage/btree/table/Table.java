@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.ReadView;
+import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.btree.picture.TreeShape;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records in a {@link BTreeStore}, clustered by their primary key. Its constraints hold at every
- * isolation level. Immutable and thread-safe; each operation takes the transaction or snapshot, of
- * the table's own store, in which it runs.
+ * isolation level. Thread-safe; each operation takes the transaction or snapshot, of the table's
+ * own store, in which it runs.
  *
  * <p>Columns can be {@code boolean}, {@code int}, {@code long}, {@code double}, their wrappers,
  * {@code BigDecimal}, {@code String}, {@code byte[]}, enums, {@code UUID}, {@code Instant} and
@@ -29,6 +30,9 @@ public final class Table<R extends Record> {
   final TableDefinition<R> definition;
   private final byte[] generationKey;
   private final byte[] generation;
+
+  /** A snapshot that has this generation, and always will. A race only repeats the check. */
+  private @Nullable Snapshot checked;
 
   Table(BTreeStore store, TableDefinition<R> definition, byte[] generation) {
     this.store = store;
@@ -220,10 +224,16 @@ public final class Table<R extends Record> {
   }
 
   void requireCurrent(ReadView view) {
+    if (view.equals(checked)) {
+      return;
+    }
     if (!Arrays.equals(generation, Catalog.generation(view, generationKey))) {
       throw new IllegalStateException(
           "%s does not have this definition in %s: the table has been migrated or dropped, or the view is older than the table or of another store"
               .formatted(this, view));
+    }
+    if (view instanceof Snapshot snapshot) {
+      checked = snapshot;
     }
   }
 
