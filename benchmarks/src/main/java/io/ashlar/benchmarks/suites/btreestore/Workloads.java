@@ -109,10 +109,11 @@ public final class Workloads {
             };
         Runnable update = () -> put(store, popular[random(popular.length)], 1);
         Runnable insert = () -> put(store, inserted.getAndIncrement(), 1);
+        // A comes last: its many versions of hot keys would slow down the LSM store's scans.
         return Map.of(
             "c", rate(2, 2, read),
-            "a", rate(2, 7, () -> (random(2) == 0 ? update : read).run()),
-            "e", rate(2, 2, () -> (random(20) == 0 ? insert : scan).run()));
+            "e", rate(2, 3, () -> (random(20) == 0 ? insert : scan).run()),
+            "a", rate(2, 6, () -> (random(2) == 0 ? update : read).run()));
       }
     }
   }
