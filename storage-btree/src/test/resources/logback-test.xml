@@ -5,8 +5,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{36} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- The fault tests close many stores whose disk has failed. -->
-  <logger name="io.ashlar.storage.btree.mvcc.Engine" level="ERROR"/>
+  <!-- The fault tests close and recover many stores whose disk has failed. -->
+  <logger name="io.ashlar.storage.btree.mvcc" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

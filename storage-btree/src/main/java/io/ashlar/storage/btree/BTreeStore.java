@@ -160,8 +160,8 @@ public final class BTreeStore implements AutoCloseable {
   private void requireOutsideUpdate() {
     if (updating.get()) {
       throw new IllegalStateException(
-          "transactions cannot be nested (the limit is one per thread inside update); use the"
-              + " transaction that was passed in, which update commits");
+          "update, begin and commit cannot be nested inside update (the limit is one transaction);"
+              + " use the transaction that was passed in, which update commits");
     }
   }
 
@@ -220,7 +220,7 @@ public final class BTreeStore implements AutoCloseable {
    *
    * @param target a directory without a store, which is created if necessary
    * @return the version that the backup contains
-   * @throws StorageException if the backup fails. The directory then holds no store
+   * @throws StorageException if the backup fails. The directory then cannot be opened
    */
   public long backup(Path target) {
     return engine.backup(target);

@@ -125,7 +125,7 @@ public final class Cursor<K, V> {
    */
   public K key() {
     requireEntry();
-    return tree.keys.decode(entries.key(tree.prefix.length));
+    return tree.decode(tree.keys, entries.key(tree.prefix.length));
   }
 
   /**
@@ -148,7 +148,7 @@ public final class Cursor<K, V> {
    */
   public V value() {
     requireEntry();
-    return tree.values.decode(entries.value());
+    return tree.decode(tree.values, entries.value());
   }
 
   /**

@@ -31,7 +31,7 @@ public final class Tree<K, V> extends TreeReader<K, V> {
    * @param value the value
    */
   public void put(K key, V value) {
-    transaction.write(stored(key), values.encode(requireNonNull(value, "value")).clone());
+    transaction.write(stored(key), encode(values, requireNonNull(value, "value")).clone());
   }
 
   /**

@@ -133,7 +133,7 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   final byte[] stored(K key) {
-    return Keys.concat(prefix, keys.encode(requireNonNull(key, "key")));
+    return Keys.concat(prefix, encode(keys, requireNonNull(key, "key")));
   }
 
   final KeyRange range(@Nullable K from, @Nullable K to) {
@@ -142,7 +142,22 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   final @Nullable V decode(byte @Nullable [] value) {
-    return value == null ? null : values.decode(value);
+    return value == null ? null : decode(values, value);
+  }
+
+  final <T> byte[] encode(StorageCodec<T> codec, T object) {
+    return fromCodec(codec.encode(object));
+  }
+
+  final <T> T decode(StorageCodec<T> codec, byte[] bytes) {
+    return fromCodec(codec.decode(bytes));
+  }
+
+  private <T> T fromCodec(@Nullable T result) {
+    if (result == null) {
+      throw new NullPointerException("a codec of tree " + name + " has returned null");
+    }
+    return result;
   }
 
   @Override

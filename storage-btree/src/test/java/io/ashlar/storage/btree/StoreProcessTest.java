@@ -1,17 +1,21 @@
 package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.Durability;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.KillCycles;
 import io.ashlar.testkit.random.SeededRandom;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +73,37 @@ class StoreProcessTest {
       Stores.tree(tx).put(ticket, "x".repeat(ticket * 31 % 300));
       Stores.tree(tx).put(-1, Integer.toString(ticket + 1));
       return ticket;
+    }
+  }
+
+  @Test
+  void secondProcessIsRejectedEvenAfterTheFirstHasReadItsOwnLockFiles() {
+    try (ChildJvm owner =
+        ChildJvm.builder(CopyingOwner.class)
+            .jvmArguments("-XX:TieredStopAtLevel=1")
+            .arguments(directory.toString())
+            .start()) {
+      owner.awaitAcknowledged(1);
+
+      assertThatThrownBy(() -> BTreeStore.open(directory))
+          .hasMessageContaining("is open in process " + owner.pid());
+
+      owner.kill();
+      BTreeStore.open(directory).close();
+    }
+  }
+
+  /** Opens a store and reads all its files, which releases its POSIX locks. */
+  static final class CopyingOwner {
+    public static void main(String[] arguments) throws IOException {
+      try (BTreeStore store = BTreeStore.open(Path.of(arguments[0]));
+          Stream<Path> files = Files.walk(Path.of(arguments[0]))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Files.readAllBytes(file);
+        }
+        System.out.println(store);
+        System.in.read();
+      }
     }
   }
 

@@ -4,9 +4,12 @@ import static io.ashlar.storage.btree.Stores.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -215,6 +218,49 @@ class StoreTroubleTest {
     CRC32C checksum = new CRC32C();
     checksum.update(changed.array(), 0, 508);
     return changed.putInt(508, (int) checksum.getValue()).array();
+  }
+
+  @Test
+  void failedBackupCannotBeMistakenForAnEmptyStore() {
+    Path target = disk.getPath("/backup");
+    try (BTreeStore store = Stores.open(disk)) {
+      Stores.put(store, 0, 100, "value");
+      disk.injectAt(2, FileFault.noSpace(), OperationKind.WRITE);
+      assertThatThrownBy(() -> store.backup(target)).isInstanceOf(StorageException.class);
+
+      assertThatThrownBy(() -> BTreeStore.open(target))
+          .hasMessageContaining("backup that has failed");
+
+      store.backup(target);
+      BTreeStore.open(target).close();
+    }
+  }
+
+  @Test
+  void deletedFilesFailDurableCommitsAndTheDataCanBeRescued() throws IOException {
+    try (BTreeStore store = Stores.open(disk)) {
+      Stores.put(store, 0, 100, "value");
+      Files.delete(directory.resolve("pages"));
+
+      assertThatThrownBy(() -> Stores.put(store, 0, 1, "lost"))
+          .hasMessageContaining("deleted or moved");
+      assertThatThrownBy(store::checkpoint).hasMessageContaining("deleted or moved");
+      assertThat(store.backup(disk.getPath("/rescued"))).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void codecThatReturnsNullIsNamed() {
+    StorageCodec<String> broken = StorageCodec.of(text -> null, bytes -> null);
+    try (BTreeStore store = Stores.open(disk)) {
+      Stores.put(store, 0, 1, "value");
+
+      assertThatThrownBy(
+              () -> store.read(view -> view.tree("t", StorageCodec.ints(), broken).get(0)))
+          .hasMessageContaining("codec of tree t");
+      assertThatThrownBy(() -> store.update(tx -> tx.tree("t", broken, broken).delete("")))
+          .hasMessageContaining("codec of tree t");
+    }
   }
 
   @Test

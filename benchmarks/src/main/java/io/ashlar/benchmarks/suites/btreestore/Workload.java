@@ -84,8 +84,14 @@ public abstract class Workload implements Counting, Conformance {
       try (Store.Reader reader = store.reader()) {
         expect(entries, reader.scan(key(0), entries)); // Fills the cache.
       }
+      promoteCache();
     }
     return store;
+  }
+
+  /** Otherwise a young collection that copies the whole cache falls into some measured phase. */
+  static void promoteCache() {
+    System.gc();
   }
 
   static byte[] key(long number) {

@@ -128,6 +128,7 @@ public final class Workloads {
           expect(id, rows.byId(id).id());
           expect(1, rows.byCustomer(id).size());
         }
+        promoteCache();
         Runnable byId =
             () -> {
               int id = random(entries);

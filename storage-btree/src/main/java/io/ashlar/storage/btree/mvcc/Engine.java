@@ -17,6 +17,7 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.StoreDirectory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
@@ -53,6 +54,7 @@ public final class Engine implements AutoCloseable {
   final Versions versions;
 
   private final StoreDirectory directory;
+  private final OwnerFile owner;
   private final BTreeOptions options;
   private final Pager pager;
   private final Checkpoints checkpoints;
@@ -65,7 +67,8 @@ public final class Engine implements AutoCloseable {
   private final LongAdder exclusiveRuns = new LongAdder();
   private volatile boolean closed;
 
-  private Engine(StoreDirectory directory, PageFile file, BTreeOptions options) {
+  private Engine(StoreDirectory directory, OwnerFile owner, PageFile file, BTreeOptions options) {
+    this.owner = owner;
     this.directory = directory;
     this.options = options;
     commitLock = new CommitLock(options.maxWait());
@@ -89,16 +92,21 @@ public final class Engine implements AutoCloseable {
   /** Opens or creates a store, and replays the commits after its last checkpoint. */
   public static Engine open(Path path, BTreeOptions options) {
     StoreDirectory directory = StoreDirectory.lock(path, options.createIfMissing());
+    OwnerFile owner = null;
     PageFile file = null;
     try {
+      owner = new OwnerFile(path);
       file = StoreFiles.open(directory, options);
-      Engine engine = new Engine(directory, file, options);
+      Engine engine = new Engine(directory, owner, file, options);
       if (engine.recoveredCommits > 0) {
         LOG.info("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
       }
       return engine;
     } catch (Throwable e) {
       try (directory) {
+        if (owner != null) {
+          owner.close();
+        }
         if (file != null) {
           file.close();
         }
@@ -136,6 +144,9 @@ public final class Engine implements AutoCloseable {
 
   /** Validates and commits writes, and returns the number of their version. */
   long commit(WriteSet writes, Consumer<PageTree> validation, Durability durability) {
+    if (durability == Durability.SYNC) {
+      requireFiles();
+    }
     checkpointIfDue();
     Version version;
     try {
@@ -252,6 +263,7 @@ public final class Engine implements AutoCloseable {
     boolean isHandedOver = false;
     try {
       requireWritable();
+      requireFiles();
       versions.reclaim();
       isHandedOver = isNeeded.getAsBoolean();
     } finally {
@@ -359,6 +371,16 @@ public final class Engine implements AutoCloseable {
     }
   }
 
+  /** An open file accepts writes and fsyncs even after it was deleted. */
+  private void requireFiles() {
+    if (Files.notExists(directory.path().resolve(StoreFiles.PAGES))) {
+      throw new StorageException(
+          "the files in %s were deleted or moved while the store was open; move them back, or rescue the data with backup()"
+              .formatted(directory),
+          null);
+    }
+  }
+
   private @Nullable StorageException failure() {
     return log.failure() != null ? log.failure() : checkpoints.failure();
   }
@@ -372,6 +394,7 @@ public final class Engine implements AutoCloseable {
       closed = true;
       PageFile file = pager.file();
       try (directory;
+          owner;
           file;
           log) {
         checkpoints.take(log, () -> {});

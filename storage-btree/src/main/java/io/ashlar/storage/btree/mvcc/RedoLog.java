@@ -52,6 +52,18 @@ final class RedoLog implements AutoCloseable {
                   replay(ByteBuffer.wrap(record, offset, length), redo));
     } catch (IllegalArgumentException e) {
       throw mismatch("ends before the checkpoint", e);
+    } catch (CorruptionException e) {
+      // The log's own advice names a recovery mode that the store does not offer.
+      throw mismatch("cannot be replayed: " + String.valueOf(e.getMessage()).split("; ", 2)[0], e);
+    }
+    String dropped = log.recovery().corruption();
+    if (dropped != null) {
+      LOG.warn(
+          "The log in {} ends after commit {} with an incomplete record: {}. A crash can cause this;"
+              + " after a copy, it means that commits are missing",
+          directory,
+          lastReplayed,
+          dropped);
     }
   }
 
@@ -59,10 +71,11 @@ final class RedoLog implements AutoCloseable {
     bytes.addAndGet(record.remaining());
     CommitFormat commit = CommitFormat.decode(record);
     if (commit.storeId() != storeId) {
-      throw mismatch("belongs to another store", null);
+      throw new CorruptionException("it belongs to another store");
     }
     if (commit.version() != ++lastReplayed) {
-      throw mismatch("has commit " + commit.version() + " instead of " + lastReplayed, null);
+      throw new CorruptionException(
+          "it has commit " + commit.version() + " instead of " + lastReplayed);
     }
     redo.accept(commit.writes());
   }

@@ -24,6 +24,8 @@ final class StoreFiles {
   static final String PAGES = "pages";
   static final String LOG = "log";
 
+  private static final String UNFINISHED_BACKUP = "backup.unfinished";
+
   private StoreFiles() {}
 
   /** Opens the data file, which is created if the directory has no store. */
@@ -34,6 +36,10 @@ final class StoreFiles {
         throw new CorruptionException(
             path.resolve(PAGES) + " is missing, although there is a log; restore a backup");
       }
+      if (Files.exists(path.resolve(UNFINISHED_BACKUP))) {
+        throw new StorageException(
+            path + " holds a backup that has failed; use an earlier one", null);
+      }
       if (Files.exists(directory.current())) {
         throw new StorageException(path + " holds an LsmStore; choose another directory", null);
       }
@@ -42,6 +48,7 @@ final class StoreFiles {
       }
       create(
           directory,
+          PAGES + ".new",
           options.pageBytes(),
           0,
           pager -> new PageBuilder(pager, 0, page -> {}).emptyRoot());
@@ -56,22 +63,27 @@ final class StoreFiles {
         throw new StorageException(target + " holds a store; back up to a new directory", null);
       }
       int pageBytes = version.tree.pager().file().pageBytes();
-      create(directory, pageBytes, version.number, version.tree::copyTo);
+      create(directory, UNFINISHED_BACKUP, pageBytes, version.number, version.tree::copyTo);
     }
   }
 
   /** The file gets its name when it is complete, so a crash leaves a whole store or none. */
   private static void create(
-      StoreDirectory directory, int pageBytes, long version, Function<Pager, Page> tree) {
-    Path unfinished = directory.path().resolve(PAGES + ".new");
+      StoreDirectory directory,
+      String name,
+      int pageBytes,
+      long version,
+      Function<Pager, Page> tree) {
+    Path unfinished = directory.path().resolve(name);
     try {
       Files.deleteIfExists(unfinished);
       try {
         write(unfinished, pageBytes, version, tree);
-        Files.move(unfinished, directory.path().resolve(PAGES), StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(unfinished);
+      } catch (RuntimeException e) {
+        Files.write(unfinished, new byte[0]); // Frees the space, and keeps the name as a warning.
+        throw e;
       }
+      Files.move(unfinished, directory.path().resolve(PAGES), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       throw new StorageException("cannot create a store in " + directory, e);
     }

@@ -15,8 +15,8 @@ import java.util.List;
  * </pre>
  *
  * <p>The prefix that all keys share is stored once. The next four bytes of each key, its
- * abbreviated key, lie together, so a binary search reads two or three cache lines and rarely a
- * whole key (the "poor man's normalized keys" of Graefe, Modern B-Tree Techniques, 2011). Pages are
+ * abbreviated key, lie together, so a search reads two or three cache lines and rarely a whole key
+ * (the "poor man's normalized keys" of Graefe, Modern B-Tree Techniques, 2011). Pages are
  * immutable, so they have no gaps. The first cell of an inner page has no key: its lower bound is
  * in the parent.
  */
@@ -29,6 +29,7 @@ public final class PageLayout {
 
   static final int REFERENCE_BYTES = 24;
 
+  private static final int STRIDE = 8;
   private static final int LEVEL = 0;
   private static final int COUNT = 2;
   private static final int PREFIX_LENGTH = 4;
@@ -80,6 +81,13 @@ public final class PageLayout {
       return order < 0 ? ~low : ~(high + 1);
     }
     int abbreviated = abbreviate(key, prefix);
+    low = firstNotBelow(page, afterPrefix, low, high, abbreviated);
+    if (low > high || abbreviated != (int) INT.get(page, afterPrefix + 4 * low)) {
+      return ~low;
+    }
+    if (low == high || abbreviated != (int) INT.get(page, afterPrefix + 4 * (low + 1))) {
+      high = low;
+    }
     while (low <= high) {
       int middle = (low + high) >>> 1;
       order = Integer.compareUnsigned(abbreviated, (int) INT.get(page, afterPrefix + 4 * middle));
@@ -98,6 +106,28 @@ public final class PageLayout {
       }
     }
     return ~low;
+  }
+
+  /**
+   * Counts the smaller abbreviated keys: every eighth, and then seven more. Unlike the loads of a
+   * bisection, these do not depend on each other, so their cache misses overlap.
+   */
+  private static int firstNotBelow(byte[] page, int array, int low, int high, int abbreviated) {
+    int block = low;
+    for (int i = low + STRIDE - 1; i <= high; i += STRIDE) {
+      block += STRIDE * isBelow(page, array + 4 * i, abbreviated);
+    }
+    int index = block;
+    for (int i = block; i <= Math.min(high, block + STRIDE - 2); i++) {
+      index += isBelow(page, array + 4 * i, abbreviated);
+    }
+    return index;
+  }
+
+  /** Returns 1 if a stored abbreviated key is below another, and otherwise 0, without a branch. */
+  private static int isBelow(byte[] page, int offset, int abbreviated) {
+    long stored = Integer.toUnsignedLong((int) INT.get(page, offset));
+    return (int) ((stored - Integer.toUnsignedLong(abbreviated)) >>> 63);
   }
 
   private static int abbreviate(byte[] key, int from) {

@@ -4,6 +4,7 @@ import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.ReadView;
 import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import java.util.ArrayList;
@@ -14,9 +15,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The stored definitions of the tables, in the tree {@code tables}, and their migration.
+ * The stored definitions of the tables, in the tree {@code $tables}, and their migration.
  *
  * <p>Each table has its last complete definition, and a generation number. Every operation of a
  * {@link Table} compares that number with its own, so an object with an old definition cannot skip
@@ -24,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * stores a new one. If it is interrupted, the next opening begins again.
  */
 final class Catalog {
-  private static final String TREE = "tables";
+  private static final Logger LOG = LoggerFactory.getLogger(Table.class);
+  private static final String TREE = "$tables";
   private static final StorageCodec<String> STRINGS = StorageCodec.strings();
   private static final int BATCH_ROWS = 500;
   private static final int BATCH_BYTES = 64 << 10;
@@ -96,11 +100,33 @@ final class Catalog {
       if (generation != null && old.equals(table.lines())) {
         return generation;
       }
+      if (old.isEmpty() && store.read(view -> view.tree(table.primary().tree).size() > 0)) {
+        throw new CorruptionException(
+            "table %s has rows, but no definition in the tree %s; restore a backup"
+                .formatted(table.name(), TREE));
+      }
       requireCompatible(table, old);
-      return migrate(store, table, old, generation);
+      byte[] next = migrate(store, table, old, generation);
+      logChanges(table, old);
+      return next;
     } finally {
       MIGRATING.unlock();
     }
+  }
+
+  private static void logChanges(TableDefinition<?> table, List<String> old) {
+    List<String> lines = table.lines();
+    LOG.info("Table {} has gained {}", table.name(), without(lines, old));
+    if (!lines.containsAll(old)) {
+      LOG.warn(
+          "Table {} has lost {}, which this release does not declare",
+          table.name(),
+          without(old, lines));
+    }
+  }
+
+  private static List<String> without(List<String> lines, List<String> others) {
+    return lines.stream().filter(line -> !others.contains(line)).toList();
   }
 
   private static void requireCompatible(TableDefinition<?> table, List<String> old) {

@@ -49,9 +49,17 @@ record Column(String name, int position, ColumnType type, Class<?> javaType) {
 
   @SuppressWarnings({"unchecked", "rawtypes"}) // The type is ENUM only for enums.
   private @Nullable Object resolve(@Nullable Object stored) {
-    return type == ColumnType.ENUM
-        ? Enum.valueOf((Class) javaType, (String) requireNonNull(stored))
-        : stored;
+    if (type != ColumnType.ENUM) {
+      return stored;
+    }
+    try {
+      return Enum.valueOf((Class) javaType, (String) requireNonNull(stored));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalStateException(
+          "column %s has the stored value %s, which %s lacks; keep the constant until no row has it"
+              .formatted(name, stored, javaType.getSimpleName()),
+          e);
+    }
   }
 
   /** Returns a caller's value as this column's type. Integers are widened, and nothing else. */

@@ -3,6 +3,7 @@ package io.ashlar.storage.btree.table;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.ReadView;
+import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.TreeReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -139,18 +140,27 @@ public final class Query<R extends Record> {
    */
   public List<R> list(ReadView view) {
     List<R> results = new ArrayList<>();
-    forEach(view, results::add);
+    run(view, results::add);
     return results;
   }
 
   /**
-   * Passes the results to an action as they are read, unless they need a sort. To change the rows,
-   * use {@link #list}: this method could meet a changed row again at its new place in an index.
+   * Passes the results to an action. A snapshot streams them unless they need a sort. A transaction
+   * reads them all first, so that the action can change rows without meeting them again in an index
+   * (the Halloween problem).
    *
    * @param view a snapshot or a transaction
    * @param action gets each result
    */
   public void forEach(ReadView view, Consumer<? super R> action) {
+    if (view instanceof Transaction) {
+      list(view).forEach(action);
+    } else {
+      run(view, action);
+    }
+  }
+
+  private void run(ReadView view, Consumer<? super R> action) {
     Long unused =
         view.statement(() -> {
           Planner.Plan plan = planner(view, selected, order).choose(view);

@@ -156,11 +156,12 @@ public final class TableBuilder<R extends Record> {
 
   /**
    * Opens the table, and creates it if necessary. If the stored definition differs, the table is
-   * migrated: all rows are checked, new indexes are built, and those no longer declared are
-   * dropped. New columns must come last, and are null in existing rows. From the start of a
-   * migration, earlier {@code Table} objects for this table throw an {@link IllegalStateException}.
+   * migrated: all rows are checked, new indexes are built, and the indexes and constraints that are
+   * no longer declared are dropped. New columns must come last, and are null in existing rows. From
+   * the start of a migration, earlier {@code Table} objects for this table throw an {@link
+   * IllegalStateException}.
    *
-   * @param store the store. Its trees {@code tables} and {@code table/...} belong to the tables
+   * @param store the store. Its trees whose names begin with {@code $} belong to the tables
    * @return the table
    * @throws IllegalArgumentException if there is no primary key, or stored columns or the primary
    *     key have changed

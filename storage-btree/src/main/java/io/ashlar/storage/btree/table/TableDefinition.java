@@ -34,7 +34,7 @@ record TableDefinition<R>(
   record ForeignKey(String name, List<Column> columns, String parent, Index index) {}
 
   static String treeOf(String table) {
-    return "table/" + table;
+    return "$table/" + table;
   }
 
   Index primary() {

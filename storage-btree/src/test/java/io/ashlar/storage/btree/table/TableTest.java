@@ -24,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -147,7 +148,7 @@ class TableTest {
 
     assertThat(store.read(customers.query().where(atLeast("email", ""))::list))
         .containsExactly(new Customer(1, "c"));
-    assertThat(store.<Long>read(view -> view.tree("table/customers/email!").size())).isEqualTo(1);
+    assertThat(store.<Long>read(view -> view.tree("$table/customers/email!").size())).isEqualTo(1);
   }
 
   @Test
@@ -229,7 +230,7 @@ class TableTest {
 
     assertThat(store.read(next.query().where(isNull("city"))::count)).isEqualTo(1_199);
     assertThat(store.read(Snapshot::treeNames))
-        .containsExactly("table/customers", "table/customers/city", "tables");
+        .containsExactly("$table/customers", "$table/customers/city", "$tables");
     assertThatThrownBy(() -> store.update(tx -> customers.delete(tx, 2)))
         .hasMessageContaining("migrated");
     assertThatThrownBy(() -> customers().open(store)).hasMessageContaining("can only be appended");
@@ -266,7 +267,7 @@ class TableTest {
         Table<Customer> reopened = customers().open(recovered);
         recovered.update(tx -> reopened.delete(tx, 2));
         customers().index("email", "id").open(recovered);
-        assertThat(recovered.<Long>read(view -> view.tree("table/customers/email,id").size()))
+        assertThat(recovered.<Long>read(view -> view.tree("$table/customers/email,id").size()))
             .isEqualTo(598);
       }
     }
@@ -300,6 +301,53 @@ class TableTest {
     store.update(customers::drop);
 
     assertThat(store.read(Snapshot::treeNames)).isEmpty();
+  }
+
+  @Test
+  void updateInsideForEachMeetsEachRowOnce() {
+    store.update(tx -> orders.insert(tx, new Order(1, 1L, "a", 5)));
+    Query<Order> byStatus =
+        orders.query().where(atLeast("status", "a").and(less("status", "axxx")));
+
+    store.update(tx ->
+        byStatus.forEach(tx, row -> orders.update(tx, new Order(1, 1L, row.status + "x", 5))));
+
+    List<Order> rows = new ArrayList<>();
+    try (Snapshot view = store.snapshot()) {
+      orders.query().forEach(view, rows::add);
+    }
+    assertThat(rows).containsExactly(new Order(1, 1L, "ax", 5));
+  }
+
+  @Test
+  void rowsWithoutTheirDefinitionAreNotReinterpreted() {
+    store.update(tx -> tx.tree("$tables").deleteRange(null, null));
+
+    assertThatThrownBy(() -> customers().open(store)).hasMessageContaining("no definition");
+  }
+
+  @Test
+  void removedEnumConstantIsNamed() {
+    enum Before {
+      PAID,
+      SHIPPED
+    }
+    enum After {
+      NEW,
+      PAID
+    }
+    record Old(int id, Before state) {}
+    record New(int id, After state) {}
+    Table<Old> old = Table.builder("states", Old.class).primaryKey("id").open(store);
+    store.update(tx ->
+        Stream.of(Before.values())
+            .forEach(state -> old.insert(tx, new Old(state.ordinal(), state))));
+
+    Table<New> next = Table.builder("states", New.class).primaryKey("id").open(store);
+
+    assertThat(store.<New>read(view -> next.get(view, 0)).state).isEqualTo(After.PAID);
+    assertThatThrownBy(() -> store.read(view -> next.get(view, 1)))
+        .hasMessageContaining("column state has the stored value SHIPPED");
   }
 
   @Test
