@@ -47,7 +47,7 @@ public final class CompactionPass {
     position = nextPosition;
   }
 
-  /** Takes a step, and returns the root, which is the old one if the step has changed nothing. */
+  /** Runs a step, and returns the root, which is the old one if the step has changed nothing. */
   public Page step(PageBuilder builder, Page root) {
     List<Cell> pages = step(builder, root, new KeyRange(Keys.MIN, Keys.MAX));
     return pages == null ? root : builder.root(pages);

@@ -314,7 +314,7 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /** Takes a checkpoint and verifies it. */
+  /** Writes a checkpoint and verifies it. */
   public CheckReport check() {
     checkpoint();
     return checkpoints.check();

@@ -10,7 +10,7 @@ public final class Pager {
   private final FreeSpace space;
   private final PageCache cache;
 
-  /** Takes over a file of which some addresses are in use. */
+  /** Creates the pager of a file, of which some addresses are in use. */
   public Pager(PageFile file, BitSet used, long memoryBytes) {
     this.file = file;
     if (used.length() > file.pageCount()) {
