@@ -98,7 +98,7 @@ public final class ProxySuite {
                     contender.subject(),
                     contender.adapter(),
                     contender.library(),
-                    missingTool.isPresent() ? missingTool : contender.missing()))
+                    missingTool.or(contender::missing)))
             .toList());
   }
 
