@@ -87,7 +87,7 @@ public abstract class LogicalConnection extends Facade {
     return physical;
   }
 
-  /** Takes over a physical connection, and brings it into the state of this one. */
+  /** Adopts a physical connection, and applies the settings of this one to it. */
   protected final Connection adopt(String database, Connection connection) throws SQLException {
     try {
       for (Invocation setting : settings.values()) {

@@ -81,7 +81,7 @@ final class SagaLog {
         steps);
   }
 
-  /** Takes over a saga that is due. One with other steps belongs to another release. */
+  /** Claims a saga that is due. One with other steps belongs to another release. */
   Optional<Row> claim(Duration hold) throws SQLException {
     return one(
         """

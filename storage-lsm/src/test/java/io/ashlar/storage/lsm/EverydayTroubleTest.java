@@ -177,7 +177,7 @@ class EverydayTroubleTest {
     }
   }
 
-  // An obstacle that passes
+  // A transient error
 
   /**
    * No file can be opened for a while, which begins at each file that is opened. Red when the

@@ -34,7 +34,7 @@ public interface Rows extends AutoCloseable {
   @Override
   void close();
 
-  /** Our table. Each query is built and planned anew. */
+  /** Our table. Each query is built and planned on every call. */
   final class OfAshlar implements Rows {
     private @Nullable BTreeStore store;
     private @Nullable Table<Row> table;

@@ -49,9 +49,7 @@ public final class CallLatency implements Counting {
     return chain.count;
   }
 
-  /**
-   * Calls that begin with the response to the one before, without a change of threads of our own.
-   */
+  /** A closed loop: each response starts the next call, without a thread hand-off. */
   private static final class Chain implements Consumer<byte[]> {
     private final Calling calling;
     private final long[] samples;

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * around it, and its intact entries stay readable. Retrying the compaction would never end (Basho's
  * leveldb, issue 33). Leaving the table out could bring deleted keys back.
  *
- * <p><b>Obstacles that pass.</b> A compaction needs space before it frees any. If there is none, or
- * if file descriptors or memory are short, nothing changes, and the compaction is retried after a
+ * <p><b>Transient errors.</b> A compaction needs space before it frees any. If there is none, or if
+ * file descriptors or memory are short, nothing changes, and the compaction is retried after a
  * pause. Meanwhile writes go on.
  */
 public final class Compactions implements Maintenance.Work {

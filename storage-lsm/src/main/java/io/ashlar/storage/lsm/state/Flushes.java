@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Writes all frozen memtables into one table of level 0, and then releases the log segments that
  * are no longer needed.
  *
- * <p><b>Obstacles that pass.</b> If a flush cannot write its table, nothing changes: the writes are
+ * <p><b>Transient errors.</b> If a flush cannot write its table, nothing changes: the writes are
  * still in memory and in the log. The reason may be a full disk, or a shortage of file descriptors
  * or memory. The flush is retried after a pause, with a new file. Until then the other memtables
  * accept further writes. Only operations that would have to wait for a flush fail.
@@ -85,9 +85,9 @@ public final class Flushes implements Maintenance.Work {
       if (done.getAsBoolean()) {
         return true;
       }
-      StorageException obstacle = pause.obstacle();
-      if (obstacle != null) {
-        throw new StorageException("cannot flush now: " + obstacle.getMessage(), obstacle);
+      StorageException error = pause.lastError();
+      if (error != null) {
+        throw new StorageException("cannot flush now: " + error.getMessage(), error);
       }
       return false;
     };

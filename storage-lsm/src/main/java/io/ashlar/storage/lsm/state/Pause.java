@@ -9,14 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pause after a flush or a compaction has met an obstacle that may pass: the disk is full, or
+ * The pause after a flush or a compaction has failed with a transient error: the disk is full, or
  * there are too few file descriptors or too little memory at the moment. The work has changed
  * nothing then, and is repeated after the pause. Thread-safe.
  */
 final class Pause {
   private static final Logger LOG = LoggerFactory.getLogger(Pause.class);
 
-  private record Obstacle(StorageException met, long atNanos) {}
+  private record FailedAttempt(StorageException error, long atNanos) {}
 
   private final String work;
   private final long nanos;
@@ -24,7 +24,7 @@ final class Pause {
   private final DiskReserve reserve;
 
   /** Null if the work may begin. */
-  private volatile @Nullable Obstacle last;
+  private volatile @Nullable FailedAttempt last;
 
   /**
    * Creates a pause that has not begun.
@@ -44,28 +44,28 @@ final class Pause {
    * Begins the pause.
    *
    * @param met the exception or error that ended the work
-   * @return a description of the obstacle
+   * @return a description of the error
    * @throws StorageException {@code met} itself, if repeating the work would not help
    */
   StorageException begin(Throwable met) {
-    StorageException obstacle =
+    StorageException error =
         met instanceof StorageException failure
             ? failure
             : new StorageException("needs more memory", met);
-    Throwable cause = obstacle.getCause();
+    Throwable cause = error.getCause();
     if (!(cause instanceof IOException || cause instanceof OutOfMemoryError)) {
-      throw obstacle;
+      throw error;
     }
-    LOG.warn("{} {}, and is retried later: {}", work, obstacle.getMessage(), cause.getMessage());
+    LOG.warn("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
-    last = isDiskFull && reserve.free() ? null : new Obstacle(obstacle, nanoTime.getAsLong());
-    return obstacle;
+    last = isDiskFull && reserve.free() ? null : new FailedAttempt(error, nanoTime.getAsLong());
+    return error;
   }
 
   /** Returns whether the work must wait. */
   boolean isOn() {
-    Obstacle obstacle = last;
-    return obstacle != null && nanoTime.getAsLong() - obstacle.atNanos < nanos;
+    FailedAttempt attempt = last;
+    return attempt != null && nanoTime.getAsLong() - attempt.atNanos < nanos;
   }
 
   /** Ends the pause, so that the work can begin immediately. */
@@ -73,9 +73,9 @@ final class Pause {
     last = null;
   }
 
-  /** Returns the obstacle of the last attempt, or null if there was none or the pause was ended. */
-  @Nullable StorageException obstacle() {
-    Obstacle obstacle = last;
-    return obstacle == null ? null : obstacle.met;
+  /** Returns the error of the last attempt, or null if there was none or the pause was ended. */
+  @Nullable StorageException lastError() {
+    FailedAttempt attempt = last;
+    return attempt == null ? null : attempt.error;
   }
 }
