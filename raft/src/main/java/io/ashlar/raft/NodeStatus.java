@@ -11,6 +11,8 @@ import java.util.Optional;
  * @param lastIndex the index of the last entry in its log
  * @param commitIndex the index of the last entry that it knows to be committed
  * @param appliedIndex the index of the last entry that its state machine has applied
+ * @param isVoter whether the committed membership counts its vote. False while it joins or heals
+ * @param clusterId the random id of its group, 0 before it belongs to one
  */
 public record NodeStatus(
     long term,
@@ -18,4 +20,4 @@ public record NodeStatus(
     Optional<String> leader,
     long lastIndex,
     long commitIndex,
-    long appliedIndex) {}
+    long appliedIndex, boolean isVoter, long clusterId) {}

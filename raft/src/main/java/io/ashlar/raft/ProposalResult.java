@@ -31,7 +31,7 @@ public sealed interface ProposalResult {
   record Committed(long index, byte[] result) implements ProposalResult {}
 
   /**
-   * No leader was found. The command was not stored and can be proposed again.
+   * No leader was found in time. The command was not stored and can be proposed again.
    *
    * @param leader the name of the leader, if one became known meanwhile
    */
@@ -43,6 +43,13 @@ public sealed interface ProposalResult {
    * @param reason for example that too many commands are in progress
    */
   record Dropped(String reason) implements ProposalResult {}
+
+/**
+ * The leader has not stored the command, because it is malformed or above the group's version.
+ *
+ * @param reason from {@link StateMachine#versionOf}
+ */
+record Rejected(String reason) implements ProposalResult {}
 
   /**
    * The command may or may not be applied, now or later. This happens if the leader steps down or

@@ -1,5 +1,10 @@
 package io.ashlar.raft;
 
+import io.ashlar.raft.wire.MemberReport;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
 import io.ashlar.raft.engine.NodeRuntime;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -26,6 +31,10 @@ import java.util.function.ToDoubleFunction;
  *   it</td></tr>
  *   <tr><td>{@code members.reached}</td><td>members that this one can send to, including
  *   itself</td></tr>
+ *   <tr><td>{@code voter}</td><td>1 if this member votes; 0 while it joins or heals</td></tr>
+ *   <tr><td>{@code failed}</td><td>1 if this member has stopped after a failure</td></tr>
+ *   <tr><td>{@code follower.lag}</td><td>with the tag {@code member}: the entries that it lacks;
+ *   0 unless this member leads</td></tr>
  *   <tr><td>{@code term}</td><td>the newest term</td></tr>
  *   <tr><td>{@code index}</td><td>with the tag {@code of}: the {@code last}, {@code committed} and
  *   {@code applied} entry</td></tr>
@@ -60,7 +69,9 @@ public final class RaftMetrics implements MeterBinder {
             gauge(registry, "leader", tags, n -> n.status().isLeader() ? 1 : 0),
             gauge(registry, "leader.known", tags, n -> n.status().leader().isPresent() ? 1 : 0),
             gauge(registry, "members.reached", tags, NodeRuntime::membersReached),
-            gauge(registry, "term", tags, n -> n.status().term()),
+            gauge(registry, "voter", tags, n -> n.status().isVoter() ? 1 : 0),
+gauge(registry, "failed", tags, n -> n.failure() == null ? 0 : 1),
+gauge(registry, "term", tags, n -> n.status().term()),
             gauge(registry, "index", tags.and("of", "last"), n -> n.status().lastIndex()),
             gauge(registry, "index", tags.and("of", "committed"), n -> n.status().commitIndex()),
             gauge(registry, "index", tags.and("of", "applied"), n -> n.status().appliedIndex()),
@@ -72,7 +83,27 @@ public final class RaftMetrics implements MeterBinder {
                 .tags(tags)
                 .description("Commands that the state machine has applied")
                 .register(registry));
-    runtime.onClose(() -> meters.forEach(registry::remove));
+    Map<String, Meter> lags = new ConcurrentHashMap<>();
+    runtime.onMembers(names -> {
+      lags.entrySet().removeIf(lag -> !names.contains(lag.getKey()) && remove(registry, lag.getValue()));
+      for (String name : names) {
+        lags.computeIfAbsent(name, member -> gauge(registry, "follower.lag", tags.and("member", member), n -> lag(n, member)));
+      }
+    });
+    runtime.onClose(() -> Stream.concat(meters.stream(), lags.values().stream()).forEach(registry::remove));
+  }
+
+  private static boolean remove(MeterRegistry registry, Meter meter) {
+    registry.remove(meter);
+    return true;
+  }
+
+  private static double lag(NodeRuntime runtime, String name) {
+    return runtime.members().stream()
+        .filter(report -> report.member().name().equals(name))
+        .mapToLong(MemberReport::lag)
+        .max()
+        .orElse(0);
   }
 
   private Meter gauge(

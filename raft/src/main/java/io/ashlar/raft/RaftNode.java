@@ -1,5 +1,8 @@
 package io.ashlar.raft;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.engine.EngineObserver;
@@ -24,8 +27,9 @@ import java.util.function.Supplier;
  * node.leadership().lead(token -> job.run(token));
  * }</pre>
  *
- * <p>The cluster works while more than half of the members run and reach each other. All members of
- * a new cluster of three must meet once before the first election.
+ * <p>The cluster works while more than half of the members run and reach each other. All members of a
+ * new cluster must meet once before the first election. A member that returns with an empty or
+ * corrupt directory heals by itself.
  *
  * <p>Thread-safe.
  */
@@ -46,17 +50,19 @@ public final class RaftNode implements AutoCloseable {
   }
 
   private final NodeRuntime runtime;
+private final RaftClient client;
 
   RaftNode(RaftSettings settings) {
     this.runtime = NodeRuntime.open(settings);
+this.client = new RaftClient(runtime.caller(), () -> {});
   }
 
   /**
    * Returns the builder of a member with connections of its own.
    *
-   * <p>Three members tolerate the failure of one, five that of two. After the first start, the
-   * stored names of the members count, and a difference is logged as a warning. Addresses can
-   * change.
+   * <p>Three members tolerate the failure of one, five that of two. After the first election, the
+   * replicated membership counts, and {@link #client} changes it. The configured addresses take
+   * precedence over the replicated ones.
    *
    * @param cluster has a directory, whose subdirectory {@code raft} holds the votes and the log
    * @return a builder whose options all have defaults
@@ -93,8 +99,42 @@ public final class RaftNode implements AutoCloseable {
     return runtime.leadership();
   }
 
+  /** {@return the client of this member: exactly-once commands, membership changes and backups} */
+  public RaftClient client() {
+    return client;
+  }
+
   /**
-   * Proposes a command for the {@link StateMachine}. A follower passes it to the leader.
+   * Waits until a majority has confirmed a leader, and this member has applied all earlier commands.
+   *
+   * @return the name of the leader
+   * @throws NoLeaderException after the {@linkplain RaftNodeBuilder#timeout timeout} or the current
+   *     {@link Deadline}; its message explains why there is no leader
+   */
+  public String awaitLeader() {
+    return runtime.awaitLeader();
+  }
+
+  /** {@return the members as this one sees them, at most half a second old} */
+  public List<GroupMember> members() {
+    return GroupMember.of(runtime.members());
+  }
+
+  /**
+   * Adds a listener for the {@link #failure} of this member, for example one that ends the process.
+   *
+   * @param listener is called once, also if the member has failed already
+   * @return this member
+   */
+  public RaftNode onFailure(Consumer<? super Throwable> listener) {
+    runtime.onFailure(Objects.requireNonNull(listener, "listener"));
+    return this;
+  }
+
+  /**
+   * Proposes a command for the {@link StateMachine}. A follower forwards it to the leader. The call
+   * waits for a leader, and retries while the command certainly had no effect. {@link
+   * RaftClient#execute(byte[])} also retries after an unknown outcome.
    *
    * @param command from one byte to 8 MiB, which must not be modified any more
    * @return is completed with the outcome, usually in the thread of the state machine, so further
@@ -113,8 +153,8 @@ public final class RaftNode implements AutoCloseable {
    *
    * @param query reads the state machine, in its thread, and must not block
    * @param <T> the type of the response
-   * @return the response. Fails with a {@link NoLeaderException} if no leader confirms the read, or
-   *     after the {@linkplain RaftNodeBuilder#timeout timeout} or the current {@link Deadline}; or
+   * @return the response. Fails with a {@link NoLeaderException} if no leader confirms the read
+   *     within the {@linkplain RaftNodeBuilder#timeout timeout} or the current {@link Deadline}; or
    *     with the exception of the query
    */
   public <T> CompletableFuture<T> read(Supplier<T> query) {
@@ -166,10 +206,10 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Leaves the cluster until the next start. If this member leads, the others elect another leader.
-   * Callers that still wait for a command learn that its outcome is unknown. Waits for the task of
-   * a leader and for the disk, but only a few seconds. Any thread can call it, also the task of a
-   * leader. Idempotent.
+   * Stops this member until its next start. A leader first hands over to another voter, and open
+   * commands complete. This and the waits for the leader's task and for the disk take a few seconds
+   * at most; commands that are still open then have an unknown outcome. Any thread can call it, but
+   * the event loop and the thread of the state machine skip the handover. Idempotent.
    */
   @Override
   public void close() {

@@ -1,5 +1,9 @@
 package io.ashlar.raft;
 
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
@@ -22,14 +26,18 @@ public final class RaftNodeBuilder {
 
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(15);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
-  private static final int MAX_MEMBERS = 99;
+  private static final int MAX_MEMBERS = RaftSettings.MAX_MEMBERS;
   private static final long DEFAULT_LOG_BYTES = 64L << 20;
 
   private final Cluster cluster;
   private final @Nullable Peers peers;
-  private StateMachine stateMachine = (index, command) -> new byte[0];
+  private StateMachine stateMachine = new NoState();
+private @Nullable List<String> founders;
+private boolean isInMemory;
+private boolean servesClients;
+private List<String> administrators = List.of();
   private long maxLogBytes = DEFAULT_LOG_BYTES;
-  private Duration electionTimeout = Duration.ofMillis(150);
+  private Duration electionTimeout = Duration.ofSeconds(1);
   private @Nullable Transport transport;
   private @Nullable Function<String, Executor> executors;
   private Duration timeout = Duration.ofSeconds(10);
@@ -72,7 +80,8 @@ public final class RaftNodeBuilder {
 
   /**
    * Sets how long the members wait for a silent leader before they elect another one. Each waits
-   * between one and two times as long. Default: 150 milliseconds, which suits a local network. Use
+   * between one and two times as long. Default: 1 second, which outlasts a slow fsync or a
+   * garbage collection. The death of a leader's process is noticed immediately. Use
    * at least ten times the round-trip time, and more than the longest command is on its way: a
    * leader is silent meanwhile.
    *
@@ -96,11 +105,64 @@ public final class RaftNodeBuilder {
    * @return this builder
    */
   public RaftNodeBuilder timeout(Duration timeout) {
-    if (timeout.compareTo(Duration.ofMillis(1)) < 0
-        || timeout.compareTo(Duration.ofDays(366)) > 0) {
-      throw new IllegalArgumentException("timeout=" + timeout + ", must be from 1 ms to 366 days");
+    this.timeout = RaftClientBuilder.requireTimeout(timeout);
+    return this;
+  }
+
+  /**
+   * Sets the members of a new group. Default: all members of the cluster. Other nodes wait until
+   * they are {@linkplain RaftClient#add added}. Has no effect once this member belongs to a group.
+   *
+   * @param names the same on all founders; none if this member must never found a group
+   * @return this builder
+   * @throws IllegalArgumentException if the cluster has no such member
+   */
+  public RaftNodeBuilder founders(String... names) {
+    List<String> sorted = Stream.of(names).distinct().sorted().toList();
+    if (!cluster.members().keySet().containsAll(sorted)) {
+      throw new IllegalArgumentException("founders=" + sorted + ", must be among " + cluster.members().keySet());
     }
-    this.timeout = timeout;
+    this.founders = sorted;
+    return this;
+  }
+
+  /**
+   * Keeps the log in memory only. Each start is then a new incarnation that gets the state from the
+   * others, so the state is lost if a majority is down at once. In a rolling restart, wait for
+   * {@link NodeStatus#isVoter}. Snapshots are files in the cluster's directory, or in a temporary
+   * one.
+   *
+   * @return this builder
+   */
+  public RaftNodeBuilder inMemory() {
+    this.isInMemory = true;
+    return this;
+  }
+
+  /**
+   * Accepts {@linkplain RaftClient#connect clients outside the group} on the member's port. Without
+   * mutual TLS, every process that reaches the port can read and write.
+   *
+   * @return this builder
+   */
+  public RaftNodeBuilder serveClients() {
+    this.servesClients = true;
+    return this;
+  }
+
+  /**
+   * Sets the certificates of outside clients that may change the membership and make backups from
+   * other machines. Default: none, so that needs loopback.
+   *
+   * @param names their common names or DNS names
+   * @return this builder
+   * @throws IllegalStateException if the member shares its connections, whose builder has this option
+   */
+  public RaftNodeBuilder administrators(String... names) {
+    if (peers != null) {
+      throw new IllegalStateException(peers + " have their administrators already");
+    }
+    this.administrators = List.of(names);
     return this;
   }
 
@@ -134,7 +196,7 @@ public final class RaftNodeBuilder {
    * Sets the source of threads. Default: daemon threads of the node's own.
    *
    * @param executors is called with {@code disk}, {@code state}, {@code snapshots}, {@code
-   *     listeners} and {@code timeouts}, and returns an executor that runs one task at a time, in
+   *     listeners} and {@code callbacks}, and returns an executor that runs one task at a time, in
    *     order. It is never shut down here
    * @return this builder
    */
@@ -166,12 +228,12 @@ public final class RaftNodeBuilder {
    * @return a new node
    * @throws IllegalArgumentException if the cluster has no directory or more than 99 members, or
    *     the transport has several threads
-   * @throws io.ashlar.storage.log.StorageException if the directory is in use, corrupt, or belongs
-   *     to another member
+   * @throws io.ashlar.storage.log.StorageException if the directory is in use or belongs to
+   *     another member, or if it is corrupt and there is no other member to heal from
    * @throws java.io.UncheckedIOException if the port is in use
    */
   public RaftNode build() {
-    if (cluster.isClient() || cluster.directory().isEmpty()) {
+    if (cluster.isClient() || (cluster.directory().isEmpty() && !isInMemory)) {
       throw new IllegalArgumentException(
           cluster + " must describe a member with a directory: Cluster.of(...).withDirectory(...)");
     } else if (cluster.members().size() > MAX_MEMBERS) {
@@ -181,7 +243,8 @@ public final class RaftNodeBuilder {
     return new RaftNode(
         new RaftSettings(
             cluster,
-            peers,
+            founders != null ? founders : List.copyOf(cluster.members().keySet()),
+isInMemory, servesClients, administrators, peers,
             transport,
             stateMachine,
             maxLogBytes,
@@ -193,4 +256,20 @@ public final class RaftNodeBuilder {
             tuning,
             observer));
   }
+
+/** The state of a group that only elects a leader. Its empty snapshots keep the log short. */
+private static final class NoState implements StateMachine {
+@Override
+public byte[] apply(long index, byte[] command) {
+return new byte[0];
+}
+
+@Override
+public SnapshotTask snapshot(Path folder) {
+return () -> {};
+}
+
+@Override
+public void restore(Path folder) {}
+}
 }

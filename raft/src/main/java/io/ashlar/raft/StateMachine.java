@@ -1,5 +1,8 @@
 package io.ashlar.raft;
 
+import java.util.Objects;
+import java.util.function.Supplier;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +15,15 @@ import org.jspecify.annotations.Nullable;
  * fact: if it is not valid, for example because an account has too little money, the result says
  * so, and all members return the same result.
  *
- * <p>A state begins empty with each start of the process. The member restores the newest snapshot
+ * <p>Unless it is a {@link DurableStateMachine}, a state begins empty with each start. The member restores the newest snapshot
  * and applies the commands after it again. Without {@link #snapshot}, it applies all commands that
  * there ever were, and the log grows.
  *
  * <p>A state machine can be slower than those of the other members. About 64 MiB of commands can
  * wait for it. Its member takes further ones only as fast as it applies them.
  *
- * <p>Called by one thread at a time.
+ * <p>Called by one thread at a time, except for {@link #versionOf}. A leader whose state machine makes no
+ * progress for five seconds steps down.
  */
 @FunctionalInterface
 public interface StateMachine {
@@ -38,7 +42,7 @@ public interface StateMachine {
 
   /**
    * Begins a snapshot of the present state. Called between two commands, which wait meanwhile.
-   * Therefore this method only takes hold of the state, for example by copying a reference to an
+   * Therefore this method only captures the state, for example by copying a reference to an
    * immutable map, and returns a task that writes it while commands continue.
    *
    * @param folder an empty folder, for any files and folders
@@ -60,4 +64,54 @@ public interface StateMachine {
     throw new UnsupportedOperationException(
         getClass().getName() + " cannot restore the snapshot " + folder);
   }
+
+/**
+   * Responds to {@link RaftClient#query}, without changing the state.
+   *
+   * @param query the client's bytes
+   * @return the result. An exception fails only this query
+   */
+  default byte[] query(byte[] query) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no queries");
+  }
+
+  /**
+   * Starts a query that may wait for a change of the state: a long poll.
+   *
+   * @param query the client's bytes
+   * @return is called now and, while it returns null, after further commands, for up to two
+   *     seconds. By default it calls {@link #query}
+   */
+  default Supplier<byte @Nullable []> poll(byte[] query) {
+    return () -> Objects.requireNonNull(query(query), "the result of a query");
+  }
+
+  /**
+   * {@return the newest version of commands that this release understands; 1 by default} The group's
+   * version is the smallest one of its members, and never falls. A member whose release is older
+   * than the group's version stops.
+   */
+  default int version() {
+    return 1;
+  }
+
+  /**
+   * {@return the oldest {@link #version} that understands a command; 1 by default} The leader calls
+   * this before it appends a command, and rejects those above the group's version. It runs in the
+   * event loop, so it must not block or use the state.
+   *
+   * @param command as for {@link #apply}
+   * @throws IllegalArgumentException if the command is malformed, which rejects it
+   */
+  default int versionOf(byte[] command) {
+    return 1;
+  }
+
+  /**
+   * Ends whatever must not outlive a group, such as leases. Called after {@link #restore} if the
+   * snapshot comes from {@link RaftRecovery}.
+   *
+   * @param index greater than all indexes and terms of the earlier group
+   */
+  default void beginEpoch(long index) {}
 }

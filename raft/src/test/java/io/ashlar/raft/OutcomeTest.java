@@ -50,7 +50,7 @@ class OutcomeTest {
     System.out.println(
         SimulationCheck.of(simulation -> new Run(simulation).check())
             .withOptions(options -> options.disk(node -> CrashFileSystem.create()))
-            .demanding("Committed", "NotLeader", "Unknown")
+            .demanding("Committed", "Unknown")
             .sweep(1, SEEDS));
   }
 

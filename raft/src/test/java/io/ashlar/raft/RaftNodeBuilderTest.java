@@ -82,7 +82,7 @@ class RaftNodeBuilderTest {
 
       assertThat(node.describe()).isEqualTo("alone is closed");
       assertThat(transport.executor().isShutdown()).isFalse();
-      assertThat(threads).containsOnlyKeys("disk", "listeners", "snapshots", "state", "timeouts");
+      assertThat(threads).containsOnlyKeys("callbacks", "disk", "listeners", "snapshots", "state");
       assertThat(threads.values()).noneMatch(ExecutorService::isShutdown);
     } finally {
       threads.values().forEach(ExecutorService::shutdown);

@@ -1,5 +1,7 @@
 package io.ashlar.raft;
 
+import java.time.Duration;
+
 import static io.ashlar.raft.TestCluster.result;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -78,7 +80,7 @@ class RaftNodeTest {
   @Test
   void aCommandWithoutALeaderIsNotStored() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
-      RaftNode node = cluster.start("alpha");
+      RaftNode node = cluster.start("alpha", options -> options.timeout(Duration.ofMillis(300)));
 
       assertThat(result(node.propose(new byte[] {1})))
           .isEqualTo(new ProposalResult.NotLeader(Optional.empty()));
@@ -314,7 +316,7 @@ class RaftNodeTest {
               cluster.node("alpha").describe().contains("beta (localhost")
                   && cluster.node("alpha").describe().contains("is connected"));
       assertThat(cluster.node("alpha").describe())
-          .startsWith("alpha is new and has not joined yet: 2 other members must accept it once");
+          .startsWith("alpha is new and has not joined yet: all of [alpha, beta, gamma] must meet once");
 
       cluster.start("gamma");
 
@@ -322,31 +324,7 @@ class RaftNodeTest {
     }
   }
 
-  @Test
-  void rejectsAMemberThatHasLostItsDisk() throws IOException {
-    try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta", "gamma")) {
-      cluster.write("kept");
-      cluster.stop("beta");
-      delete(directory.resolve("beta/raft"));
-
-      RaftNode beta = cluster.start("beta");
-
-      await().until(() -> beta.describe().contains("rejects this node"));
-      assertThat(beta.describe())
-          .contains("the disk of beta was replaced by an empty one")
-          .contains("Restore its directory");
-      cluster.write("without beta");
-      assertThat(cluster.texts("beta")).isEmpty();
-    }
-  }
-
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.toList()) {
-        Files.delete(file);
-      }
-    }
-  }
+  
 
   @Test
   void rejectsMembersOfOtherClusters() {

@@ -1,5 +1,9 @@
 package io.ashlar.raft;
 
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.wire.Progress;
+import io.ashlar.raft.wire.Witness;
+
 import static io.ashlar.raft.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,6 +54,7 @@ class ScriptedLeaderTest {
   private RaftNode alpha;
   private Peers beta;
   private Channel channel;
+private volatile int alphaId;
 
   /** The messages of alpha, without the commands that they carry. */
   private final BlockingQueue<ByteBuffer> received = new LinkedBlockingQueue<>();
@@ -70,10 +75,11 @@ class ScriptedLeaderTest {
             .executors(purpose ->
                 threads.computeIfAbsent(purpose, name -> Executors.newSingleThreadExecutor()))
             .build();
-    connect(new Handshake(List.of("alpha", "beta"), 1, true).encode(), "is connected");
-    await().until(() -> alpha.describe().contains("knows no leader"));
+    Progress progress = new Progress(2, 1, List.of(1L), 0, 0);
+connect(new Handshake(progress, Witness.NONE, "beta:1", 1, List.of(), 0, Membership.NONE, List.of()).encode(), "is connected");
+await().until(() -> alpha.describe().contains("is connected"));
     Entry entry = new Entry(1, 1, new byte[] {1});
-    send(writer.message(new AppendRequest(2, 1, 1, 0, 0, List.of(entry), 1, 1)));
+    send(writer.message(new AppendRequest(2, alphaId, 1, 0, 0, List.of(entry), 1, 1)));
     await().until(() -> alpha.status().appliedIndex() == 1);
   }
 
@@ -97,6 +103,12 @@ class ScriptedLeaderTest {
               }
 
               @Override
+public void admit(PeerId peer, byte[] bytes, Admission admission) {
+alphaId = Handshake.decode(bytes).id();
+admission.accept();
+}
+
+@Override
               public void onMessage(PeerId peer, ByteBuffer message) {
                 message.limit(Math.min(message.limit(), 64));
                 received.add(ByteBuffer.allocate(64).put(message));
@@ -132,11 +144,7 @@ class ScriptedLeaderTest {
   }
 
   @Test
-  void rejectsAMemberWithOtherMembersOrAnotherVersion() {
-    channel.close();
-    connect(
-        new Handshake(List.of("beta"), 1, true).encode(),
-        "alpha has the members [alpha, beta], beta has [beta]");
+  void rejectsAnotherVersionOfTheProtocol() {
 
     channel.close();
     connect(new byte[] {9}, "version 9 of the raft protocol");
@@ -147,7 +155,8 @@ class ScriptedLeaderTest {
     beta.executor().execute(() -> beta.send("alpha", channel, ByteBuffer.allocate(0)));
     CompletableFuture<ProposalResult> waiting = alpha.propose(new byte[] {2});
 
-    assertThat(result(waiting)).isNotInstanceOf(ProposalResult.Committed.class);
+    await().until(() -> alpha.status().leader().isEmpty());
+assertThat(waiting.getNow(null) instanceof ProposalResult.Committed).isFalse();
     assertThat(alpha.failure()).isEmpty();
   }
 
@@ -169,7 +178,7 @@ class ScriptedLeaderTest {
   @Test
   void callersLearnThatTheConnectionWithTheirResponsesWasReplaced() throws Exception {
     CompletableFuture<ProposalResult> result = alpha.propose(new byte[] {2});
-    awaitMessage(MessageKind.COMMAND);
+    awaitMessage(MessageKind.REQUEST);
 
     channel.close();
 
@@ -180,7 +189,7 @@ class ScriptedLeaderTest {
   @Test
   void restartedFollowerNumbersItsCommandsDifferently() throws Exception {
     CompletableFuture<ProposalResult> lost = alpha.propose(new byte[] {2});
-    long before = awaitMessage(MessageKind.COMMAND).getLong(1);
+    long before = awaitMessage(MessageKind.REQUEST).getLong(1);
     alpha.close();
     channel.close();
     assertThat(result(lost)).isInstanceOf(ProposalResult.Unknown.class);
@@ -188,7 +197,7 @@ class ScriptedLeaderTest {
     startAlpha();
     CompletableFuture<ProposalResult> waiting = alpha.propose(new byte[] {3});
 
-    assertThat(awaitMessage(MessageKind.COMMAND).getLong(1)).isNotEqualTo(before);
+    assertThat(awaitMessage(MessageKind.REQUEST).getLong(1)).isNotEqualTo(before);
     assertThat(waiting).isNotDone();
   }
 
@@ -230,7 +239,7 @@ class ScriptedLeaderTest {
   /** Sends an entry, which commits the one before. */
   private void append(long index, byte[] command) throws Exception {
     List<Entry> entries = List.of(new Entry(index, 1, command));
-    send(writer.message(new AppendRequest(2, 1, 1, index - 1, 1, entries, index - 1, 1)));
+    send(writer.message(new AppendRequest(2, alphaId, 1, index - 1, 1, entries, index - 1, 1)));
   }
 
   /** While a long snapshot keeps the thread busy, a follower asks again every moment. */

@@ -1,5 +1,7 @@
 package io.ashlar.raft;
 
+import java.time.Duration;
+
 import static io.ashlar.raft.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -116,7 +118,7 @@ class SnapshotExampleTest {
   @Test
   void aReadWithoutALeaderFails() {
     try (TestCluster cluster = new TestCluster(directory, NAMES)) {
-      RaftNode node = cluster.start("alpha");
+      RaftNode node = cluster.start("alpha", options -> options.timeout(Duration.ofMillis(300)));
 
       assertThatThrownBy(() -> result(node.read(() -> 1)))
           .hasCauseInstanceOf(NoLeaderException.class);

@@ -27,13 +27,13 @@ public final class TestCluster implements AutoCloseable {
   private final Map<String, RaftNode> nodes = new TreeMap<>();
   private final Map<String, Texts> texts = new TreeMap<>();
 
-  TestCluster(Path directory, String... names) {
+  public TestCluster(Path directory, String... names) {
     this.directory = directory;
     this.members = LocalMembers.members(names);
   }
 
   /** Creates a cluster and starts all members. */
-  static TestCluster started(Path directory, String... names) {
+  public static TestCluster started(Path directory, String... names) {
     TestCluster cluster = new TestCluster(directory, names);
     for (String name : names) {
       cluster.start(name);
@@ -49,11 +49,11 @@ public final class TestCluster implements AutoCloseable {
     return start(name, cluster, options -> options);
   }
 
-  RaftNode start(String name, UnaryOperator<RaftNodeBuilder> change) {
+  public RaftNode start(String name, UnaryOperator<RaftNodeBuilder> change) {
     return start(name, cluster -> cluster, change);
   }
 
-  private RaftNode start(
+  RaftNode start(
       String name, UnaryOperator<Cluster> cluster, UnaryOperator<RaftNodeBuilder> change) {
     Texts applied = new Texts();
     RaftNodeBuilder options =
@@ -66,11 +66,11 @@ public final class TestCluster implements AutoCloseable {
     return node;
   }
 
-  String[] members() {
+  public String[] members() {
     return members;
   }
 
-  RaftNode node(String name) {
+  public RaftNode node(String name) {
     return nodes.get(name);
   }
 
@@ -79,12 +79,12 @@ public final class TestCluster implements AutoCloseable {
     return texts.get(name).texts;
   }
 
-  void stop(String name) {
+  public void stop(String name) {
     nodes.remove(name).close();
   }
 
   /** Waits until a running member leads. */
-  RaftNode awaitLeader() {
+  public RaftNode awaitLeader() {
     Awaitility.await()
         .atMost(LIMIT)
         .pollDelay(Duration.ZERO)
@@ -110,7 +110,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Waits for a result, but not indefinitely. */
-  static <T> T result(CompletableFuture<T> future) {
+  public static <T> T result(CompletableFuture<T> future) {
     return future.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
   }
 

@@ -133,7 +133,7 @@ final class Acceptance {
         // The log has all that the snapshot covers. The entries after it are valid, and stay.
         state.commit(request.index());
       } else {
-        state.restore(new SnapshotMark(request.index(), request.indexTerm()));
+        state.restore(new SnapshotMark(request.index(), request.indexTerm()), request.membership());
       }
     }
     confirm(request.term(), state.commitIndex(), 0, true);

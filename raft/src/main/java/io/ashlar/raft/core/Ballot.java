@@ -1,38 +1,29 @@
 package io.ashlar.raft.core;
 
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The responses to one candidacy (paper, section 5.2). A member that answers twice counts once. */
+/** The responses to one candidacy (paper, section 5.2). A duplicate response counts once. */
 final class Ballot {
-  private final @Nullable VoteDecision[] decisions;
-  private final int quorum;
-
-  Ballot(CoreOptions options) {
-    this.decisions = new VoteDecision[options.members() + 1];
-    this.quorum = options.quorum();
-  }
+  private final Map<Integer, VoteDecision> decisions = new HashMap<>();
 
   void begin() {
-    Arrays.fill(decisions, null);
+    decisions.clear();
   }
 
-  /** Records a response. A vote once given stays, even if a late rejection arrives. */
+  /** Records a response. A granted vote stays, even if a late rejection arrives. */
   void record(int member, VoteDecision decision) {
-    if (decisions[member] != VoteDecision.GRANTED) {
-      decisions[member] = decision;
+    if (decisions.get(member) != VoteDecision.GRANTED) {
+      decisions.put(member, decision);
     }
   }
 
-  boolean isWon() {
-    int granted = 0;
-    for (VoteDecision decision : decisions) {
-      granted += decision == VoteDecision.GRANTED ? 1 : 0;
-    }
-    return granted >= quorum;
+  boolean isWon(Membership membership) {
+    return membership.isQuorum(member -> decisions.get(member) == VoteDecision.GRANTED);
   }
 
   @Nullable VoteDecision decision(int member) {
-    return decisions[member];
+    return decisions.get(member);
   }
 }

@@ -6,8 +6,7 @@ package io.ashlar.raft.core;
  * <p>The defaults assume ticks of 10 milliseconds. The paper's rule for them (section 5.6): a
  * message takes much less time than an election timeout, and members fail much more rarely.
  *
- * @param self this member, from 1 to the number of members
- * @param members the number of members
+ * @param self the id of this member, positive
  * @param minElectionTicks the shortest time without a leader after which a member stands for
  *     election
  * @param maxElectionTicks the longest such time; members draw theirs at random (paper, section 5.2)
@@ -21,7 +20,7 @@ package io.ashlar.raft.core;
  */
 public record CoreOptions(
     int self,
-    int members,
+    
     int minElectionTicks,
     int maxElectionTicks,
     int heartbeatTicks,
@@ -34,7 +33,6 @@ public record CoreOptions(
    * Checks the settings.
    *
    * @param self see the record
-   * @param members see the record
    * @param minElectionTicks see the record
    * @param maxElectionTicks see the record
    * @param heartbeatTicks see the record
@@ -45,9 +43,7 @@ public record CoreOptions(
    * @param maxUncommittedBytes see the record
    */
   public CoreOptions {
-    if (self < 1 || self > members) {
-      throw new IllegalArgumentException("self=" + self + ", must be in [1, " + members + "]");
-    }
+    requireAtLeast(1, "self", self);
     requireAtLeast(1, "heartbeatTicks", heartbeatTicks);
     requireAtLeast(heartbeatTicks + 1, "minElectionTicks", minElectionTicks);
     requireAtLeast(minElectionTicks + 1, "maxElectionTicks", maxElectionTicks);
@@ -63,12 +59,11 @@ public record CoreOptions(
    * that may hang for 100 ticks, batches of 64 KiB, 16,384 entries and 4 MiB in flight, and 64 MiB
    * of proposals that are not applied.
    *
-   * @param self this member, from 1 to the number of members
-   * @param members the number of members
+   * @param self the id of this member, positive
    * @return the settings
    */
-  public static CoreOptions of(int self, int members) {
-    return new CoreOptions(self, members, 15, 30, 5, 100, 1 << 16, 1 << 14, 1 << 22, 1 << 26);
+  public static CoreOptions of(int self) {
+    return new CoreOptions(self, 15, 30, 5, 100, 1 << 16, 1 << 14, 1 << 22, 1 << 26);
   }
 
   /**
@@ -80,7 +75,6 @@ public record CoreOptions(
   public CoreOptions withMinElectionTicks(int ticks) {
     return new CoreOptions(
         self,
-        members,
         ticks,
         maxElectionTicks,
         heartbeatTicks,
@@ -100,7 +94,6 @@ public record CoreOptions(
   public CoreOptions withMaxElectionTicks(int ticks) {
     return new CoreOptions(
         self,
-        members,
         minElectionTicks,
         ticks,
         heartbeatTicks,
@@ -120,7 +113,6 @@ public record CoreOptions(
   public CoreOptions withHeartbeatTicks(int ticks) {
     return new CoreOptions(
         self,
-        members,
         minElectionTicks,
         maxElectionTicks,
         ticks,
@@ -140,7 +132,6 @@ public record CoreOptions(
   public CoreOptions withMaxBatchBytes(int bytes) {
     return new CoreOptions(
         self,
-        members,
         minElectionTicks,
         maxElectionTicks,
         heartbeatTicks,
@@ -160,7 +151,6 @@ public record CoreOptions(
   public CoreOptions withMaxInflightEntries(int entries) {
     return new CoreOptions(
         self,
-        members,
         minElectionTicks,
         maxElectionTicks,
         heartbeatTicks,
@@ -180,7 +170,6 @@ public record CoreOptions(
   public CoreOptions withMaxInflightBytes(long bytes) {
     return new CoreOptions(
         self,
-        members,
         minElectionTicks,
         maxElectionTicks,
         heartbeatTicks,
@@ -200,7 +189,6 @@ public record CoreOptions(
   public CoreOptions withMaxDiskTicks(int ticks) {
     return new CoreOptions(
         self,
-        members,
         minElectionTicks,
         maxElectionTicks,
         heartbeatTicks,
@@ -220,7 +208,6 @@ public record CoreOptions(
   public CoreOptions withMaxUncommittedBytes(long bytes) {
     return new CoreOptions(
         self,
-        members,
         minElectionTicks,
         maxElectionTicks,
         heartbeatTicks,
@@ -231,14 +218,7 @@ public record CoreOptions(
         bytes);
   }
 
-  /**
-   * Returns the number of members that decide: more than half.
-   *
-   * @return for example 2 of 3, and 3 of 4 or 5
-   */
-  public int quorum() {
-    return members / 2 + 1;
-  }
+  
 
   private static void requireAtLeast(long least, String name, long value) {
     if (value < least) {

@@ -12,12 +12,23 @@ import java.util.random.RandomGenerator;
  * <p>Only three events restart the timer: a message of the present leader, a vote given to another
  * member, and a candidacy of this member (paper, Figure 2). A rejected candidate must not restart
  * it. Otherwise a member that can never win could keep the others from trying.
+ *
+ * <p>The timeout doubles with each term that ends without a leader, up to four times its length. An
+ * election takes two fsyncs, one after the other, and would otherwise never succeed on slow disks.
  */
 final class ElectionTimer {
-  private final CoreOptions options;
+  private static final int MAX_DOUBLINGS = 2;
+
+/** The time that each member leaves the one before it, after a lost connection. */
+private static final int STAGGER_TICKS = 2;
+
+private final CoreOptions options;
   private final RandomGenerator random;
   private int elapsed;
   private int timeout;
+
+/** The terms that this member has entered since it last knew a leader. */
+private int leaderlessTerms;
 
   ElectionTimer(CoreOptions options, RandomGenerator random) {
     this.options = options;
@@ -28,8 +39,17 @@ final class ElectionTimer {
   /** Draws another timeout; the time that has passed still counts. */
   void draw() {
     int range = options.maxElectionTicks() - options.minElectionTicks() + 1;
-    long share = (long) options.self() * range / options.members();
+    long share = (long) options.self() * (range / 3);
     timeout = options.minElectionTicks() + (int) ((below(range) + share) % range);
+    timeout <<= Math.max(0, leaderlessTerms - 1);
+  }
+
+  void onNewTerm() {
+    leaderlessTerms = Math.min(leaderlessTerms + 1, MAX_DOUBLINGS + 1);
+  }
+
+  void onLeader() {
+    leaderlessTerms = 0;
   }
 
   /** Draws by nextLong, the only method whose result is the same in all versions of the JDK. */
@@ -43,12 +63,11 @@ final class ElectionTimer {
 
   /**
    * Shortens the timeout: the connection to the leader was lost. All members notice that at the
-   * same time, so they take turns, the one after the leader first. Otherwise they would often
+   * same time, so they campaign in the order of the membership. Otherwise they would often
    * divide the votes among them, and wait for a whole timeout.
    */
-  void hurry(int leader) {
-    int before = Math.floorMod(options.self() - leader - 1, options.members());
-    timeout = elapsed + 1 + before * options.heartbeatTicks() / 2;
+  void hurry(int membersBefore) {
+    timeout = elapsed + 1 + membersBefore * STAGGER_TICKS;
   }
 
   /** Shortens the timeout to the next tick. */

@@ -15,14 +15,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class Elections {
   private final MemberState state;
-  private final Ballot ballot;
+  private final Ballot ballot = new Ballot();
   private final Runnable onElected;
+private boolean isEligible = true;
 
   Elections(MemberState state, Runnable onElected) {
     this.state = state;
     this.onElected = onElected;
-    this.ballot = new Ballot(state.options);
-  }
+    }
+
+void setEligible(boolean eligible) {
+isEligible = eligible;
+}
 
   /** Returns how a member answered the last candidacy, null if it did not. */
   @Nullable VoteDecision decision(int member) {
@@ -31,13 +35,14 @@ final class Elections {
 
   /** Counts a tick; a member without a leader may stand for election. */
   void tick() {
-    if (!state.timer.tick()) {
+    boolean diskHangs = state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks();
+    // The time for an election begins when this member's own vote is durable.
+    if ((!state.disk.isStateDurable() && !diskHangs) || !state.timer.tick()) {
       return;
     }
     String reason = "no leader for " + state.timer.elapsed() + " ticks";
-    if (state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks()) {
-      // It could not store its vote either, and must not keep the others from electing a leader.
-      state.follow(state.term(), 0, reason + ", but this member's disk hangs");
+    if (diskHangs || !isEligible || !state.mayCampaign()) {
+      state.follow(state.term(), 0, diskHangs ? reason + ", but this member's disk hangs" : reason);
       state.timer.restart();
       return;
     }
@@ -45,16 +50,27 @@ final class Elections {
     state.becomePreCandidate(reason);
     countVote(state.self(), VoteDecision.GRANTED);
     if (state.role() == Role.PRE_CANDIDATE) {
-      ask(state.term() + 1, true);
+      ask(state.term() + 1, true, false);
     }
   }
 
-  private void ask(long term, boolean preVote) {
+  /** Starts an election without a pre-vote, because the leader has requested it. */
+  void onTimeoutNow() {
+    if (isEligible && state.mayCampaign() && !state.isLeader()) {
+      ballot.begin();
+      state.becomeCandidate("the leader hands over");
+      ask(state.term(), false, true);
+    }
+  }
+
+  private void ask(long term, boolean preVote, boolean isTransfer) {
     long lastIndex = state.log.lastIndex();
     long lastTerm = state.log.lastTerm();
-    for (int member = 1; member <= state.options.members(); member++) {
-      if (member != state.self()) {
-        state.send(new VoteRequest(state.self(), member, term, lastIndex, lastTerm, preVote));
+    for (Member member : state.membership().members()) {
+      if (member.isVoter() && member.id() != state.self()) {
+        Message request =
+            new VoteRequest(state.self(), member.id(), term, lastIndex, lastTerm, preVote, isTransfer);
+        state.send(request);
       }
     }
   }
@@ -68,7 +84,7 @@ final class Elections {
 
   private void countVote(int member, VoteDecision decision) {
     ballot.record(member, decision);
-    if (!ballot.isWon()) {
+    if (!ballot.isWon(state.membership())) {
       return;
     } else if (state.role() == Role.CANDIDATE) {
       state.becomeLeader("a majority voted for it");
@@ -76,13 +92,13 @@ final class Elections {
     } else {
       ballot.begin();
       state.becomeCandidate("a majority would vote for it");
-      ask(state.term(), false);
+      ask(state.term(), false, false);
     }
   }
 
   /** Answers a candidate. */
   void onRequest(VoteRequest request) {
-    if (!request.preVote() && request.term() > state.term() && !state.hearsLeader()) {
+    if (!request.preVote() && request.term() > state.term() && !protectsLeader(request)) {
       state.follow(
           request.term(), 0, "member " + request.from() + " stands for election in a newer term");
     }
@@ -94,8 +110,7 @@ final class Elections {
       state.voteFor(request.from());
     }
     // A rejection carries this member's own term, also in a pre-vote. Without it, a candidate with
-    // a
-    // longer log and an older term would never learn why it cannot win.
+    // a longer log and an older term would never learn why it cannot win.
     long term = granted ? request.term() : state.term();
     state.send(new VoteResponse(state.self(), request.from(), term, decision, request.preVote()));
   }
@@ -126,10 +141,15 @@ final class Elections {
     }
   }
 
-  private VoteDecision decide(VoteRequest request) {
+  /** Keeps members that were removed or cut off from deposing a leader (thesis, section 4.2.3). */
+private boolean protectsLeader(VoteRequest request) {
+return state.hearsLeader() && !request.isTransfer();
+}
+
+private VoteDecision decide(VoteRequest request) {
     if (request.term() < state.term()) {
       return VoteDecision.OLD_TERM;
-    } else if (state.hearsLeader()) {
+    } else if (protectsLeader(request)) {
       return VoteDecision.HAS_LEADER;
     } else if (request.term() == state.term()
         && state.vote() != 0

@@ -14,11 +14,36 @@ import java.util.Arrays;
  *
  * @param index the position in the log; the first entry has index 1
  * @param term the term of the leader that created the entry
- * @param command the bytes for the state machine; empty for the entry with which a leader begins
- *     its term
+ * @param type determines the format of the content
+ * @param command the content; empty for the entry with which a leader begins its term
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the bytes
-public record Entry(long index, long term, byte[] command) {
+public record Entry(long index, long term, Type type, byte[] command) {
+  /**
+   * The kinds of entries. The algorithm interprets only memberships. The order of the constants is
+   * part of the format.
+   */
+  public enum Type {
+    /** A command for the state machine. */
+    COMMAND,
+    /** An encoded {@link Membership}. */
+    MEMBERSHIP,
+    /** A command that is applied at most once, or the start of its session. */
+    SESSION,
+    /** An advance of the replicated time. */
+    TIME
+  }
+
+  /**
+   * Creates an entry with a command.
+   *
+   * @param index the position in the log
+   * @param term the term of the leader that created the entry
+   * @param command the bytes for the state machine
+   */
+  public Entry(long index, long term, byte[] command) {
+    this(index, term, Type.COMMAND, command);
+  }
   /** The size of an entry without a command, for every limit in bytes. */
   public static final int OVERHEAD_BYTES = 24;
 
@@ -32,19 +57,19 @@ public record Entry(long index, long term, byte[] command) {
   }
 
   /**
-   * Returns whether a client has proposed this entry, so that the state machine must apply it.
+   * Returns whether this entry is a command without a session.
    *
    * @return false for the entry with which a leader begins its term
    */
   public boolean hasCommand() {
-    return command.length > 0;
+    return type == Type.COMMAND && command.length > 0;
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof Entry entry
         && index == entry.index
-        && term == entry.term
+        && term == entry.term && type == entry.type
         && Arrays.equals(command, entry.command);
   }
 

@@ -1,5 +1,8 @@
 package io.ashlar.raft.core;
 
+import java.util.HashMap;
+import java.util.Map;
+
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,16 @@ final class MemberState {
   final ElectionTimer timer;
   final Outbox outbox = new Outbox();
 
-  private final long[] heardAt;
+  private final Map<Integer, Long> heardAt = new HashMap<>();
+private int self;
+
+/** The members of a group that this member is founding. They count until the log has any. */
+private Membership founders = Membership.NONE;
+
+/** The membership for which {@link #quorum} was computed. */
+private Membership counted = Membership.NONE;
+
+private Quorum quorum = new Quorum(Membership.NONE);
   private long now;
   private long term;
   private int vote;
@@ -33,13 +45,14 @@ final class MemberState {
   /** A snapshot that replaces the log and is not written yet. */
   private @Nullable SnapshotMark received;
 
-  MemberState(CoreOptions options, StoredState stored, RandomGenerator random) {
+  MemberState(CoreOptions options, Membership first, StoredState stored, RandomGenerator random) {
     this.options = options;
-    this.log = new RaftLog(stored.snapshotIndex(), stored.snapshotTerm());
+    this.self = options.self();
+    this.log = new RaftLog(stored.snapshotIndex(), stored.snapshotTerm(), first);
     stored.entries().forEach(log::append);
     this.disk = new DiskProgress(log.lastIndex());
     this.timer = new ElectionTimer(options, random);
-    this.heardAt = new long[options.members() + 1];
+    
     this.term = stored.term();
     this.vote = stored.vote();
     this.commitIndex = stored.snapshotIndex();
@@ -47,7 +60,47 @@ final class MemberState {
   }
 
   int self() {
-    return options.self();
+    return self;
+  }
+
+  void setSelf(int id) {
+    self = id;
+  }
+
+  /** Returns the membership in effect. */
+  Membership membership() {
+    return isFounding() ? founders : log.memberships.latest();
+  }
+
+  boolean isFounding() {
+    return log.memberships.latest().members().isEmpty();
+  }
+
+  void setFounders(Membership next) {
+    founders = next;
+  }
+
+  boolean isMembershipCommitted() {
+    return log.memberships.latestIndex() <= commitIndex;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // detects a change without comparing all members
+  Quorum quorum() {
+    if (counted != membership()) {
+      counted = membership();
+      quorum = new Quorum(counted);
+    }
+    return quorum;
+  }
+
+  /**
+   * Returns whether this member may campaign. A voter whose removal is not committed still may: it
+   * can have the only log that wins an election (thesis, section 4.2.2).
+   */
+  boolean mayCampaign() {
+    return membership().isVoter(self)
+        || (!isMembershipCommitted()
+            && log.memberships.at(log.memberships.latestIndex() - 1).isVoter(self));
   }
 
   long now() {
@@ -59,12 +112,14 @@ final class MemberState {
   }
 
   void hear(int member) {
-    heardAt[member] = now + 1;
+    if (heardAt.put(member, now) == null) {
+heardAt.keySet().removeIf(other -> other != member && membership().find(other) == null);
+}
   }
 
   /** Returns how many ticks ago a member was heard, -1 if never. */
   long silentTicks(int member) {
-    return heardAt[member] == 0 ? -1 : now + 1 - heardAt[member];
+    return now - heardAt.getOrDefault(member, now + 1);
   }
 
   long term() {
@@ -110,8 +165,8 @@ final class MemberState {
     if (isLeader()) {
       timer.restart();
     }
-    timer.draw();
     change(Role.FOLLOWER, newLeader, reason);
+timer.draw();
   }
 
   /** Gives this member's vote of the present term, at most once (paper, section 5.2). */
@@ -150,13 +205,17 @@ final class MemberState {
   private void enter(long newTerm, int newVote) {
     term = newTerm;
     vote = newVote;
+timer.onNewTerm();
     disk.onStateChange();
   }
 
   private void change(Role newRole, int newLeader, String reason) {
     role = newRole;
     leader = newLeader;
-    outbox.report(new RoleChange(role, term, leader, reason));
+if (newLeader != 0) {
+timer.onLeader();
+}
+outbox.report(new RoleChange(role, term, leader, reason));
   }
 
   /** Sends a message that relies on nothing but this member's term and vote. */
@@ -195,9 +254,9 @@ final class MemberState {
   }
 
   /** Replaces the whole log by a snapshot (paper, section 7). */
-  void restore(SnapshotMark snapshot) {
+  void restore(SnapshotMark snapshot, Membership membership) {
     disk.onLogChange(commitIndex + 1);
-    log.restart(snapshot.index(), snapshot.term());
+    log.restart(snapshot.index(), snapshot.term(), membership);
     commitIndex = snapshot.index();
     handedOut = snapshot.index();
     received = snapshot;

@@ -3,7 +3,7 @@ package io.ashlar.raft.core;
 /**
  * A message between two members. It may be lost, late, doubled or overtaken by another.
  *
- * <p>Members are numbered from 1 to n, in the order of their sorted names. Every message carries
+ * <p>Members are identified by their {@linkplain Member#id ids}. Every message carries
  * the term of its sender, because terms are Raft's logical clock (paper, section 5.1): a member
  * that sees a newer term adopts it, and a member that receives an older one rejects.
  */
@@ -12,7 +12,7 @@ public sealed interface Message
         VoteResponse,
         AppendRequest,
         AppendResponse,
-        SnapshotRequest,
+        SnapshotRequest, TimeoutNow,
         ReadIndexRequest,
         ReadIndexResponse {
   /**

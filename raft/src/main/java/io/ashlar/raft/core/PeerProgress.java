@@ -42,7 +42,8 @@ final class PeerProgress {
   /** Whether a probe is on its way. */
   private boolean waiting;
 
-  private long answeredAt;
+  private boolean isReachable = true;
+private long answeredAt;
   private long sentCommit;
   private long sentRound;
   private long sentSnapshotAt = Long.MIN_VALUE;
@@ -71,7 +72,13 @@ final class PeerProgress {
 
   void onResponse(long now) {
     answeredAt = now;
-  }
+isReachable = true;
+}
+
+/** Returns false from a lost connection until the next response. */
+boolean isReachable() {
+return isReachable;
+}
 
   /** Returns whether the log no longer has the entries that the follower needs next. */
   boolean needsSnapshot() {
@@ -155,6 +162,7 @@ final class PeerProgress {
 
   /** Starts again after the last confirmed entry: what was on its way may be lost. */
   void onUnreachable() {
+isReachable = false;
     probe(phase == Phase.PIPELINE ? match + 1 : next);
     waiting = true;
   }

@@ -1,29 +1,38 @@
 package io.ashlar.raft.core;
 
-/** Finds what a majority of the members agrees on. */
-final class Quorum {
-  private final long[] sorted;
-  private final int quorum;
+import java.util.List;
+import java.util.function.IntToLongFunction;
 
-  Quorum(CoreOptions options) {
-    this.sorted = new long[options.members()];
-    this.quorum = options.quorum();
+/** Computes the value that a majority of the voters has reached, in both halves of a membership. */
+final class Quorum {
+  private final int[] oldVoters;
+  private final int[] newVoters;
+  private final boolean isJoint;
+  private final long[] sorted;
+
+  Quorum(Membership membership) {
+    List<Member> members = membership.members();
+    oldVoters = members.stream().filter(Member::isOldVoter).mapToInt(Member::id).toArray();
+    newVoters = members.stream().filter(Member::isNewVoter).mapToInt(Member::id).toArray();
+    isJoint = membership.isJoint();
+    sorted = new long[members.size()];
   }
 
-  /**
-   * Returns the largest number that a majority has reached.
-   *
-   * @param reached one number for each member; member 1 at position 0
-   */
-  long agreed(long[] reached) {
-    for (int i = 0; i < sorted.length; i++) {
-      long value = reached[i];
+  /** Returns the largest number that a quorum has reached, 0 if there are no voters. */
+  long agreed(IntToLongFunction reached) {
+    long agreed = median(newVoters, reached);
+    return isJoint ? Math.min(agreed, median(oldVoters, reached)) : agreed;
+  }
+
+  private long median(int[] voters, IntToLongFunction reached) {
+    for (int i = 0; i < voters.length; i++) {
+      long value = reached.applyAsLong(voters[i]);
       int position = i;
       for (; position > 0 && sorted[position - 1] < value; position--) {
         sorted[position] = sorted[position - 1];
       }
       sorted[position] = value;
     }
-    return sorted[quorum - 1];
+    return voters.length == 0 ? 0 : sorted[voters.length / 2];
   }
 }

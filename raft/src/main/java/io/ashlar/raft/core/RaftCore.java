@@ -47,11 +47,14 @@ public final class RaftCore {
    * Creates a member that starts as a follower.
    *
    * @param options the settings
-   * @param stored what the member's disk holds
+   * @param membership the one in the member's snapshot. Without a snapshot: the initial one, equal
+   *     on all members, or {@link Membership#NONE} for a member that joins or {@linkplain #found
+   *     founds} a group
+   * @param stored the content of the member's disk
    * @param random the source of election timeouts
    */
-  public RaftCore(CoreOptions options, StoredState stored, RandomGenerator random) {
-    state = new MemberState(options, stored, random);
+  public RaftCore(CoreOptions options, Membership membership, StoredState stored, RandomGenerator random) {
+    state = new MemberState(options, membership, stored, random);
     acceptance = new Acceptance(state);
     replication = new Replication(state);
     reads = new Reads(state, random);
@@ -62,16 +65,19 @@ public final class RaftCore {
               replication.begin();
               reads.begin();
             });
+if (state.membership().isQuorum(id -> id == state.self())) {
+state.timer.expireSoon(); // There is no other leader to wait for.
+}
   }
 
   /** Counts a tick: the time that passes between two calls is the unit of all timeouts. */
   public void tick() {
     state.tick();
+    reads.tick();
     if (state.isLeader()) {
       replication.tick();
     } else {
       elections.tick();
-      reads.tick();
     }
   }
 
@@ -116,6 +122,8 @@ public final class RaftCore {
       reads.onResponse(response);
     } else if (message instanceof ReadIndexRequest request) {
       reads.onRequest(request);
+} else if (message instanceof TimeoutNow) {
+elections.onTimeoutNow();
     } else if (message instanceof AppendResponse response && state.isLeader()) {
       replication.onResponse(response);
       reads.onConfirmed(response.from(), response.round());
@@ -132,10 +140,127 @@ public final class RaftCore {
    * @throws IllegalArgumentException if the command is empty
    */
   public long propose(byte[] command) {
-    if (command.length == 0) {
+    return propose(Entry.Type.COMMAND, command);
+  }
+
+  /**
+   * Appends an entry of another type, as {@link #propose(byte[])} does.
+   *
+   * @param type not {@link Entry.Type#MEMBERSHIP}, which needs {@link #changeMembership}
+   * @param content at least one byte; must not change afterwards
+   * @return the index of the entry, {@link #NOT_LEADER} or {@link #OVERLOADED}
+   * @throws IllegalArgumentException if the content is empty or a membership
+   */
+  public long propose(Entry.Type type, byte[] content) {
+    if (content.length == 0) {
       throw new IllegalArgumentException("a command has at least one byte");
+    } else if (type == Entry.Type.MEMBERSHIP) {
+      throw new IllegalArgumentException("a membership needs changeMembership");
     }
-    return state.isLeader() ? replication.propose(command) : NOT_LEADER;
+    return state.isLeader() ? replication.propose(type, content) : NOT_LEADER;
+  }
+
+  /**
+   * Campaigns for the first election of a new group. The winner's first entry is the membership. At
+   * most one member may do this. Has no effect once the log has members.
+   *
+   * @param founders the initial members, or {@link Membership#NONE} to stop campaigning
+   */
+  public void found(Membership founders) {
+    if (state.isFounding()) {
+      state.setFounders(founders);
+      state.timer.expireSoon();
+    }
+  }
+
+  /**
+   * {@return whether this member leads, has committed an entry of its term, and has no change of
+   * the membership or the leadership in progress}
+   */
+  public boolean canChangeMembership() {
+    return state.isLeader() && replication.canChangeMembership();
+  }
+
+  /**
+   * Appends a membership (paper, section 6). If it is joint, the leader appends its new half as soon
+   * as it is committed. A leader that is not in the new half then hands over.
+   *
+   * @param next has the present voters as its old half, and at least one new voter
+   * @return the index of the entry
+   * @throws IllegalStateException unless {@link #canChangeMembership}
+   * @throws IllegalArgumentException if the voters would change without a joint membership
+   */
+  public long changeMembership(Membership next) {
+    if (!canChangeMembership()) {
+      throw new IllegalStateException("member " + state.self() + " cannot change the membership now");
+    } else if (!oldVoters(next).equals(oldVoters(state.membership()))
+        || next.members().stream().noneMatch(Member::isNewVoter)) {
+      throw new IllegalArgumentException(next + " cannot follow " + state.membership());
+    }
+    return replication.append(next);
+  }
+
+  private static List<Integer> oldVoters(Membership membership) {
+    return membership.members().stream().filter(Member::isOldVoter).map(Member::id).sorted().toList();
+  }
+
+  /**
+   * Starts a transfer of the leadership (thesis, section 3.10). Proposals are rejected with {@link
+   * #NOT_LEADER} until it ends, at the latest after an election timeout.
+   *
+   * @param successor a voter, or 0 for the one with the longest log
+   * @return false if this member does not lead, or if there is no such responsive voter
+   */
+  public boolean transferLeadership(int successor) {
+    return state.isLeader()
+        && ((successor == 0 && replication.isTransferring())
+            || replication.transferTo(successor == 0 ? replication.bestSuccessor() : successor));
+  }
+
+  /**
+   * Steps down without a successor, if this member leads and has another responsive voter.
+   *
+   * @param reason for the {@link RoleChange}
+   */
+  public void stepDown(String reason) {
+    if (state.isLeader() && replication.bestSuccessor() != 0) {
+      state.follow(state.term(), 0, reason);
+    }
+  }
+
+  /**
+   * Sets whether this member campaigns. It votes in any case.
+   *
+   * @param eligible false while it could not serve as a leader
+   */
+  public void setEligible(boolean eligible) {
+    elections.setEligible(eligible);
+  }
+
+  /**
+   * Continues as a new incarnation, which has no vote until a leader adds it. A member whose disk
+   * was rolled back does this: its log is valid, but its old id has made promises that it lost.
+   *
+   * @param id a positive number that no member has had
+   */
+  public void reincarnate(int id) {
+    state.follow(state.term(), 0, "it is a new incarnation");
+    state.setSelf(id);
+  }
+
+  /** {@return the newest membership in the log, which is in effect} */
+  public Membership membership() {
+    return state.log.memberships.latest();
+  }
+
+  /** {@return the index of the newest membership, or of a snapshot that contains it} */
+  public long membershipIndex() {
+    return state.log.memberships.latestIndex();
+  }
+
+  /** {@return the newest membership that this member knows to be committed} */
+  public Membership committedMembership() {
+    return state.log.memberships.at(state.commitIndex());
   }
 
   /**
@@ -205,14 +330,19 @@ public final class RaftCore {
       replication.onUnreachable(member);
     } else if (state.leader() == member) {
       state.follow(state.term(), 0, "the connection to leader " + member + " was lost");
-      state.timer.hurry(member);
+      long before =
+          state.membership().members().stream()
+              .takeWhile(other -> other.id() != state.self())
+              .filter(other -> other.isVoter() && other.id() != member)
+              .count();
+      state.timer.hurry((int) before);
     }
   }
 
+  /** Accepts members outside the membership: this member's log may be behind. */
   private void requirePeer(int member) {
-    if (member < 1 || member > state.options.members() || member == state.self()) {
-      throw new IllegalArgumentException(
-          "member " + member + " is not another one of " + state.options.members());
+    if (member < 1 || member == state.self()) {
+      throw new IllegalArgumentException("member " + member + " is not another member");
     }
   }
 
@@ -295,8 +425,9 @@ public final class RaftCore {
    */
   public CoreStatus status() {
     List<MemberStatus> peers = new ArrayList<>();
-    for (int member = 1; member <= state.options.members(); member++) {
-      if (member != state.self()) {
+    for (Member other : state.membership().members()) {
+      int member = other.id();
+      if (member != 0 && member != state.self()) {
         peers.add(
             new MemberStatus(
                 member,

@@ -12,7 +12,8 @@ import java.util.RandomAccess;
  * a power of two, at the low bits of their index.
  */
 final class RaftLog {
-  private final TermRuns terms = new TermRuns();
+  final Memberships memberships = new Memberships();
+private final TermRuns terms = new TermRuns();
   private Entry[] ring = new Entry[64];
   private long startIndex;
   private long startTerm;
@@ -21,8 +22,8 @@ final class RaftLog {
   /** The last result of {@link #slice}: both followers and the disk usually want the same one. */
   private Slice recent = new Slice(1, new Entry[0]);
 
-  RaftLog(long startIndex, long startTerm) {
-    restart(startIndex, startTerm);
+  RaftLog(long startIndex, long startTerm, Membership membership) {
+    restart(startIndex, startTerm, membership);
   }
 
   /** Returns the index after which the log begins. */
@@ -67,6 +68,9 @@ final class RaftLog {
     lastIndex++;
     ring[slot(lastIndex)] = entry;
     terms.append(lastIndex, entry.term());
+if (entry.type() == Entry.Type.MEMBERSHIP) {
+memberships.append(lastIndex, Membership.decode(entry.command()));
+}
   }
 
   private void grow() {
@@ -79,6 +83,11 @@ final class RaftLog {
 
   /** Removes the entries from an index on. */
   void truncate(long firstRemoved) {
+memberships.truncate(firstRemoved);
+removeFrom(firstRemoved);
+}
+
+private void removeFrom(long firstRemoved) {
     for (; lastIndex >= firstRemoved; lastIndex--) {
       ring[slot(lastIndex)] = null;
     }
@@ -94,11 +103,13 @@ final class RaftLog {
       ring[slot(startIndex)] = null;
     }
     terms.forget(index);
+memberships.forget(index);
   }
 
   /** Begins again after a snapshot, without entries. */
-  void restart(long index, long term) {
-    truncate(startIndex + 1);
+  void restart(long index, long term, Membership membership) {
+    removeFrom(startIndex + 1);
+    memberships.restart(index, membership);
     startIndex = index;
     startTerm = term;
     lastIndex = index;

@@ -1,5 +1,8 @@
 package io.ashlar.raft.core;
 
+import java.util.HashMap;
+import java.util.Map;
+
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -15,8 +18,8 @@ import java.util.random.RandomGenerator;
  */
 final class Reads {
   private final MemberState state;
-  private final Quorum quorum;
-  private final long[] confirmed;
+  /** The newest round that each follower has acknowledged. */
+private final Map<Integer, Long> confirmed = new HashMap<>();
 
   /** The reads of this turn. */
   private long[] tickets = new long[16];
@@ -37,7 +40,7 @@ final class Reads {
    */
   private long lastBatch;
 
-  /** Reads with a common fate. */
+  /** Reads that share one ReadIndex round. */
   private static final class Batch {
     final int member;
     final long number;
@@ -58,8 +61,7 @@ final class Reads {
 
   Reads(MemberState state, RandomGenerator random) {
     this.state = state;
-    this.quorum = new Quorum(state.options);
-    this.confirmed = new long[state.options.members()];
+    
     this.lastBatch = random.nextLong();
   }
 
@@ -93,15 +95,15 @@ final class Reads {
 
   /** A member answered a request of this leader, and so still followed it when it did. */
   void onConfirmed(int member, long newRound) {
-    if (newRound > confirmed[member - 1]) {
-      confirmed[member - 1] = newRound;
+    if (!waiting.isEmpty() && newRound > confirmed.getOrDefault(member, 0L)) {
+      confirmed.put(member, newRound);
       answerConfirmed();
     }
   }
 
   private void answerConfirmed() {
-    confirmed[state.self() - 1] = state.round();
-    long agreed = quorum.agreed(confirmed);
+    long agreed =
+state.quorum().agreed(id -> id == state.self() ? state.round() : confirmed.getOrDefault(id, 0L));
     while (!waiting.isEmpty() && waiting.element().round <= agreed) {
       Batch batch = waiting.remove();
       respond(batch, batch.index);
@@ -124,17 +126,18 @@ final class Reads {
   }
 
   void tick() {
-    // The question or its response may be lost.
-    if (!state.isLeader()
-        && !waiting.isEmpty()
-        && state.now() - waiting.element().since > state.options.maxElectionTicks()) {
-      rejectAll(waiting);
+    if (waiting.isEmpty()) {
+      return;
+    } else if (state.isLeader()) {
+      answerConfirmed(); // The quorum may have become smaller.
+    } else if (state.now() - waiting.element().since > state.options.maxElectionTicks()) {
+      rejectAll(waiting); // The request or its response may be lost.
     }
   }
 
   /** Begins a term of leadership. */
   void begin() {
-    Arrays.fill(confirmed, 0);
+    confirmed.clear();
     asked = 0;
   }
 

@@ -2,24 +2,26 @@ package io.ashlar.raft.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The work of a leader: it sends its log to the others and decides what is committed (paper,
- * sections 5.3 and 5.4).
+ * The work of a leader: it replicates its log and decides what is committed (paper, sections 5.3
+ * and 5.4), and it changes the membership (section 6).
  *
  * <p>A leader never changes or removes an entry of its own log (Leader Append-Only Property). All
- * proposals of a turn leave in the same messages and are written by the same write. The leader
- * sends them to the others while its own disk still works (thesis, section 10.2.1).
+ * proposals of an iteration share their messages and their write. The leader sends them while its
+ * own write is in progress (thesis, section 10.2.1).
  */
 final class Replication {
   private final MemberState state;
-  private final Quorum quorum;
-  private final long[] reached;
-  private List<PeerProgress> peers = List.of();
+  private final Handover handover;
+  private final List<PeerProgress> peers = new ArrayList<>();
+  private final IntToLongFunction durableIndexes = this::durableIndex;
   private int sinceHeartbeat;
   private boolean heartbeatDue;
 
-  /** Whether followers are told of commits although there is nothing else to send. */
+  /** Whether the commit index is sent although there is nothing else to send. */
   private boolean announcing;
 
   private boolean pending;
@@ -28,43 +30,55 @@ final class Replication {
   private long unappliedBytes;
 
   private long applied;
+  private long membershipChangedAt;
 
   Replication(MemberState state) {
     this.state = state;
-    this.quorum = new Quorum(state.options);
-    this.reached = new long[state.options.members()];
+    this.handover = new Handover(state);
     this.applied = state.log.startIndex();
   }
 
   /**
    * Begins a term of leadership with an entry of its own. Entries of earlier terms can only be
    * committed together with one of this term (paper, section 5.4.2), and no client may ever send
-   * one (section 8).
+   * one (section 8). The first entry of a new group is its membership.
    */
   void begin() {
-    peers = new ArrayList<>();
-    for (int member = 1; member <= state.options.members(); member++) {
-      if (member != state.self()) {
-        peers.add(new PeerProgress(member, state));
-      }
-    }
+    peers.clear();
+    handover.begin(0);
+    addPeers();
     unappliedBytes = state.log.bytes(applied + 1, state.log.lastIndex());
-    append(new byte[0]);
+    if (state.isFounding()) {
+      append(state.membership());
+    } else {
+      append(Entry.Type.COMMAND, new byte[0]);
+    }
     heartbeatDue = true;
     sinceHeartbeat = 0;
   }
 
-  /** Appends a command, unless the state machine is too far behind. */
-  long propose(byte[] command) {
+  private void addPeers() {
+    for (Member member : state.membership().members()) {
+      if (member.id() != 0 && member.id() != state.self() && peer(member.id()) == null) {
+        peers.add(new PeerProgress(member.id(), state));
+      }
+    }
+  }
+
+  /** Appends an entry, unless the state machine is too far behind or the leadership moves. */
+  long propose(Entry.Type type, byte[] command) {
+    if (handover.successor() != 0) {
+      return RaftCore.NOT_LEADER;
+    }
     int bytes = command.length + Entry.OVERHEAD_BYTES;
     if (unappliedBytes > 0 && unappliedBytes + bytes > state.options.maxUncommittedBytes()) {
       return RaftCore.OVERLOADED;
     }
-    return append(command);
+    return append(type, command);
   }
 
-  private long append(byte[] command) {
-    Entry entry = new Entry(state.log.lastIndex() + 1, state.term(), command);
+  private long append(Entry.Type type, byte[] command) {
+    Entry entry = new Entry(state.log.lastIndex() + 1, state.term(), type, command);
     state.log.append(entry);
     state.disk.onLogChange(entry.index());
     unappliedBytes += entry.bytes();
@@ -72,10 +86,75 @@ final class Replication {
     return entry.index();
   }
 
+  long append(Membership next) {
+    long index = append(Entry.Type.MEMBERSHIP, next.encode());
+    membershipChangedAt = state.now();
+    addPeers();
+    return index;
+  }
+
+  /** Returns whether a change of the membership may begin. */
+  boolean canChangeMembership() {
+    return isSettled() && !state.membership().isJoint() && handover.successor() == 0;
+  }
+
+  /**
+   * Returns whether the membership is committed, and no competing one of an earlier leader can
+   * still be: an entry of this term is committed.
+   */
+  private boolean isSettled() {
+    return state.hasCommittedInTerm() && state.isMembershipCommitted();
+  }
+
+  /** Takes the next step of a change: leaves a joint membership, or the group. */
+  private void continueChange() {
+    if (!isSettled()) {
+      return;
+    } else if (state.membership().isJoint()) {
+      append(state.membership().leaveJoint());
+    } else if (!state.membership().isVoter(state.self()) && handover.successor() == 0) {
+      if (!transferTo(bestSuccessor())) {
+        stepDown("it was removed");
+      }
+    }
+  }
+
+  /** Returns the responsive voter with the longest log, 0 if there is none. */
+  int bestSuccessor() {
+    PeerProgress best = null;
+    for (PeerProgress peer : peers) {
+      if (isCandidate(peer) && (best == null || peer.match() > best.match())) {
+        best = peer;
+      }
+    }
+    return best == null ? 0 : best.member;
+  }
+
+  private boolean isCandidate(PeerProgress peer) {
+    Member member = state.membership().find(peer.member);
+    return member != null && member.isNewVoter() && peer.isReachable() && isResponsive(peer);
+  }
+
+  boolean transferTo(int member) {
+    PeerProgress peer = peer(member);
+    if (peer == null || !isCandidate(peer)) {
+      return false;
+    } else if (handover.successor() != member) {
+      handover.begin(member);
+      pending = true;
+    }
+    return true;
+  }
+
+  boolean isTransferring() {
+    return handover.successor() != 0;
+  }
+
   void onApplied(long index) {
     if (index > applied) {
       unappliedBytes -= state.isLeader() ? state.log.bytes(applied + 1, index) : 0;
       applied = index;
+      pending |= isTransferring();
     }
   }
 
@@ -83,16 +162,19 @@ final class Replication {
     return applied;
   }
 
-  /** Counts a tick. A leader that can no longer do its work resigns. */
+  /** Counts a tick. A leader that can no longer do its work steps down. */
   void tick() {
     if (state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks()) {
-      resign("its disk has not finished a write for " + state.options.maxDiskTicks() + " ticks");
+      stepDown("its disk has not finished a write for " + state.options.maxDiskTicks() + " ticks");
     } else if (!hearsMajority()) {
-      resign("no majority answers");
+      stepDown("no majority responds");
+    } else if (handover.expires() && !state.membership().isVoter(state.self())) {
+      stepDown("it was removed");
     } else if (++sinceHeartbeat >= state.options.heartbeatTicks()) {
       sinceHeartbeat = 0;
       heartbeatDue = true;
       pending = true;
+      dropRemovedPeers();
     } else {
       // Followers learn of a commit with the next entries, or at the next tick if there are none.
       for (PeerProgress peer : peers) {
@@ -102,26 +184,36 @@ final class Replication {
     }
   }
 
-  private void resign(String reason) {
+  /** A removed member receives the log a while longer, so that it learns of its removal. */
+  private void dropRemovedPeers() {
+    if (isSettled() && state.now() - membershipChangedAt > state.options.maxElectionTicks()) {
+      peers.removeIf(peer -> state.membership().find(peer.member) == null);
+    }
+  }
+
+  private void stepDown(String reason) {
     state.follow(state.term(), 0, reason);
   }
 
   /**
-   * Returns whether a majority has answered within the longest election timeout (thesis, section
+   * Returns whether a majority has responded within the longest election timeout (thesis, section
    * 6.2). Clients of a leader without a majority would wait in vain, while the others may have
    * elected another one. Only responses to this leader count: a member may be able to send and not
    * to receive.
    */
   private boolean hearsMajority() {
-    int heard = 1;
-    for (PeerProgress peer : peers) {
-      heard += state.now() - peer.answeredAt() <= state.options.maxElectionTicks() ? 1 : 0;
-    }
-    return heard >= state.options.quorum();
+    return state.quorum().agreed(id -> id == state.self() || isResponsive(peer(id)) ? 1 : 0) > 0;
+  }
+
+  private boolean isResponsive(@Nullable PeerProgress peer) {
+    return peer != null && state.now() - peer.answeredAt() <= state.options.maxElectionTicks();
   }
 
   void onResponse(AppendResponse response) {
     PeerProgress peer = peer(response.from());
+    if (peer == null) {
+      return;
+    }
     peer.onResponse(state.now());
     if (response.accepted()) {
       peer.onAccepted(response.index());
@@ -129,35 +221,49 @@ final class Replication {
     } else {
       peer.onRejected(response);
     }
-    pending |= peer.canSend() || peer.needsSnapshot();
+    pending |= peer.canSend() || peer.needsSnapshot() || isTransferring();
   }
 
   /**
    * Commits what a majority of disks holds. Only an entry of the present term is committed by
    * counting, and all before it with it (paper, section 5.4.2). Figure 8 shows how a majority can
-   * hold an entry of an older term that a later leader still replaces.
+   * hold an entry of an older term that a later leader still replaces. A leader that is removing
+   * itself is no voter, so the quorum does not count its disk.
    */
   void advanceCommit() {
-    reached[state.self() - 1] = state.disk.durableIndex();
-    for (PeerProgress peer : peers) {
-      reached[peer.member - 1] = peer.match();
-    }
-    long agreed = quorum.agreed(reached);
+    long agreed = state.quorum().agreed(durableIndexes);
     if (agreed > state.commitIndex() && state.log.termAt(agreed) == state.term()) {
       state.commit(agreed);
+      continueChange();
     }
   }
 
-  private PeerProgress peer(int member) {
-    return peers.get(member < state.self() ? member - 1 : member - 2);
+  private long durableIndex(int member) {
+    return member == state.self() ? state.disk.durableIndex() : matchIndex(member);
+  }
+
+  private @Nullable PeerProgress peer(int member) {
+    for (int i = 0; i < peers.size(); i++) {
+      if (peers.get(i).member == member) {
+        return peers.get(i);
+      }
+    }
+    return null;
   }
 
   long matchIndex(int member) {
-    return peer(member).match();
+    PeerProgress peer = peer(member);
+    return peer == null ? 0 : peer.match();
   }
 
   void onUnreachable(int member) {
-    peer(member).onUnreachable();
+    PeerProgress peer = peer(member);
+    if (peer != null) {
+      peer.onUnreachable();
+    }
+    if (member == handover.successor() && state.membership().isVoter(state.self())) {
+      handover.begin(0);
+    }
   }
 
   void onForgotten() {
@@ -180,6 +286,9 @@ final class Replication {
       } else {
         sendEntries(peer, round);
       }
+    }
+    if (isTransferring()) {
+      handover.signal(applied, matchIndex(handover.successor()), heartbeatDue);
     }
     heartbeatDue = false;
     announcing = false;
@@ -221,18 +330,20 @@ final class Replication {
   }
 
   /**
-   * Sends the snapshot (paper, section 7). Meanwhile heartbeats claim nothing about the follower's
+   * Offers the snapshot (paper, section 7). Meanwhile heartbeats claim nothing about the follower's
    * log: every log begins with index 0.
    */
   private void sendSnapshot(PeerProgress peer, long round) {
     if (peer.startsSnapshot(state.now())) {
+      long index = state.log.startIndex();
       state.send(
           new SnapshotRequest(
               state.self(),
               peer.member,
               state.term(),
-              state.log.startIndex(),
-              state.log.startTerm()));
+              index,
+              state.log.startTerm(),
+              state.log.memberships.at(index)));
     }
     if (heartbeatDue || peer.lacksRound(round)) {
       state.send(

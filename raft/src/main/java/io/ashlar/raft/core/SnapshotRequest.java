@@ -14,6 +14,7 @@ package io.ashlar.raft.core;
  * @param term the leader's term
  * @param index the last entry that the snapshot covers
  * @param indexTerm the term of that entry
+ * @param membership the membership in effect at that entry
  */
-public record SnapshotRequest(int from, int to, long term, long index, long indexTerm)
+public record SnapshotRequest(int from, int to, long term, long index, long indexTerm, Membership membership)
     implements Message {}

@@ -11,7 +11,9 @@ package io.ashlar.raft.core;
  * @param lastTerm the term of the candidate's last entry
  * @param preVote whether the candidate only asks if it would win (thesis, section 9.6); such a
  *     question changes no term and binds no vote
+ * @param isTransfer whether the leader has asked for this election, so that members vote although
+ *     they hear it (thesis, section 4.2.3)
  */
 public record VoteRequest(
-    int from, int to, long term, long lastIndex, long lastTerm, boolean preVote)
+    int from, int to, long term, long lastIndex, long lastTerm, boolean preVote, boolean isTransfer)
     implements Message {}

@@ -85,6 +85,19 @@
  * reads before it has committed its first entry: until then, it does not know what earlier leaders
  * have committed.
  *
+ * <h2>Membership changes</h2>
+ *
+ * <p>The {@link io.ashlar.raft.core.Membership} is an entry of the log, so members learn of a change
+ * at different times. A direct switch from voters A, B, C to C, D, E would allow two leaders: one
+ * elected by A and B, one by D and E. A change therefore passes through a <i>joint</i> membership,
+ * in which each election and each commit needs a majority of the old voters and a majority of the
+ * new ones (section 6). Once that is committed, the leader appends the new half alone. One change
+ * is in progress at a time. A new member begins as a <i>learner</i>, which receives the log without
+ * counting in any quorum, so commits do not wait while it catches up (thesis, section 4.2.1).
+ *
+ * <p>An id stands for one disk. A member that has lost its disk has forgotten its votes, so it
+ * returns under a new id, and replaces its old id by an ordinary membership change.
+ *
  * <h2>Beyond the paper</h2>
  *
  * <p>The basic algorithm is safe in every network, but some networks keep it from making progress.
@@ -131,7 +144,12 @@
  *     <td>thesis, 10.2.2</td></tr>
  * <tr><td>A snapshot replaces old entries</td><td>{@code Acceptance.onSnapshot}</td><td>7</td></tr>
  * <tr><td>Reads ask a majority and write nothing</td><td>{@code Reads}</td><td>thesis, 6.4</td></tr>
- * <tr><td>A command that is sent again is executed once</td><td>{@code kv.Sessions}</td>
+ * <tr><td>A joint membership needs both majorities</td><td>{@code Quorum}</td><td>6</td></tr>
+ * <tr><td>The newest membership in the log is in effect</td><td>{@code Memberships}</td>
+ *     <td>6</td></tr>
+ * <tr><td>A leader hands over to an up-to-date voter</td><td>{@code Handover}</td>
+ *     <td>thesis, 3.10</td></tr>
+ * <tr><td>A retried command is applied once</td><td>{@code engine.Sessions}</td>
  *     <td>8; thesis, 6.3</td></tr>
  * </table>
  *

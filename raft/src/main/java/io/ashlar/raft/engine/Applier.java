@@ -1,5 +1,9 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.wire.Reply;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.Entry;
@@ -28,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * and one write.
  */
 final class Applier {
-  private static final byte[] NO_RESULT = new byte[0];
-
-  private final StateMachine stateMachine;
+  private final ReplicatedState state;
+private final Polls polls = new Polls();
   private final Executor stateThread;
   private final Executor loop;
   private final Consumer<SnapshotMark> onApplied;
@@ -50,8 +53,8 @@ final class Applier {
   /** Whether the callers have made further calls. Confined to the thread of the state machine. */
   private boolean hasCalls;
 
-  /** Counts commands. For any thread. */
-  private final LongAdder commands = new LongAdder();
+  /** Counts finished tasks. Written by the thread of the state machine. */
+private volatile long finishedTasks;
 
   /** The last entry that was applied. Confined to the thread of the state machine. */
   private SnapshotMark applied = new SnapshotMark(0, 0);
@@ -76,10 +79,10 @@ final class Applier {
     /**
      * Called in the thread of the state machine.
      *
-     * @param stateMachine the state
+     * @param state the state
      * @param applied the last entry that was applied to it
      */
-    void begin(StateMachine stateMachine, SnapshotMark applied);
+    void begin(ReplicatedState state, SnapshotMark applied);
   }
 
   /**
@@ -91,8 +94,7 @@ final class Applier {
    * @param onFailure is called in the event loop if the state machine fails
    * @param onCalls is called in the thread of the state machine after calls that were gathered
    */
-  Applier(
-      StateMachine stateMachine,
+  Applier(ReplicatedState state,
       Executor stateThread,
       Executor loop,
       Consumer<SnapshotMark> onApplied,
@@ -100,7 +102,7 @@ final class Applier {
       Runnable onCalls,
       EngineObserver observer) {
     this.observer = observer;
-    this.stateMachine = stateMachine;
+    this.state = state;
     this.stateThread = stateThread;
     this.loop = loop;
     this.onApplied = onApplied;
@@ -133,7 +135,8 @@ final class Applier {
     }
   }
 
-  private void run(Task task) {
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+private void run(Task task) {
     answering = Thread.currentThread();
     try {
       String reason = end;
@@ -144,6 +147,7 @@ final class Applier {
       }
     } finally {
       answering = null;
+finishedTasks++;
       open.remove(task);
     }
     if (hasCalls) {
@@ -182,9 +186,27 @@ final class Applier {
     }
   }
 
-  /** Returns how many commands were applied. Called by any thread. */
-  long commands() {
-    return commands.sum();
+  /** Returns a number that grows while the state machine works, or -1 if it is idle. */
+  long progress() {
+    return open.isEmpty() ? -1 : finishedTasks + state.commands();
+  }
+
+  /** Returns the stack of the thread of the state machine. Called by any thread. */
+  String stack() {
+    Thread thread = answering;
+    return thread == null ? "" : Stream.of(thread.getStackTrace()).map(frame -> "\n\tat " + frame).collect(Collectors.joining());
+  }
+
+  /** Starts a query of a client. Called in the thread of the state machine. */
+  void poll(byte[] query, Consumer<Reply> onReply) {
+    polls.start(state.machine(), query, onReply);
+  }
+
+  /** Ends long polls that have waited long enough. Called at regular intervals. */
+  void check() {
+    if (!polls.isEmpty()) {
+      execute(polls::check);
+    }
   }
 
   /**
@@ -192,15 +214,15 @@ final class Applier {
    *
    * @param callers those that have proposed some of the entries, in the same order
    */
-  void apply(List<Entry> entries, List<Proposal.Appended> callers) {
+  void apply(List<Entry> entries, List<Proposal> callers) {
     execute(new Batch(entries, callers));
   }
 
   private final class Batch implements Task {
     private final List<Entry> entries;
-    private final List<Proposal.Appended> callers;
+    private final List<Proposal> callers;
 
-    Batch(List<Entry> entries, List<Proposal.Appended> callers) {
+    Batch(List<Entry> entries, List<Proposal> callers) {
       this.entries = entries;
       this.callers = callers;
     }
@@ -212,16 +234,16 @@ final class Applier {
         if (end != null) {
           return; // closed meanwhile, which has answered the callers
         }
-        byte[] result;
+        Reply result;
         try {
-          result = apply(entry);
+          result = state.apply(entry);
         } catch (Throwable e) { // also an undeclared checked exception
           fail(e);
           reject("the state machine has failed: " + e);
           return;
         }
-        observer.applied(entry, result);
-        if (next < callers.size() && callers.get(next).index() == entry.index()) {
+        observer.applied(entry, result.bytes());
+        if (next < callers.size() && callers.get(next).index == entry.index()) {
           respond(callers.get(next++), entry, result);
         }
       }
@@ -231,29 +253,23 @@ final class Applier {
 
     @Override
     public void reject(String reason) {
-      callers.forEach(caller -> caller.result().complete(new ProposalResult.Unknown(reason)));
+      callers.forEach(caller -> caller.complete(Reply.of(Reply.Status.UNKNOWN, reason)));
     }
   }
 
-  private byte[] apply(Entry entry) {
-    if (!entry.hasCommand()) {
-      return NO_RESULT;
-    }
-    byte[] result = stateMachine.apply(entry.index(), entry.command());
-    commands.increment();
-    return result == null ? NO_RESULT : result;
-  }
-
-  private static void respond(Proposal.Appended caller, Entry entry, byte[] result) {
-    caller
-        .result()
-        .complete(
-            caller.term() == entry.term()
-                ? new ProposalResult.Committed(entry.index(), result)
-                : new ProposalResult.Dropped("another leader has replaced the command"));
+  private static void respond(Proposal caller, Entry entry, Reply result) {
+    caller.complete(
+        caller.term == entry.term() ? result : Reply.of(Reply.Status.BUSY, "another leader has replaced the command"));
   }
 
   private void reach(SnapshotMark last) {
+    try {
+      state.publish();
+    } catch (Throwable e) {
+      fail(e);
+      return;
+    }
+    polls.evaluate();
     applied = last;
     inLoop(() -> onApplied.accept(last));
   }
@@ -274,9 +290,8 @@ final class Applier {
   /** Replaces the state by that of a snapshot. */
   void restore(Snapshot snapshot) {
     execute(() -> {
-      Path folder = snapshot.state();
       try {
-        stateMachine.restore(folder);
+        state.restore(snapshot);
       } catch (Throwable e) {
         fail(e);
         return;
@@ -288,6 +303,6 @@ final class Applier {
 
   /** Begins a snapshot after everything that was added before. */
   void snapshot(SnapshotStart start) {
-    execute(() -> start.begin(stateMachine, applied));
+    execute(() -> start.begin(state, applied));
   }
 }

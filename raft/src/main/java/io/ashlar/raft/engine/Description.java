@@ -2,69 +2,88 @@ package io.ashlar.raft.engine;
 
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.raft.core.CoreStatus;
+import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.MemberStatus;
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
-import io.ashlar.raft.core.VoteDecision;
+import io.ashlar.raft.wire.MemberReport;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
-/**
- * Explains the state of a member in a few lines: who leads or why there is no leader, then one line
- * for each other member.
- *
- * @param self the member
- * @param members all members
- * @param links the connections to the others
- */
-record Description(Member self, Members members, List<PeerStatus> links) {
-  /**
-   * Returns the text.
-   *
-   * @param status the state of the algorithm, or null if this member has not joined yet
-   * @param needed how many other members must accept a new one
-   */
-  String of(@Nullable CoreStatus status, int needed) {
-    StringBuilder text = new StringBuilder(self.name()).append(' ');
-    if (status == null) {
-      text.append("is new and has not joined yet: ")
-          .append(needed)
-          .append(" other members must accept it once");
-    } else if (status.role() == Role.LEADER) {
-      text.append("leads in term ").append(status.term());
-    } else if (status.leader() != 0) {
-      text.append("follows ")
-          .append(members.name(status.leader()))
-          .append(" in term ")
-          .append(status.term());
-    } else {
-      text.append("knows no leader in term ")
-          .append(status.term())
-          .append(": it reaches ")
-          .append(1 + links.stream().filter(PeerStatus::connected).count())
-          .append(" of ")
-          .append(members.size())
-          .append(" members including itself, and a leader needs ")
-          .append(members.majority());
-    }
-    for (PeerStatus link : links) {
+/** Explains the state of a member: who leads or why there is no leader, and a line for each peer. */
+record Description(String self, RaftCore core, Network network, Founding founding) {
+  String text() {
+    CoreStatus status = core.status();
+    StringBuilder text = new StringBuilder(summary());
+    for (PeerStatus link : network.status()) {
       text.append("\n  ").append(link);
-      VoteDecision decision = status == null ? null : decision(status, link.name());
-      if (decision != null) {
-        text.append(", ").append(decision);
+      for (MemberStatus other : status.peers()) {
+        Member member = core.membership().find(other.member());
+        if (member != null && member.name().equals(link.name())) {
+          text.append(details(member, other));
+        }
       }
     }
     return text.toString();
   }
 
-  /** Returns how a member has answered the last candidacy, if that matters now. */
-  private @Nullable VoteDecision decision(CoreStatus status, String peer) {
-    if (status.leader() == 0) {
-      for (MemberStatus other : status.peers()) {
-        if (peer.equals(members.name(other.member()))) {
-          return other.lastDecision();
-        }
-      }
+  private String details(Member member, MemberStatus status) {
+    String role = member.isVoter() ? "" : ", is a learner";
+    if (isReplaced(member)) {
+      return ", but not with its former directory";
+    } else if (core.role() == Role.LEADER) {
+      return role + ", lag " + (core.lastIndex() - status.matchIndex());
     }
-    return null;
+    return core.leader() == 0 && status.lastDecision() != null ? role + ", " + status.lastDecision() : role;
+  }
+
+  /** Returns the first line. */
+  String summary() {
+    Membership membership = core.membership();
+    String term = " in term " + core.term();
+    if (core.role() == Role.LEADER) {
+      return self + " leads" + term;
+    } else if (core.leader() != 0) {
+      return self + " follows " + network.nameOf(core.leader()) + term + (membership.isVoter(network.id()) ? "" : " without a vote");
+    } else if (membership.members().isEmpty()) {
+      return self + " " + founding.describe()
+          + network.connected().values().stream().map(peer -> advice(peer.membership())).max(Comparator.naturalOrder()).orElse("");
+    } else if (membership.members().stream().noneMatch(member -> member.name().equals(self))) {
+      return self + " is no member of its group: it was removed, or is not added yet";
+    }
+    List<Member> voters = membership.members().stream().filter(Member::isOldVoter).toList();
+    return "%s knows no leader%s: it reaches %d of %d members including itself, and a leader needs %d%s"
+        .formatted(self, term, voters.stream().filter(voter -> network.isLive(voter.id())).count(), voters.size(), voters.size() / 2 + 1, advice(membership));
+  }
+
+  /** Returns whether another incarnation runs under the name of a member. */
+  private boolean isReplaced(Member member) {
+    return !network.isLive(member.id()) && (member.name().equals(self) || network.connected().containsKey(member.name()));
+  }
+
+  private String advice(Membership membership) {
+    List<Member> lost = membership.members().stream().filter(Member::isVoter).filter(this::isReplaced).toList();
+    return lost.isEmpty() || membership.isQuorum(id -> !lost.contains(membership.find(id)))
+        ? ""
+        : ". The directories of " + lost.stream().map(Member::name).toList()
+            + " are lost, and with them the majority. Stop all members, and use RaftRecovery: recover a survivor, or restore a backup";
+  }
+
+  List<MemberReport> members() {
+    Map<Integer, Long> lags = new HashMap<>();
+    if (core.role() == Role.LEADER) {
+      core.status().peers().forEach(peer -> lags.put(peer.member(), core.lastIndex() - peer.matchIndex()));
+    }
+    return core.membership().members().stream()
+        .map(member -> new MemberReport(member, member.id() != 0 && member.id() == core.leader(), network.isLive(member.id()), lags.getOrDefault(member.id(), 0L)))
+        .toList();
+  }
+
+  /** Returns the name of a leader that this member can reach, or an empty string. */
+  String reachableLeader() {
+    return core.leader() != 0 && network.isLive(core.leader()) ? network.nameOf(core.leader()) : "";
   }
 }

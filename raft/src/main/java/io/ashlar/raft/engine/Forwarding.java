@@ -1,164 +1,79 @@
 package io.ashlar.raft.engine;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.ashlar.raft.ProposalResult;
-import io.ashlar.raft.wire.ForwardedCommand;
-import io.ashlar.raft.wire.ForwardedResult;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.ashlar.raft.client.Outstanding;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Passes the commands of a follower's callers to the leader, and brings back the results.
- *
- * <p>Confined to the event loop, except where a method says otherwise.
- */
+/** Forwards requests to the leader, and returns its replies. Confined to the event loop. */
 final class Forwarding {
-  /** The size of the largest command. */
-  private static final int MAX_RESULT = 8 << 20;
+  static final Reply NO_LEADER = Reply.of(Reply.Status.RETRY, "no leader is reachable");
 
-  /** So many bytes of commands may wait for leaders. A leader accepts no more either. */
-  private static final long MAX_PASSED = 64L << 20;
+  /** So many bytes may wait for leaders. A leader accepts no more either. */
+  private static final long MAX_BYTES = 64L << 20;
 
+  /** A leader that has handed over has sent all its replies, which may still be in flight. */
+  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  private final RaftCore core;
   private final Network network;
+  private final Outstanding outstanding;
 
-  /** Completes futures where their dependents cannot delay the event loop. */
-  private final Executor responses;
+  /** The former leaders with open requests, and the time left for each. */
+  private final Map<String, Long> former = new TreeMap<>();
 
-  /** The commands that were passed to leaders and have no result yet, by their numbers. */
-  private final Map<Long, Passed> passed = new HashMap<>();
+  private @Nullable String lastLeader;
 
-  /** The size of these commands. */
-  private long passedBytes;
-
-  /** The results for other members, from any thread. */
-  private final Queue<Response> results = new ConcurrentLinkedQueue<>();
-
-  private long lastNumber;
-
-  private record Passed(int leader, int bytes, CompletableFuture<ProposalResult> result) {}
-
-  private record Response(int member, ForwardedResult result) {}
-
-  /**
-   * Creates the forwarding of one incarnation.
-   *
-   * @param firstNumber random: the leader may still send results for an earlier incarnation
-   */
-  Forwarding(Network network, Executor responses, long firstNumber) {
-    this.lastNumber = firstNumber;
+  Forwarding(RaftCore core, Network network, long firstNumber) {
+    this.core = core;
     this.network = network;
-    this.responses = responses;
+    this.outstanding = new Outstanding(firstNumber);
   }
 
-  /**
-   * Passes a command to the leader, or drops it if too many wait there.
-   *
-   * @return false if the leader cannot be reached
-   */
-  boolean pass(int leader, Proposal proposal) {
-    if (!network.isConnected(leader)) {
-      return false;
-    }
-    int bytes = proposal.command().length;
-    if (passedBytes > 0 && passedBytes + bytes > MAX_PASSED) {
-      respond(
-          proposal.result(), new ProposalResult.Dropped("too many commands wait for the leader"));
-      return true;
-    }
-    lastNumber++;
-    passedBytes += bytes;
-    passed.put(lastNumber, new Passed(leader, bytes, proposal.result()));
-    network.send(leader, new ForwardedCommand(lastNumber, proposal.command()));
-    return true;
-  }
-
-  /** Answers the caller of a command. */
-  void answered(Member from, ForwardedResult result) {
-    Passed caller = passed.get(result.number());
-    if (caller != null && caller.leader == from.id()) {
-      passed.remove(result.number());
-      passedBytes -= caller.bytes;
-      respond(caller.result, decode(result));
+  void forward(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
+    String leader = network.connectedName(core.leader());
+    if (leader == null) {
+      onReply.accept(NO_LEADER);
+    } else if (outstanding.bytes() > 0 && outstanding.bytes() + bytes.length > MAX_BYTES) {
+      onReply.accept(Reply.of(Reply.Status.BUSY, "too many commands wait for the leader"));
+    } else {
+      noteLeader(leader);
+      network.send(leader, outstanding.add(leader, kind, bytes, onReply));
     }
   }
 
-  private void respond(CompletableFuture<ProposalResult> caller, ProposalResult result) {
-    responses.execute(() -> caller.complete(result));
-  }
-
-  /** Gives up the commands that were passed to a member, or to any member. */
-  void lost(int member, String reason) {
-    List<Passed> lost = new ArrayList<>();
-    passed
-        .values()
-        .removeIf(next -> {
-          boolean isLost = member == 0 || next.leader == member;
-          return isLost && lost.add(next);
-        });
-    ProposalResult result = new ProposalResult.Unknown(reason);
-    for (Passed next : lost) {
-      passedBytes -= next.bytes;
-      respond(next.result, result);
-    }
-  }
-
-  /** Adds a result for another member, to be sent by {@link #flush}. Called by any thread. */
-  void respond(Member to, long number, ProposalResult result) {
-    results.add(new Response(to.id(), encode(number, result)));
-  }
-
-  /** Sends the results of this turn. */
-  void flush() {
-    for (Response next = results.poll(); next != null; next = results.poll()) {
-      network.send(next.member, next.result);
-    }
-  }
-
-  static ForwardedResult encode(long number, ProposalResult result) {
-    if (result instanceof ProposalResult.Committed committed) {
-      int bytes = committed.result().length;
-      if (bytes > MAX_RESULT) {
-        return text(
-            number,
-            ForwardedResult.UNKNOWN,
-            "the command was applied, but its result has "
-                + bytes
-                + " bytes, and another member gets at most "
-                + MAX_RESULT);
+  private void noteLeader(@Nullable String leader) {
+    if (!Objects.equals(leader, lastLeader)) {
+      if (lastLeader != null) {
+        former.put(lastLeader, GRACE_NANOS);
       }
-      return new ForwardedResult(
-          number, ForwardedResult.COMMITTED, committed.index(), committed.result());
-    } else if (result instanceof ProposalResult.NotLeader rejection) {
-      return text(number, ForwardedResult.NOT_LEADER, rejection.leader().orElse(""));
-    } else if (result instanceof ProposalResult.Dropped dropped) {
-      return text(number, ForwardedResult.DROPPED, dropped.reason());
-    } else if (result instanceof ProposalResult.Unknown unknown) {
-      return text(number, ForwardedResult.UNKNOWN, unknown.reason());
+      former.keySet().removeIf(name -> name.equals(leader));
+      lastLeader = leader;
     }
-    throw new AssertionError(result);
   }
 
-  private static ForwardedResult text(long number, byte outcome, String text) {
-    return new ForwardedResult(number, outcome, 0, text.getBytes(UTF_8));
+  /** Stops waiting for a leader that was replaced. */
+  void tick(long nanos) {
+    if (core.leader() != 0) {
+      noteLeader(network.connectedName(core.leader()));
+    }
+    former.replaceAll((name, left) -> left - nanos);
+    for (String name : List.copyOf(former.keySet())) {
+      if (former.getOrDefault(name, 1L) <= 0) {
+        former.remove(name);
+        outstanding.abandon(name::equals, name + " was replaced as the leader");
+      }
+    }
   }
 
-  static ProposalResult decode(ForwardedResult result) {
-    String text = new String(result.bytes(), UTF_8);
-    return switch (result.outcome()) {
-      case ForwardedResult.COMMITTED ->
-          new ProposalResult.Committed(result.index(), result.bytes());
-      case ForwardedResult.NOT_LEADER ->
-          new ProposalResult.NotLeader(text.isEmpty() ? Optional.empty() : Optional.of(text));
-      case ForwardedResult.DROPPED -> new ProposalResult.Dropped(text);
-      default -> new ProposalResult.Unknown(text);
-    };
+  Outstanding outstanding() {
+    return outstanding;
   }
 }

@@ -32,7 +32,8 @@ final class LeaderListeners implements Leadership {
   /** Written by the event loop. */
   private volatile @Nullable String leader;
 
-  private final List<LeaderThread> tasks = new CopyOnWriteArrayList<>();
+  /** Guards changes of the token, too. */
+private final List<LeaderThread> tasks = new CopyOnWriteArrayList<>();
 
   // The following are confined to the executor of the listeners.
   private final List<Listener> listeners = new ArrayList<>();
@@ -67,8 +68,12 @@ final class LeaderListeners implements Leadership {
   @Override
   public Leadership lead(LeaderTask task) {
     LeaderThread thread = new LeaderThread(name, Objects.requireNonNull(task, "task"));
-    tasks.add(thread);
-    return add(new Listener(thread::begin, thread::end));
+    add(new Listener(begun -> {}, ended -> {})); // throws if this member is closed
+    synchronized (tasks) {
+      tasks.add(thread);
+      thread.setToken(token);
+    }
+    return this;
   }
 
   private Leadership add(Listener listener) {
@@ -87,7 +92,7 @@ final class LeaderListeners implements Leadership {
 
   /** Called by the event loop. */
   void gained(long newToken) {
-    token = newToken;
+    setToken(newToken);
     listening.execute(() -> {
       announced = newToken;
       listeners.forEach(listener -> call(listener.gained, newToken));
@@ -98,7 +103,7 @@ final class LeaderListeners implements Leadership {
   void lost() {
     long ended = token;
     if (ended != 0) {
-      token = 0;
+      setToken(0);
       Runnable change =
           () -> {
             announced = 0;
@@ -107,13 +112,21 @@ final class LeaderListeners implements Leadership {
       try {
         listening.execute(change);
       } catch (RejectedExecutionException e) {
-        // The application has ended the thread that it gave, and the leader's task must still end.
+        // The application has ended the thread that it gave, and the listeners must still learn of it.
         change.run();
       }
     }
   }
 
-  /** Called by the event loop. */
+  /** Starts and interrupts the tasks directly, because a listener may be blocked. */
+private void setToken(long next) {
+synchronized (tasks) {
+token = next;
+tasks.forEach(task -> task.setToken(next));
+}
+}
+
+/** Called by the event loop. */
   void setLeader(@Nullable String newLeader) {
     leader = newLeader;
   }

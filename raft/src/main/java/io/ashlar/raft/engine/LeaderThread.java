@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.client.Callbacks;
+
 import io.ashlar.raft.LeaderTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link LeaderTask} while this member leads. Used by the thread of the listeners. */
+/** Runs a {@link LeaderTask} while this member leads. Its owner serializes {@link #setToken}. */
 final class LeaderThread {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderThread.class);
 
@@ -39,8 +41,7 @@ final class LeaderThread {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
             work -> {
-              Thread thread = new Thread(work, name + "-leader");
-              thread.setDaemon(true);
+              Thread thread = Callbacks.daemon(work, name + "-leader");
               worker = thread;
               return thread;
             }) {
@@ -52,20 +53,15 @@ final class LeaderThread {
     executor.allowCoreThreadTimeOut(true);
   }
 
-  void begin(long token) {
+  /** Starts the task for a leadership, or interrupts it with 0. */
+  void setToken(long token) {
     current = token;
-    try {
-      run = executor.submit(() -> lead(token));
-    } catch (RejectedExecutionException e) {
-      LOG.debug("{} was closed before its task began", name);
-    }
-  }
-
-  void end(long token) {
-    current = 0;
     if (run != null) {
       run.cancel(true);
       run = null;
+    }
+    if (token != 0 && !executor.isShutdown()) {
+      run = executor.submit(() -> lead(token));
     }
   }
 
@@ -76,34 +72,35 @@ final class LeaderThread {
    */
   CompletableFuture<Boolean> close() {
     boolean isTask = Thread.currentThread() == worker;
-    if (current != 0 && !isTask) {
-      current = 0;
-      executor.shutdownNow(); // A blocked listener has kept the end from the task.
-    } else {
-      executor.shutdown(); // A second interrupt would disturb the task while it cleans up.
-    }
+    executor.shutdown();
     return isTask ? CompletableFuture.completedFuture(true) : ended;
   }
 
-  /** Runs the task, again if it fails: no other member would do the work. */
+  /**
+   * Runs the task, again if it fails: no other member would do the work. The token decides whether
+   * the leadership has ended, because other code may interrupt the thread, too.
+   */
   private void lead(long token) {
-    try {
-      while (!isDone(token) && current == token) {
-        Thread.sleep(PAUSE_MILLIS);
+    while (current == token && !isDone(token)) {
+      boolean unused = Thread.interrupted();
+      try {
+        if (current == token) {
+          Thread.sleep(PAUSE_MILLIS);
+        }
+      } catch (InterruptedException e) {
+        LOG.debug("{}: the pause of the leader's task was interrupted", name);
       }
-    } catch (InterruptedException e) {
-      LOG.debug("{}: the task of the leader was interrupted", name);
     }
   }
 
-  private boolean isDone(long token) throws InterruptedException {
+  private boolean isDone(long token) {
     try {
       task.run(token);
       return true;
-    } catch (InterruptedException e) {
-      throw e;
-    } catch (Exception | Error e) {
-      LOG.error("{}: the task of the leader has failed in term {}", name, token, e);
+    } catch (Throwable e) {
+      if (current == token) {
+        LOG.error("{}: the task of the leader has failed in term {}", name, token, e);
+      }
       return false;
     }
   }

@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.peer.Audience;
 import io.ashlar.network.peer.Channel;
@@ -7,8 +9,11 @@ import io.ashlar.network.peer.PeerHandler;
 import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.Message;
+import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.raft.wire.EngineMessage;
@@ -18,103 +23,138 @@ import io.ashlar.raft.wire.MessageKind;
 import io.ashlar.raft.wire.MessageWriter;
 import io.ashlar.raft.wire.SnapshotPiece;
 import java.nio.ByteBuffer;
-import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The channel of this member on the connections of its node. Messages to a member that is not
- * connected are dropped: the algorithm retransmits what matters.
+ * The channel of this member on the connections of its node. A connection belongs to one
+ * incarnation of a peer, so a message to a lost incarnation never reaches its successor. Messages
+ * to a member that is not connected are dropped: the algorithm retransmits what matters.
  *
  * <p>Confined to the event loop, except where a method says otherwise.
  */
 final class Network implements PeerHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(Network.class);
   private static final String CHANNEL = "raft";
 
-  private final Members members;
-  private final Member self;
+  private final RaftSettings settings;
   private final Peers peers;
-  private final Enrolment enrolment;
+  private final RaftCore core;
+  private final Witnesses witnesses;
   private final Inputs inputs;
-  private final EngineObserver observer;
+  private final boolean mayFound;
+  private final int version;
   private final MessageWriter writer = new MessageWriter();
-  private final BitSet connected = new BitSet();
-  private @Nullable Channel channel;
 
-  /** How many members this one can send to, including itself. Read by any thread. */
-  private volatile int reached = 1;
+  /** The handshakes of peers whose connection is not complete yet. */
+  private final Map<String, Handshake> admitted = new HashMap<>();
+
+  private final SortedMap<String, Handshake> connected = new TreeMap<>();
+  private final Map<Integer, String> names = new HashMap<>();
+  private @Nullable Channel channel;
+  private boolean isClosed;
+
+  /** Whether a peer has shown that there is a group. This member then never founds one. */
+  private boolean hasSeenGroup;
 
   /** Receives the events of the network. */
   interface Inputs {
-    /** A message has arrived. */
     void received(Message message);
 
-    /** A message has arrived that is not one of the algorithm. */
-    void received(Member from, EngineMessage message);
+    void received(String from, EngineMessage message);
 
-    /** All messages that had arrived were handed over. */
+    /** All messages that had arrived were delivered. */
     void receivedAll();
 
-    /** The connection with a member was lost. */
-    void lost(Member peer);
+    /** A peer has connected, or has sent a new handshake. */
+    void peersChanged();
+
+    void lost(String name, int id);
 
     /** The connections were closed before this member. */
     void closed();
   }
 
-  Network(
-      Members members,
-      Member self,
-      Peers peers,
-      Enrolment enrolment,
-      Inputs inputs,
-      EngineObserver observer) {
-    this.members = members;
-    this.self = self;
+  Network(RaftSettings settings, Peers peers, RaftCore core, Witnesses witnesses, boolean mayFound, Inputs inputs) {
+    this.settings = settings;
     this.peers = peers;
-    this.enrolment = enrolment;
+    this.core = core;
+    this.witnesses = witnesses;
+    this.mayFound = mayFound;
     this.inputs = inputs;
-    this.observer = observer;
+    this.version = settings.stateMachine().version();
   }
 
   void open() {
-    channel = peers.register(CHANNEL, Audience.MEMBERS, this);
+    if (!isClosed) {
+      channel = peers.register(CHANNEL, Audience.MEMBERS, this);
+    }
   }
 
-  /** Returns the state of the channel with each other member. */
+  int id() {
+    return witnesses.id();
+  }
+
+  /** Returns the state of the channel with each peer. */
   List<PeerStatus> status() {
-    List<PeerStatus> all = channel == null ? peers.status() : peers.status(channel);
-    return all.stream().filter(peer -> members.find(peer.name()) != null).toList();
+    return channel == null ? peers.status() : peers.status(channel);
   }
 
-  boolean isConnected(int member) {
-    return connected.get(member);
+  /** Returns the last handshake of each connected peer. */
+  SortedMap<String, Handshake> connected() {
+    return connected;
+  }
+
+  /** Returns the name of an incarnation that is connected, otherwise null. */
+  @Nullable String connectedName(int id) {
+    return names.get(id);
+  }
+
+  /** Returns whether an incarnation is this one or connected. */
+  boolean isLive(int id) {
+    return id == id() || names.containsKey(id);
+  }
+
+  /** Returns the name of an incarnation, or its id if that is unknown. */
+  String nameOf(int id) {
+    Member member = core.membership().find(id);
+    return id == id() ? settings.cluster().self() : names.getOrDefault(id, member == null ? "#" + id : member.name());
   }
 
   /** Sends a message with the next {@link #flush}. */
   void send(Message message) {
-    writer.message(message);
-    observer.sent(message, writer.size());
-    sendWritten(message.to());
+    String name = names.get(message.to());
+    if (name != null && message.from() == id()) {
+      writer.message(message);
+      settings.observer().sent(message, writer.size());
+      sendWritten(name);
+    }
   }
 
   /** Sends a message with the next {@link #flush}. */
-  void send(int member, EngineMessage message) {
+  void send(String name, EngineMessage message) {
     writer.message(message);
-    sendWritten(member);
+    sendWritten(name);
   }
 
-  private void sendWritten(int member) {
+  private void sendWritten(String name) {
     if (channel != null) {
-      peers.send(members.get(member).name(), channel, writer.parts());
+      peers.send(name, channel, writer.parts());
     }
   }
 
   /** Sends a piece of a snapshot, which heartbeats overtake. */
-  void sendBulk(int member, SnapshotPiece piece) {
+  void sendBulk(String name, SnapshotPiece piece) {
     if (channel != null) {
-      peers.sendBulk(members.get(member).name(), channel, writer.message(piece).parts());
+      peers.sendBulk(name, channel, writer.message(piece).parts());
     }
   }
 
@@ -127,15 +167,32 @@ final class Network implements PeerHandler {
     peers.flush();
   }
 
-  /** Returns how many members this one can send to, including itself. Called by any thread. */
-  int reached() {
-    return reached;
+  /** Sends the present handshake to all peers. */
+  void announce() {
+    connected.keySet().forEach(name -> send(name, handshakeFor(name)));
+  }
+
+  /** Returns whether this member may take part in founding a group. */
+  boolean isNew() {
+    return mayFound && !hasSeenGroup && core.lastIndex() == 0;
+  }
+
+  Handshake handshakeFor(String name) {
+    Cluster cluster = settings.cluster();
+    return new Handshake(
+        witnesses.own(),
+        witnesses.of(name),
+        Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
+        version,
+        isNew() ? settings.founders() : List.of(),
+        core.membershipIndex(),
+        core.membership(),
+        List.copyOf(new TreeSet<>(names.keySet())));
   }
 
   @Override
   public byte[] handshake(PeerId peer) {
-    MemberRecord record = enrolment.record();
-    return new Handshake(members.names(), record.identity(), record.enrolled()).encode();
+    return handshakeFor(peer.name()).encode();
   }
 
   @Override
@@ -147,38 +204,74 @@ final class Network implements PeerHandler {
       admission.reject(String.valueOf(e.getMessage())); // Other channels keep the connection.
       return;
     }
-    Member member = members.find(peer.name());
-    if (member == null || !handshake.members().equals(members.names())) {
+    String name = peer.name();
+    if (isOfOtherGroup(handshake)) {
       admission.reject(
-          "%s has the members %s, %s has %s"
-              .formatted(self, members.names(), peer.name(), handshake.members()));
+          "%s has the cluster id %016x, %s has %016x. One of them has the directory of another or an earlier group: empty it"
+              .formatted(name, handshake.membership().clusterId(), settings.cluster().self(), core.membership().clusterId()));
+    } else if (witnesses.own().isBehind(handshake.witness())) {
+      reincarnate(name);
+    } else if (handshake.progress().isBehind(witnesses.of(name))) {
+      admission.reject("the directory of " + name + " was rolled back; it returns as a new incarnation");
     } else {
-      enrolment.admit(member, handshake, admission);
+      admitted.put(name, handshake);
+      witnesses.admit(name, handshake.progress(), admission::accept);
     }
   }
 
-  private Member member(PeerId peer) {
-    return Objects.requireNonNull(members.find(peer.name()), "an admitted member");
+  private boolean isOfOtherGroup(Handshake handshake) {
+    long own = core.membership().clusterId();
+    long other = handshake.membership().clusterId();
+    return own != 0 && other != 0 && own != other;
+  }
+
+  /** Drops all connections of the old id, and connects again once the new one is durable. */
+  private void reincarnate(String witness) {
+    LOG.warn(
+        "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
+        settings.label(), witness);
+    Objects.requireNonNull(channel).close();
+    channel = null;
+    int id = MemberRecord.newId(settings.random());
+    settings.observer().reincarnated(id);
+    witnesses.reincarnate(id, this::open);
+    List.copyOf(connected.keySet()).forEach(this::disconnect);
   }
 
   @Override
   public void onConnected(PeerId peer) {
-    Member member = member(peer);
-    connected.set(member.id());
-    reached = 1 + connected.cardinality();
-    enrolment.welcomed(member);
+    Handshake handshake = Objects.requireNonNull(admitted.remove(peer.name()));
+    names.put(handshake.id(), peer.name());
+    update(peer.name(), handshake);
+    announce();
+    inputs.receivedAll();
+  }
+
+  private void update(String name, Handshake handshake) {
+    connected.put(name, handshake);
+    hasSeenGroup |= !handshake.membership().members().isEmpty();
+    inputs.peersChanged();
   }
 
   @Override
   public void onMessage(PeerId peer, ByteBuffer message) {
+    Handshake sender = Objects.requireNonNull(connected.get(peer.name()));
     if (!message.hasRemaining()) {
       throw new CodecException("a message is empty");
+    } else if (isOfOtherGroup(sender)) {
+      throw new IllegalStateException(peer.name() + " has joined another group");
     }
     byte kind = message.get();
-    if (kind < MessageKind.FIRST_MESSAGE) {
-      inputs.received(member(peer), EngineMessage.decode(kind, message));
+    if (kind >= MessageKind.FIRST_MESSAGE) {
+      Message decoded = MessageFormat.decode(kind, message, sender.id(), id());
+      inputs.received(decoded);
+      if (decoded instanceof AppendResponse response) {
+        witnesses.note(peer.name(), response);
+      }
+    } else if (kind == MessageKind.HANDSHAKE) {
+      update(peer.name(), (Handshake) EngineMessage.decode(kind, message));
     } else {
-      inputs.received(MessageFormat.decode(kind, message, member(peer).id(), self.id()));
+      inputs.received(peer.name(), EngineMessage.decode(kind, message));
     }
   }
 
@@ -189,10 +282,18 @@ final class Network implements PeerHandler {
 
   @Override
   public void onDisconnected(PeerId peer) {
-    Member member = member(peer);
-    connected.clear(member.id());
-    reached = 1 + connected.cardinality();
-    inputs.lost(member);
+    witnesses.save();
+    disconnect(peer.name());
+  }
+
+  private void disconnect(String name) {
+    Handshake handshake = connected.remove(name);
+    if (handshake != null) {
+      names.remove(handshake.id());
+      announce();
+      inputs.peersChanged();
+      inputs.lost(name, handshake.id());
+    }
   }
 
   @Override
@@ -201,7 +302,7 @@ final class Network implements PeerHandler {
   }
 
   void close() {
-    reached = 1;
+    isClosed = true;
     if (channel != null) {
       channel.close();
     }

@@ -1,5 +1,13 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.client.Callbacks;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.MemberReport;
+import io.ashlar.raft.wire.Request;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
@@ -35,16 +43,16 @@ import org.slf4j.LoggerFactory;
 
 /** Opens and closes the files, threads and connections of a member. Thread-safe. */
 public final class NodeRuntime {
-  private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+  private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-  /** The longest command. Entries travel in one message each. */
-  private static final int MAX_COMMAND = 8 << 20;
+/** The time for a handover and for open commands. */
+private static final long DRAIN_MILLIS = 3_000;
 
   private static final long PATIENCE_MILLIS = 3_000;
 
   private final String name;
   private final RaftSettings settings;
-  private final long timeoutNanos;
+  private final @Nullable Path temporary;
   private final Peers peers;
   private final NodeThreads threads;
   private final LeaderListeners leadership;
@@ -56,14 +64,14 @@ public final class NodeRuntime {
   private volatile @Nullable Thread loopThread;
 
   private NodeRuntime(
-      RaftSettings settings,
+      RaftSettings settings, @Nullable Path temporary,
       Peers peers,
       NodeThreads threads,
       LeaderListeners leadership,
       RaftEngine engine) {
     this.name = settings.cluster().self();
     this.settings = settings;
-    this.timeoutNanos = settings.timeout().toNanos();
+    this.temporary = temporary;
     this.peers = peers;
     this.threads = threads;
     this.leadership = leadership;
@@ -72,23 +80,14 @@ public final class NodeRuntime {
 
   /** Starts a member, and leaves nothing open if that fails. */
   public static NodeRuntime open(RaftSettings settings) {
-    String name = settings.cluster().self();
-    Path directory = directoryIn(settings.cluster().directory().orElseThrow());
-    MemberStorage storage = MemberStorage.open(directory, settings.tuning().segmentBytes());
-    NodeThreads threads = new NodeThreads(name, settings.executors());
+    MemberDirectory directory = MemberDirectory.open(settings);
+    NodeThreads threads = new NodeThreads(settings.label(), settings.executors());
     Peers peers = null;
     try {
-      settings.observer().opened(storage);
-      MemberRecord record = record(settings, directory, storage);
-      SnapshotStore snapshots = new SnapshotStore(directory.resolve("snapshots"));
-      Snapshot newest = newest(storage, snapshots);
-      peers = connect(settings, record);
-      Members members = Members.of(record.members().keySet());
-      LeaderListeners leadership = new LeaderListeners(name, threads.executor("listeners"));
-      RaftEngine engine =
-          new RaftEngine(
-              settings, members, record, storage, snapshots, newest, peers, threads, leadership);
-      NodeRuntime runtime = new NodeRuntime(settings, peers, threads, leadership, engine);
+      peers = connect(settings);
+      LeaderListeners leadership = new LeaderListeners(settings.label(), threads.executor("listeners"));
+      RaftEngine engine = new RaftEngine(settings, directory, peers, threads, leadership);
+      NodeRuntime runtime = new NodeRuntime(settings, directory.temporary(), peers, threads, leadership, engine);
       peers.executor().execute(runtime::begin);
       return runtime;
     } catch (Throwable e) {
@@ -96,109 +95,39 @@ public final class NodeRuntime {
         peers.close();
       }
       threads.close();
-      storage.close();
+      directory.storage().close();
+      MemberDirectory.deleteTemporary(directory.temporary());
       throw e;
     }
   }
 
-  /** Starting empty beside the files of the earlier layout would forget their votes. */
-  private static Path directoryIn(Path parent) {
-    Path own = parent.resolve("raft");
-    if (Files.exists(parent.resolve("LOCK")) && !Files.exists(own)) {
-      throw new StorageException(
-          parent
-              + " contains the files of an earlier version or of another store. A member now keeps"
-              + " its files in "
-              + own
-              + ": move them there, and give the cluster its former name (the default was raft)",
-          null);
-    }
-    return own;
-  }
-
-  /** Returns what counts from the configuration and from the disk. */
-  private static MemberRecord record(RaftSettings settings, Path directory, MemberStorage storage) {
-    Cluster cluster = settings.cluster();
-    SortedMap<String, String> configured = new TreeMap<>();
-    cluster
-        .members()
-        .forEach((member, address) -> configured.put(member, Addresses.format(address)));
-    MemberRecord stored = storage.member();
-    MemberRecord record;
-    if (stored == null) {
-      long identity = settings.random().nextLong();
-      record =
-          new MemberRecord(
-              cluster.name(), cluster.self(), identity, false, configured, new TreeMap<>());
-    } else if (!stored.name().equals(cluster.self()) || !stored.cluster().equals(cluster.name())) {
-      throw new StorageException(
-          "%s belongs to the member %s of the cluster %s, not to %s of %s"
-              .formatted(
-                  directory, stored.name(), stored.cluster(), cluster.self(), cluster.name()),
-          null);
-    } else {
-      if (!stored.members().keySet().equals(configured.keySet())) {
-        LOG.warn(
-            "{} is configured with the members {}, but its cluster has {}. The configuration is"
-                + " ignored: members cannot be changed yet",
-            cluster.self(),
-            configured.keySet(),
-            stored.members().keySet());
-      }
-      SortedMap<String, String> addresses = new TreeMap<>(stored.members());
-      addresses.replaceAll((name, address) -> configured.getOrDefault(name, address));
-      record = stored.withMembers(addresses);
-    }
-    if (!record.equals(stored)) {
-      storage.write(record);
-      storage.sync();
-    }
-    return record;
-  }
-
-  /** Returns connections with the stored members. */
-  private static Peers connect(RaftSettings settings, MemberRecord record) {
+  private static Peers connect(RaftSettings settings) {
     Peers shared = settings.sharedPeers();
     if (shared != null) {
-      record
-          .members()
-          .forEach((member, address) -> {
-            if (!member.equals(record.name())) {
-              shared.add(member, Addresses.parse(address));
-            }
-          });
       return shared;
     }
-    String[] members =
-        record.members().entrySet().stream()
-            .map(member -> member.getKey() + "=" + member.getValue())
-            .toArray(String[]::new);
     PeersBuilder builder =
-        Peers.builder(settings.cluster().withMembers(members))
+        Peers.builder(settings.cluster())
+            .administrators(settings.administrators().toArray(String[]::new))
             .random(new SplittableRandom(settings.random().nextLong()));
     Transport transport = settings.transport();
     return (transport == null ? builder : builder.transport(transport)).build();
   }
 
-  /** Returns the snapshot that the log names, and deletes all others. */
-  private static @Nullable Snapshot newest(MemberStorage storage, SnapshotStore snapshots) {
-    long index = storage.stored().snapshotIndex();
-    Snapshot newest = index == 0 ? null : snapshots.open(index);
-    try {
-      snapshots.deleteUnfinished();
-      snapshots.keepOnly(index);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return newest;
-  }
-
   private void begin() {
+    engine.roles().onMembers(this::warnIfAlone);
     loopThread = Thread.currentThread();
     engine.begin();
   }
 
-  /** Returns the name of this member. */
+  /** With an emptied directory, such a member would found a second group. */
+private void warnIfAlone(List<String> members) {
+if (members.size() > 1 && settings.founders().equals(List.of(name))) {
+LOG.warn("{} is configured as the only founder, but its group has {}: list them all", settings.label(), members);
+}
+}
+
+/** Returns the name of this member. */
   public String name() {
     return name;
   }
@@ -213,23 +142,54 @@ public final class NodeRuntime {
     return leadership;
   }
 
-  /** Returns how long a call that begins now may take. */
-  public long timeLeftNanos() {
-    Deadline deadline = Deadline.current();
-    return deadline == null ? timeoutNanos : Math.min(timeoutNanos, deadline.leftNanos());
+  /** Returns the caller behind this member's client. */
+  public Caller caller() {
+    return engine.caller();
   }
 
-  /** Returns whether a call that waited in the current thread could never complete. */
-  public boolean mustNotBlock() {
-    return engine.isStateThread() || isInLoop();
+  private long timeLeftNanos() {
+    return engine.caller().timeLeftNanos();
+  }
+
+  /** Waits for a confirmed leader, and returns its name. */
+  public String awaitLeader() {
+    Optional<String> leader = Optional.empty();
+    while (leader.isEmpty()) {
+      boolean unused = caller().await(() -> read(() -> true));
+      leader = inLoop(leadership::leader, Optional.empty()); // after the loop has set the token
+    }
+    return leader.get();
+  }
+
+  /** Returns the members as this one sees them. */
+  public List<MemberReport> members() {
+    return engine.roles().members();
+  }
+
+  /** Reports the names of the members in the event loop, now and after each change. */
+  public void onMembers(Consumer<List<String>> listener) {
+    boolean unused = inLoop(() -> {
+      engine.roles().onMembers(listener);
+      return true;
+    }, false);
+  }
+
+  /** Adds a listener for the failure of this member. */
+  public void onFailure(Consumer<? super Throwable> listener) {
+    Object unused =
+        engine.failure().thenAcceptAsync(listener, task -> Callbacks.daemon(task, settings.label() + "-failure").start())
+            .exceptionally(e -> {
+              LOG.error("{}: a listener of the failure has failed", settings.label(), e);
+              return null;
+            });
   }
 
   /** Proposes a command. */
   public CompletableFuture<ProposalResult> propose(byte[] command) {
-    if (command.length < 1 || command.length > MAX_COMMAND) {
+    if (command.length < 1 || command.length > Request.MAX_BYTES) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
-              "a command has " + command.length + " bytes, must be from 1 to " + MAX_COMMAND));
+              "a command has " + command.length + " bytes, must be from 1 to " + Request.MAX_BYTES));
     } else if (closed.get()) {
       return failedAsClosed();
     }
@@ -261,12 +221,12 @@ public final class NodeRuntime {
 
   /** Returns the state of this member. */
   public NodeStatus status() {
-    return engine.status();
+    return engine.roles().status();
   }
 
   /** Returns why this member has stopped, or null. */
   public @Nullable Throwable failure() {
-    return engine.failure();
+    return engine.failure().getNow(null);
   }
 
   /** Explains the state of this member. */
@@ -275,18 +235,18 @@ public final class NodeRuntime {
   }
 
   /** Returns how many members this one can send to, including itself. */
-  public int membersReached() {
-    return engine.membersReached();
+  public long membersReached() {
+    return Math.max(1, members().stream().filter(MemberReport::isConnected).count());
   }
 
   /** Returns in how many elections this member was a candidate. */
   public long candidacies() {
-    return engine.candidacies();
+    return engine.roles().candidacies();
   }
 
   /** Returns how many commands the state machine has applied. */
   public long commandsApplied() {
-    return engine.commandsApplied();
+    return engine.state().commands();
   }
 
   /**
@@ -327,10 +287,15 @@ public final class NodeRuntime {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    if (!isInLoop() && !engine.applier().isCurrent()) {
+      CompletableFuture<Boolean> drained = new CompletableFuture<>();
+      caller().schedule(() -> engine.drain(drained), 0);
+      drained.completeOnTimeout(false, peers.executor().isShutdown() ? 0 : DRAIN_MILLIS, TimeUnit.MILLISECONDS).join();
+    }
     boolean unused =
         inLoop(
             () -> {
-              engine.end("is closed");
+              engine.end("is closed", null);
               return true;
             },
             false);
@@ -341,7 +306,8 @@ public final class NodeRuntime {
             .thenApply(closed -> true)
             .completeOnTimeout(false, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
             .join();
-    engine.answerAll(name + " is closed");
+    engine.applier().close(name + " is closed");
+MemberDirectory.deleteTemporary(temporary);
     leadership.awaitTasks(PATIENCE_MILLIS);
     if (settings.sharedPeers() == null) {
       peers.close();

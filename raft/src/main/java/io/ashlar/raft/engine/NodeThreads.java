@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.client.Callbacks;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,12 +21,19 @@ final class NodeThreads {
 
   private final String name;
   private final @Nullable Function<String, Executor> given;
-  private final List<OwnThread> own = new ArrayList<>();
+  private final Callbacks callbacks;
+private final List<OwnThread> own = new ArrayList<>();
 
   NodeThreads(String name, @Nullable Function<String, Executor> given) {
     this.name = name;
     this.given = given;
-  }
+this.callbacks = new Callbacks(name, given == null ? null : given.apply("callbacks"));
+}
+
+/** Returns the executor for timeouts and for the futures of the member's client. */
+Callbacks callbacks() {
+return callbacks;
+}
 
   /** Returns the thread for a purpose: the given one, or a new daemon. */
   Executor executor(String purpose) {
@@ -54,8 +63,7 @@ final class NodeThreads {
       super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
       this.isInterruptible = isInterruptible;
       setThreadFactory(work -> {
-        Thread created = new Thread(work, name);
-        created.setDaemon(true);
+        Thread created = Callbacks.daemon(work, name);
         thread = created;
         return created;
       });

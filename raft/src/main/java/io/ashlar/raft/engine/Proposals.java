@@ -1,42 +1,59 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.ProposalResult;
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.client.Timeouts;
+import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.Role;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.SessionCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that callers of this member have proposed and that are not applied yet.
+ * The proposals that are not applied yet. A leader validates and appends them, and a follower
+ * forwards them.
  *
  * <p>Confined to the event loop, except for {@link #add} and {@link #rejectNew}.
  */
 final class Proposals {
-  /**
-   * So many new ones are handled in one turn. Callers that try again without a pause add others as
-   * fast as they are rejected, and an event loop that waited for the last one would never tick.
-   */
+  /** Bounds an iteration, so that the event loop still ticks under any load. */
   private static final int MAX_PER_TURN = 4_096;
+
+  private static final long MAX_WAITING_BYTES = 64L << 20;
+
+  private final RaftCore core;
+  private final StateMachine machine;
 
   /** Completes futures where their dependents cannot delay the event loop. */
   private final Executor responses;
 
-  /** New ones, from any thread. */
-  private final Queue<Proposal> added = new ConcurrentLinkedQueue<>();
-
-  /** Those with a place in the log, in its order. */
-  private final ArrayDeque<Proposal.Appended> appended = new ArrayDeque<>();
-
   private final Forwarding forwarding;
   private final Timeouts timeouts;
 
-  Proposals(Executor responses, Forwarding forwarding, Timeouts timeouts) {
+  /** New ones, from any thread. */
+  private final Queue<Proposal.Call> added = new ConcurrentLinkedQueue<>();
+
+  /** Calls that wait for a leader. */
+  private final Queue<Proposal.Call> waiting = new ArrayDeque<>();
+
+  private long waitingBytes;
+
+  /** In the order of the log. */
+  private final Deque<Proposal> appended = new ArrayDeque<>();
+
+  Proposals(RaftCore core, StateMachine machine, Executor responses, Forwarding forwarding, Timeouts timeouts) {
+    this.core = core;
+    this.machine = machine;
     this.timeouts = timeouts;
     this.responses = responses;
     this.forwarding = forwarding;
@@ -44,81 +61,105 @@ final class Proposals {
 
   /** Adds a command of a caller of this member. Called by any thread. */
   CompletableFuture<ProposalResult> add(byte[] command, long timeoutNanos) {
-    return add(new Proposal(command, false, timeoutNanos, new CompletableFuture<>()));
+    Proposal.Call call = new Proposal.Call(command, timeoutNanos);
+    added.add(call);
+    return call.result;
   }
 
-  /** Adds a command that another member has passed to this one. */
-  CompletableFuture<ProposalResult> addForwarded(byte[] command) {
-    return add(new Proposal(command, true, 0, new CompletableFuture<>()));
-  }
-
-  private CompletableFuture<ProposalResult> add(Proposal proposal) {
-    added.add(proposal);
-    return proposal.result();
-  }
-
-  /**
-   * Drops all that have no place in the log. Called by any thread, once this member has stopped.
-   */
+  /** Drops the new ones. Called by any thread, once this member has stopped. */
   void rejectNew(String reason) {
     for (Proposal next = added.poll(); next != null; next = added.poll()) {
-      next.result().complete(new ProposalResult.Dropped(reason));
+      next.complete(Reply.of(Reply.Status.BUSY, reason));
     }
   }
 
-  /**
-   * Rejects new ones, because this member does not take part yet.
-   *
-   * @return whether some may be left for another turn
-   */
-  boolean rejectNewUntilJoined() {
-    return handleNew(
-        next -> respond(next.result(), new ProposalResult.NotLeader(Optional.empty())));
-  }
-
-  /**
-   * Gives new ones a place in the log, if this member leads, or passes them to the leader.
-   *
-   * @return whether some may be left for another turn
-   */
-  boolean append(RaftCore core, Optional<String> leader) {
-    return handleNew(next -> append(core, leader, next));
-  }
-
-  private boolean handleNew(Consumer<Proposal> handler) {
+  /** Submits the new ones, and returns whether some may be left for another iteration. */
+  boolean submitNew() {
     for (int count = 0; count < MAX_PER_TURN; count++) {
-      Proposal next = added.poll();
+      Proposal.Call next = added.poll();
       if (next == null) {
         return false;
       }
-      handler.accept(next);
+      timeouts.add(next);
+      if (waiting.isEmpty()) {
+        submit(next);
+      } else {
+        park(next);
+      }
     }
     return true;
   }
 
-  private void append(RaftCore core, Optional<String> leader, Proposal next) {
-    if (!next.isForwarded()) {
-      timeouts.add(next);
+  /** Retries those that wait for a leader. Called at each tick. */
+  void retry() {
+    while (!waiting.isEmpty() && waiting.element().isExpired) {
+      waitingBytes -= size(waiting.remove());
     }
-    long index = core.propose(next.command());
-    if (index == RaftCore.NOT_LEADER) {
-      int known = next.isForwarded() ? 0 : core.leader();
-      if (known == 0 || !forwarding.pass(known, next)) {
-        respond(next.result(), new ProposalResult.NotLeader(leader));
+    for (int left = core.leader() == 0 ? 0 : waiting.size(); left > 0; left--) {
+      Proposal.Call next = waiting.remove();
+      waitingBytes -= size(next);
+      if (!next.isExpired) {
+        next.isWaiting = false;
+        submit(next);
       }
-    } else if (index == RaftCore.OVERLOADED) {
-      respond(
-          next.result(),
-          new ProposalResult.Dropped("too many commands wait for the state machine"));
-    } else {
-      appended.add(new Proposal.Appended(index, core.term(), next.result()));
     }
   }
 
-  /** Removes and returns those with a place up to an index, which are about to be applied. */
-  List<Proposal.Appended> takeUpTo(long index) {
-    List<Proposal.Appended> taken = new ArrayList<>();
-    while (!appended.isEmpty() && appended.getFirst().index() <= index) {
+  private static long size(Proposal call) {
+    return call.command.length + 128;
+  }
+
+  void submit(Proposal next) {
+    if (core.role() != Role.LEADER) {
+      if (next instanceof Proposal.Attempt attempt && !attempt.mayForward) {
+        respond(next, Forwarding.NO_LEADER);
+      } else {
+        forwarding.forward(next.kind, next.command, reply -> respond(next, reply));
+      }
+    } else if (next.kind == Request.Kind.SESSION) {
+      // A rejected command still consumes its number, or the session would wait for it.
+      SessionCommand command = SessionCommand.decode(next.command);
+      String fault = command.isVoid() ? null : faultOf(command.bytes());
+      append(next, Entry.Type.SESSION, fault == null ? next.command : command.voided(fault).encode());
+    } else {
+      String fault = faultOf(next.command);
+      if (fault == null) {
+        append(next, Entry.Type.COMMAND, next.command);
+      } else {
+        respond(next, Reply.of(Reply.Status.REJECTED, fault));
+      }
+    }
+  }
+
+  private @Nullable String faultOf(byte[] command) {
+    try {
+      int needed = machine.versionOf(command);
+      int version = core.membership().version();
+      return needed <= version && command.length > 0
+          ? null
+          : "the command needs version " + needed + ", and the group has version " + version + " until all members are upgraded";
+    } catch (Throwable e) {
+      return "the command is malformed: " + e;
+    }
+  }
+
+  private void append(Proposal next, Entry.Type type, byte[] content) {
+    long index = core.propose(type, content);
+    if (index == RaftCore.NOT_LEADER) {
+      respond(next, Reply.of(Reply.Status.RETRY, "the leadership is being transferred"));
+    } else if (index == RaftCore.OVERLOADED) {
+      respond(next, Reply.of(Reply.Status.BUSY, "too many commands wait for the state machine"));
+    } else {
+      next.index = index;
+      next.term = core.term();
+      appended.add(next);
+    }
+  }
+
+  /** Removes and returns those up to an index, which are about to be applied. */
+  List<Proposal> takeUpTo(long index) {
+    List<Proposal> taken = new ArrayList<>();
+    while (!appended.isEmpty() && appended.getFirst().index <= index) {
       taken.add(appended.removeFirst());
     }
     return taken;
@@ -126,13 +167,35 @@ final class Proposals {
 
   /** Fails all appended, uncommitted proposals: other members decide about them from now on. */
   void abandon(String reason) {
-    for (Proposal.Appended caller : appended) {
-      respond(caller.result(), new ProposalResult.Unknown(reason));
-    }
+    appended.forEach(next -> respond(next, Reply.of(Reply.Status.UNKNOWN, reason)));
     appended.clear();
   }
 
-  private void respond(CompletableFuture<ProposalResult> caller, ProposalResult result) {
-    responses.execute(() -> caller.complete(result));
+  /** Fails all, because this member has stopped. */
+  void end(String reason) {
+    abandon(reason);
+    waiting.forEach(next -> respond(next, Reply.of(Reply.Status.BUSY, reason)));
+    waiting.clear();
+    rejectNew(reason);
+  }
+
+  private void respond(Proposal proposal, Reply reply) {
+    if (!(proposal instanceof Proposal.Call call)) {
+      proposal.complete(reply);
+    } else if (reply.status() == Reply.Status.RETRY) {
+      park(call);
+    } else {
+      responses.execute(() -> call.complete(reply));
+    }
+  }
+
+  private void park(Proposal.Call call) {
+    if (waitingBytes + size(call) > MAX_WAITING_BYTES) {
+      respond(call, Reply.of(Reply.Status.BUSY, "too many commands wait for a leader"));
+    } else {
+      call.isWaiting = true;
+      waiting.add(call);
+      waitingBytes += size(call);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.client.Timeouts;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.ReadReady;
 import java.util.ArrayDeque;
@@ -18,20 +19,25 @@ import java.util.function.Supplier;
 /**
  * Linearizable reads of the state machine.
  *
- * <p>The core asks the leader, and the leader a majority, up to which entry a read must see the log
- * (thesis, section 6.4). All queries of a turn share one question. They run once that entry is
- * applied here.
+ * <p>The core obtains the index up to which a read must see the log (thesis, section 6.4). All
+ * queries of an iteration share one request. They run once that entry is applied here.
  *
  * <p>Confined to the event loop, except for {@link #add} and {@link #rejectNew}.
  */
 final class Queries {
+  private static final int MAX_WAITING = 100_000;
+
+  private final RaftCore core;
   private final Applier applier;
   private final Timeouts timeouts;
 
   /** New ones, from any thread. */
   private final Queue<Query<?>> added = new ConcurrentLinkedQueue<>();
 
-  /** Those that wait for the leader, by the number of the question. */
+  /** Those that wait for a leader. */
+  private final List<Query<?>> waiting = new ArrayList<>();
+
+  /** Those that wait for their index, by ticket. */
   private final Map<Long, List<Query<?>>> asked = new HashMap<>();
 
   /** Those that wait until an entry is on its way to the state machine. */
@@ -47,38 +53,39 @@ final class Queries {
 
     @Override
     public void reject(String reason) {
-      NoLeaderException cause = new NoLeaderException(reason);
-      queries.forEach(query -> query.reject(cause));
+      queries.forEach(query -> query.reject(reason));
     }
   }
 
-  private record Query<T>(Supplier<T> query, long timeoutNanos, CompletableFuture<T> result)
-      implements Timeouts.Call {
+  private record Query<T>(Supplier<T> query, long timeoutNanos, CompletableFuture<T> result) implements Timeouts.Call {
     @Override
     public boolean isDone() {
       return result.isDone();
     }
 
     @Override
-    public void expire() {
+    public Runnable expire(String situation) {
       long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-      reject(new NoLeaderException("the read has not completed within " + millis + " ms"));
+      return () -> reject("the read has not completed within " + millis + " ms: " + situation);
     }
 
     void run() {
       try {
-        result.complete(query.get());
+        if (!result.isDone()) {
+          result.complete(query.get());
+        }
       } catch (Throwable e) {
         result.completeExceptionally(e);
       }
     }
 
-    void reject(RuntimeException cause) {
-      result.completeExceptionally(cause);
+    void reject(String reason) {
+      result.completeExceptionally(new NoLeaderException(reason));
     }
   }
 
-  Queries(Applier applier, Timeouts timeouts) {
+  Queries(RaftCore core, Applier applier, Timeouts timeouts) {
+    this.core = core;
     this.timeouts = timeouts;
     this.applier = applier;
   }
@@ -93,56 +100,51 @@ final class Queries {
   /** Rejects all new ones. Called by any thread, once this member has stopped. */
   void rejectNew(String reason) {
     for (Query<?> next = added.poll(); next != null; next = added.poll()) {
-      next.reject(new NoLeaderException(reason));
+      next.reject(reason);
     }
   }
 
-  /** Rejects the new ones, because this member does not take part yet. */
-  void rejectNewUntilJoined(String reason) {
-    reject(takeNew(), reason);
-  }
-
-  /** Rejects in the thread of the state machine: a caller may try again in the same moment. */
-  private void reject(List<Query<?>> queries, String reason) {
-    if (!queries.isEmpty()) {
-      NoLeaderException cause = new NoLeaderException(reason);
-      applier.respond(() -> queries.forEach(query -> query.reject(cause)));
+  /** Requests the index for the new ones. */
+  void submitNew() {
+    if (!added.isEmpty()) {
+      List<Query<?>> queries = new ArrayList<>();
+      for (Query<?> next = added.poll(); next != null; next = added.poll()) {
+        timeouts.add(next);
+        queries.add(next);
+      }
+      ask(queries);
     }
   }
 
-  private List<Query<?>> takeNew() {
-    List<Query<?>> queries = new ArrayList<>();
-    for (Query<?> next = added.poll(); next != null; next = added.poll()) {
-      queries.add(next);
-    }
-    return queries;
+  private void ask(List<Query<?>> queries) {
+    asked.put(++lastTicket, queries);
+    core.readIndex(lastTicket);
   }
 
-  /** Asks from where on the new ones may run. */
-  void ask(RaftCore core) {
-    List<Query<?>> queries = takeNew();
-    if (!queries.isEmpty()) {
-      queries.forEach(timeouts::add);
-      lastTicket++;
-      asked.put(lastTicket, queries);
-      core.readIndex(lastTicket);
+  /** Retries those that no leader has confirmed. Called at each tick. */
+  void retry() {
+    if (core.leader() != 0 && !waiting.isEmpty()) {
+      ask(new ArrayList<>(waiting));
+      waiting.clear();
     }
   }
 
-  /**
-   * A question was answered.
-   *
-   * @param handedOut the last entry that the state machine was given
-   */
-  void answered(ReadReady response, long handedOut, String name) {
+  /** Releases those that have timed out. */
+  void sweep() {
+    waiting.removeIf(Query::isDone);
+    confirmed.removeIf(batch -> batch.queries.stream().allMatch(Query::isDone));
+  }
+
+  void onReadIndex(ReadReady response) {
     List<Query<?>> queries = asked.remove(response.ticket());
     if (queries == null) {
       return;
-    } else if (response.index() == ReadReady.REJECTED) {
-      reject(queries, name + " reaches no leader");
-    } else {
+    } else if (response.isConfirmed()) {
       confirmed.add(new Confirmed(response.index(), queries));
-      runUpTo(handedOut);
+    } else if (waiting.size() < MAX_WAITING) {
+      queries.stream().filter(query -> !query.isDone()).forEach(waiting::add);
+    } else {
+      applier.respond(() -> queries.forEach(query -> query.reject("too many reads wait for a leader")));
     }
   }
 
@@ -158,13 +160,14 @@ final class Queries {
   }
 
   /** Rejects all, because this member has stopped. */
-  void rejectAll(String reason) {
+  void end(String reason) {
     rejectNew(reason);
-    List<Query<?>> all = new ArrayList<>();
+    List<Query<?>> all = new ArrayList<>(waiting);
     asked.values().forEach(all::addAll);
-    confirmed.forEach(waiting -> all.addAll(waiting.queries));
+    confirmed.forEach(batch -> all.addAll(batch.queries));
+    waiting.clear();
     asked.clear();
     confirmed.clear();
-    all.forEach(query -> query.reject(new NoLeaderException(reason)));
+    all.forEach(query -> query.reject(reason));
   }
 }

@@ -1,10 +1,14 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
-import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.ProposalResult;
-import io.ashlar.raft.core.CoreOptions;
+import io.ashlar.raft.client.Callbacks;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.client.Route;
+import io.ashlar.raft.client.Timeouts;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.Persist;
@@ -14,25 +18,23 @@ import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.SnapshotRequest;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.snapshot.Snapshot;
-import io.ashlar.raft.snapshot.SnapshotStore;
-import io.ashlar.raft.storage.MemberRecord;
-import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.raft.wire.Announcement;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.raft.wire.EngineMessage;
-import io.ashlar.raft.wire.ForwardedCommand;
-import io.ashlar.raft.wire.ForwardedResult;
-import io.ashlar.raft.wire.SnapshotFetch;
-import io.ashlar.raft.wire.SnapshotPiece;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.Response;
+import io.ashlar.storage.log.StorageException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,21 +42,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives {@link RaftCore}: persists entries, sends messages and delivers ticks.
  *
- * <p>The {@link RaftCore} decides everything and does nothing. Messages, ticks and proposals are
- * its inputs. After each batch of them a {@linkplain #turn turn} carries out what it has decided:
+ * <p>Messages, ticks and proposals are the inputs of the core. After each batch of them an
+ * {@linkplain #turn iteration} carries out its output:
  *
  * <pre>
  *   event loop     inputs > core > output > messages to other members
  *                                       \ votes and entries       \ committed entries
- *   disk thread                          write, force               |
+ *   disk thread                          write, fsync               |
  *   event loop                           messages that had to wait  |
- *   state thread                                                    apply, answer the caller
+ *   state thread                                                    apply, respond to the caller
  * </pre>
  *
- * <p>The event loop is the thread of the transport, so a message is read, decided on and answered
- * without a thread hand-off. The two other threads take work in order and report back to the loop.
- * A leader sends entries to the others while it writes them itself, so that a command takes one
- * force and one round trip, not the sum of two forces (thesis, section 10.2.1).
+ * <p>The event loop is the thread of the transport, so a message is handled without a thread
+ * hand-off. A leader sends entries while it writes them itself, so a command takes one fsync and
+ * one round trip (thesis, section 10.2.1).
  *
  * <p>Everything is confined to the event loop, except where a field or method says otherwise.
  */
@@ -64,157 +65,170 @@ final class RaftEngine implements Network.Inputs {
   /** The interval of housekeeping. */
   private static final long CHECK_MILLIS = 500;
 
-  /**
-   * So many bytes of entries may wait for the state machine of a follower. A leader accepts as many
-   * before its own has applied them.
-   */
+  /** A state machine without progress in so many checks counts as stuck. */
+  private static final int STUCK_CHECKS = 10;
+
+  /** So many bytes of entries may wait for the state machine of a follower. */
   private static final long MAX_BACKLOG = 64L << 20;
 
   private static final String NO_LOOP = "has lost its transport, which was closed";
 
-  private final Members members;
-  private final Member self;
+  private final RaftSettings settings;
+  private final String name;
   private final ScheduledExecutorService loop;
-  private final RandomGenerator random;
-  private final long tickNanos;
-  private final Tuning tuning;
   private final EngineObserver observer;
+  private final Callbacks callbacks;
+  private final RaftCore core;
+  private final ReplicatedState state;
+  private final Applier applier;
   private final Timeouts timeouts;
   private final DiskWriter disk;
-  private final Enrolment enrolment;
+  private final Witnesses witnesses;
   private final Network network;
+  private final AddressBook addresses;
+  private final Founding founding;
+  private final Reconfiguration reconfiguration;
+  private final Description description;
   private final Roles roles;
-  private final Proposals proposals;
   private final Forwarding forwarding;
+  private final Proposals proposals;
   private final Queries queries;
-  private final Applier applier;
+  private final ReplicatedClock clock;
   private final Snapshots snapshots;
   private final Backlog backlog;
+  private final Requests requests;
+  private final ClientServer clients;
+  private final Caller caller;
+  private final List<Future<?>> timers = new ArrayList<>();
 
-  /** The log and the snapshot with which this member starts. Null afterwards, to free memory. */
-  private @Nullable StoredState stored;
-
-  private @Nullable Snapshot first;
-
-  /** Whether a turn for new proposals is due. For any thread. */
+  /** Whether an iteration is scheduled. For any thread. */
   private final AtomicBoolean turnDue = new AtomicBoolean();
-
-  private @Nullable RaftCore core;
-  private @Nullable Future<?> ticks;
-  private @Nullable Future<?> checks;
 
   /** The last entry that the state machine was given. */
   private long handedOut;
 
-  /** The last entry that the state machine has applied. */
   private long appliedIndex;
+  private Membership membership = Membership.NONE;
+  private long lastProgress;
+  private int stuckChecks;
+
+  /** Completed when a member that is closing has handed over. Null until it closes. */
+  private @Nullable CompletableFuture<Boolean> drained;
 
   /** Why this member takes no further part: it was closed, or it has failed. For any thread. */
   private volatile @Nullable String end;
 
   private final AtomicBoolean ending = new AtomicBoolean();
-  private volatile @Nullable Throwable failure;
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
-  RaftEngine(
-      RaftSettings settings,
-      Members members,
-      MemberRecord record,
-      MemberStorage storage,
-      SnapshotStore store,
-      @Nullable Snapshot first,
-      Peers peers,
-      NodeThreads threads,
-      LeaderListeners leadership) {
-    this.members = members;
-    this.self = members.get(members.names().indexOf(record.name()) + 1);
-    this.loop = peers.executor();
-    StoredState start = storage.takeStored();
-    this.stored = start;
-    this.backlog = new Backlog(MAX_BACKLOG, start.snapshotIndex() + start.entries().size());
-    this.random = settings.random();
-    this.tickNanos = settings.tickNanos();
-    this.tuning = settings.tuning();
-    this.observer = settings.observer();
-    this.roles = new Roles(members, self, leadership);
-    this.applier =
-        new Applier(
-            settings.stateMachine(),
-            threads.executor("state"),
-            loop,
-            this::applied,
-            this::fail,
-            this::turnSoon,
-            observer);
-    Executor responses = applier::respond;
-    this.timeouts = new Timeouts(loop, settings.ticker(), threads.executor("timeouts"));
-    this.queries = new Queries(applier, timeouts);
-    this.first = first;
-    this.disk =
-        new DiskWriter(storage, threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
-    this.enrolment = new Enrolment(members, record, disk, this::join);
-    this.network = new Network(members, self, peers, enrolment, this, observer);
-    this.forwarding = new Forwarding(network, responses, random.nextLong());
-    this.proposals = new Proposals(responses, forwarding, timeouts);
-    this.snapshots =
-        new Snapshots(
-            self.name(),
-            applier,
-            disk,
-            network,
-            loop,
-            threads.executor("snapshots"),
-            store,
-            random,
-            settings.maxLogBytes(),
-            tuning,
-            this::arrived);
+  RaftEngine(RaftSettings settings, MemberDirectory directory, Peers peers, NodeThreads threads, LeaderListeners leadership) {
+    this.settings = settings;
+    name = settings.cluster().self();
+    loop = peers.executor();
+    observer = settings.observer();
+    callbacks = threads.callbacks();
+    StoredState stored = directory.storage().takeStored();
+    Snapshot first = directory.snapshot();
+    int id = directory.record().id();
+    observer.joined(id, stored);
+    core = new RaftCore(settings.coreOptions(id), first == null ? Membership.NONE : first.membership(), stored, settings.random());
+    handedOut = stored.snapshotIndex();
+    backlog = new Backlog(MAX_BACKLOG, core.lastIndex());
+    state = new ReplicatedState(settings.stateMachine(), core.lastIndex());
+    if (state.isOrphaned() && core.lastIndex() == 0 && settings.cluster().members().size() == 1) {
+      throw new StorageException("the state machine of " + name + " has a state, but its log is empty: restore a backup, or delete the state", null);
+    }
+    applier = new Applier(state, threads.executor("state"), loop, this::applied, this::fail, this::turnSoon, observer);
+    disk = new DiskWriter(directory.storage(), threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
+    witnesses = new Witnesses(core, disk, directory.record());
+    network = new Network(settings, peers, core, witnesses, directory.mayFound() && !state.isOrphaned(), this);
+    addresses = new AddressBook(peers, settings.sharedPeers() == null, core, network, witnesses);
+    founding = new Founding(settings, core, network);
+    reconfiguration = new Reconfiguration(settings.label(), core, network);
+    description = new Description(name, core, network, founding);
+    roles = new Roles(settings.label(), network::nameOf, leadership);
+    timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
+    forwarding = new Forwarding(core, network, settings.random().nextLong());
+    proposals = new Proposals(core, settings.stateMachine(), applier::respond, forwarding, timeouts);
+    queries = new Queries(core, applier, timeouts);
+    clock = new ReplicatedClock(core, settings.ticker());
+    snapshots = new Snapshots(settings, directory, core, applier, disk, network, loop, threads.executor("snapshots"), this::arrived, () -> clock.advance(0));
+    requests = new Requests(new Requests.Parts(core, proposals, queries, applier, forwarding, reconfiguration, snapshots, description), this::turnSoon);
+    clients = new ClientServer(peers, requests, this::turn);
+    caller = new Caller(
+        new Caller.Settings(name, loop, settings.ticker(), callbacks, settings.timeout().toNanos(), Request.MAX_BYTES),
+        new LocalRoute(peers.transport()),
+        description::text);
   }
 
-  /** Begins to look for the other members. */
+  /** Starts the algorithm, and begins to look for the other members. */
   void begin() {
-    if (end == null) {
-      guarded(network::open);
-    }
-    if (end == null) {
-      checks =
-          loop.scheduleWithFixedDelay(
-              () -> guarded(this::check), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-      enrolment.begin();
-    }
+    guarded(() -> {
+      network.open();
+      if (settings.servesClients()) {
+        clients.open();
+      }
+      snapshots.begin();
+      peersChanged();
+      // With a fixed delay, a process that was suspended does not count the time that it missed.
+      repeat(this::tick, settings.tickNanos());
+      repeat(this::check, TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+      if (settings.executors() == null) {
+        repeat(callbacks::check, TimeUnit.MILLISECONDS.toNanos(Callbacks.CHECK_MILLIS));
+      }
+    });
+    turn();
   }
 
-  /** Starts the algorithm, as soon as this member can take part. */
-  private void join() {
-    StoredState start = stored;
-    if (end == null && start != null) {
-      observer.joined(start);
-      CoreOptions options = tuning.core().apply(CoreOptions.of(self.id(), members.size()));
-      RaftCore started = new RaftCore(options, start, random);
-      core = started;
-      handedOut = start.snapshotIndex();
-      snapshots.begin(started, first);
-      stored = null;
-      first = null;
-      // With a fixed delay, a process that was suspended does not count the time that it missed.
-      // It first reads what has arrived meanwhile.
-      ticks = loop.scheduleWithFixedDelay(this::tick, tickNanos, tickNanos, TimeUnit.NANOSECONDS);
-      turn();
-    }
+  private void repeat(Runnable task, long nanos) {
+    timers.add(loop.scheduleWithFixedDelay(() -> guarded(task), nanos, nanos, TimeUnit.NANOSECONDS));
   }
 
   private void tick() {
-    RaftCore current = core;
-    if (current != null) {
-      guarded(current::tick);
-      turn();
+    core.tick();
+    clock.tick(state.needsTime());
+    forwarding.tick(settings.tickNanos());
+    reconfiguration.tick();
+    proposals.retry();
+    queries.retry();
+    turn();
+    if (drained != null && isDrained()) {
+      drained.complete(true);
     }
   }
 
   private void check() {
     timeouts.removeDone();
+    caller.sweep();
+    queries.sweep();
     snapshots.check();
+    addresses.check();
+    applier.check();
+    checkProgress();
+    publishMembers();
     if (roles.lacksLeader()) {
       LOG.warn("{}", describe());
+    }
+  }
+
+  /** A member whose state machine hangs must not lead: every command would wait for it. */
+  private void checkProgress() {
+    long progress = applier.progress();
+    stuckChecks = progress >= 0 && progress == lastProgress ? stuckChecks + 1 : 0;
+    lastProgress = progress;
+    core.setEligible(stuckChecks < STUCK_CHECKS && drained == null);
+    if (stuckChecks == STUCK_CHECKS) {
+      LOG.warn("{}: the state machine or a callback in its thread has made no progress for {} ms{}", settings.label(), STUCK_CHECKS * CHECK_MILLIS, applier.stack());
+    }
+    if (stuckChecks >= STUCK_CHECKS) {
+      core.stepDown("its state machine makes no progress");
+    }
+  }
+
+  private void publishMembers() {
+    roles.publish(description.members());
+    if (settings.servesClients()) {
+      clients.announce(new Announcement(core.term(), description.reachableLeader(), description.summary(), core.membership()));
     }
   }
 
@@ -235,26 +249,22 @@ final class RaftEngine implements Network.Inputs {
   /** Called by any thread. */
   CompletableFuture<Long> snapshot() {
     try {
-      CompletableFuture<CompletableFuture<Long>> begun = new CompletableFuture<>();
-      loop.execute(() -> begun.complete(snapshots.make()));
-      return begun.thenCompose(made -> made);
+      return CompletableFuture.supplyAsync(snapshots::make, loop).thenCompose(made -> made);
     } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException(self.name() + " " + NO_LOOP, e));
+      return CompletableFuture.failedFuture(new IllegalStateException(name + " " + NO_LOOP, e));
     }
   }
 
-  /** Schedules a turn for new calls, or rejects them if this member has stopped. */
+  /** Schedules an iteration for new calls, or rejects them if this member has stopped. */
   private void turnSoon() {
     boolean isDue = applier.gathersCalls() || schedulesTurn();
     String reason = isDue ? end : NO_LOOP;
     if (reason != null) {
-      proposals.rejectNew(self.name() + " " + reason);
-      queries.rejectNew(self.name() + " " + reason);
+      proposals.rejectNew(name + " " + reason);
+      queries.rejectNew(name + " " + reason);
     }
   }
 
-  /** Returns whether a turn follows. */
   private boolean schedulesTurn() {
     if (!turnDue.getAndSet(true)) {
       try {
@@ -267,46 +277,38 @@ final class RaftEngine implements Network.Inputs {
     return true;
   }
 
-  // Turns
-
-  /** Carries out what the core has decided since the last turn. */
+  /** Submits new calls, and carries out what the core has decided. */
   private void turn() {
     turnDue.set(false);
-    if (end == null) {
-      guarded(() -> {
-        RaftCore current = core;
-        if (current == null) {
-          rejectCalls();
-        } else {
-          handleCalls(current);
-          while (current.hasOutput()) {
-            carryOut(current, current.drain());
-          }
-          roles.publish(current, appliedIndex);
-        }
-        forwarding.flush();
-        network.flush();
-      });
+    guarded(() -> {
+      timeouts.beginTurn();
+      requests.deliverReplies();
+      caller.pump();
+      if (proposals.submitNew()) {
+        turnSoon();
+      }
+      queries.submitNew();
+      while (core.hasOutput()) {
+        carryOut(core.drain());
+      }
+      noteMembership();
+      roles.publish(core, network.id(), appliedIndex);
+      network.flush();
+    });
+  }
+
+  @SuppressWarnings("ReferenceEquality") // runs in each iteration
+  private void noteMembership() {
+    if (membership != core.membership()) {
+      membership = core.membership();
+      network.announce();
+      peersChanged();
+      publishMembers();
     }
   }
 
-  private void rejectCalls() {
-    queries.rejectNewUntilJoined(self.name() + " has not joined yet");
-    if (proposals.rejectNewUntilJoined()) {
-      turnSoon();
-    }
-  }
-
-  private void handleCalls(RaftCore current) {
-    timeouts.beginTurn();
-    if (proposals.append(current, roles.leader())) {
-      turnSoon();
-    }
-    queries.ask(current);
-  }
-
-  private void carryOut(RaftCore current, Output output) {
-    observer.drained(current, output);
+  private void carryOut(Output output) {
+    observer.drained(core, output);
     Persist persist = output.persist();
     EncodedEntries entries = network.encode(persist == null ? List.of() : persist.entries());
     output.messages().forEach(network::send);
@@ -318,7 +320,7 @@ final class RaftEngine implements Network.Inputs {
           () -> {
             observer.persisted();
             later.forEach(network::send);
-            current.onPersisted(persist.number());
+            core.onPersisted(persist.number());
           });
     } else if (!later.isEmpty()) {
       disk.afterEarlier(() -> later.forEach(network::send));
@@ -333,67 +335,55 @@ final class RaftEngine implements Network.Inputs {
       applier.apply(committed, proposals.takeUpTo(handedOut));
       backlog.add(handedOut, snapshots.count(committed));
     }
-    output.reads().forEach(response -> queries.answered(response, handedOut, self.name()));
+    output.reads().forEach(queries::onReadIndex);
     queries.runUpTo(handedOut);
     for (RoleChange change : output.roleChanges()) {
       if (roles.change(change)) {
-        proposals.abandon("the leader was replaced before a majority had confirmed the command");
+        proposals.abandon("the leader was replaced before a majority had acknowledged the command");
       }
+      reconfiguration.wake();
+      publishMembers();
+      turnSoon(); // Calls may be waiting for a leader.
     }
   }
 
   private void applied(SnapshotMark last) {
     appliedIndex = last.index();
     backlog.remove(appliedIndex);
-    RaftCore current = core;
-    if (current == null || end != null) {
-      return;
+    if (end == null) {
+      core.onApplied(last.index());
+      roles.applied(last, core.term());
+      turn();
     }
-    current.onApplied(last.index());
-    roles.applied(last, current.term());
-    turn();
   }
-
-  // Inputs from the network
 
   @Override
   public void received(Message message) {
-    RaftCore current = core;
-    if (current == null || end != null) {
-      return;
-    }
     guarded(() -> {
       Message taken = backlog.limit(message);
-      if (!(taken instanceof SnapshotRequest offer && snapshots.takes(offer, current))) {
-        current.step(taken);
+      if (!(taken instanceof SnapshotRequest offer && snapshots.takes(offer))) {
+        core.step(taken);
       }
     });
   }
 
   @Override
-  public void received(Member from, EngineMessage message) {
+  public void received(String from, EngineMessage message) {
     if (end != null) {
       return;
-    } else if (message instanceof SnapshotFetch fetch) {
-      snapshots.received(from, fetch);
-    } else if (message instanceof SnapshotPiece piece) {
-      snapshots.received(from, piece);
-    } else if (message instanceof ForwardedResult result) {
-      forwarding.answered(from, result);
-    } else if (message instanceof ForwardedCommand command) {
-      CompletableFuture<?> unused =
-          proposals
-              .addForwarded(command.command())
-              .thenAccept(result -> {
-                forwarding.respond(from, command.number(), result);
-                turnSoon();
-              });
+    } else if (message instanceof Response response) {
+      forwarding.outstanding().complete(from, response);
+    } else if (message instanceof Request request) {
+      requests.serve(request.type(), request.bytes(), false,
+          reply -> network.send(from, new Response(request.number(), reply.limitedTo(Request.MAX_BYTES, request.type()))));
+    } else {
+      snapshots.received(from, message);
     }
   }
 
-  private void arrived(SnapshotRequest request, RaftCore current) {
-    if (end == null) {
-      guarded(() -> current.step(request));
+  private void arrived(SnapshotRequest request) {
+    if (request.to() == network.id()) {
+      guarded(() -> core.step(request));
       turn();
     }
   }
@@ -404,66 +394,86 @@ final class RaftEngine implements Network.Inputs {
   }
 
   @Override
-  public void lost(Member peer) {
-    forwarding.lost(peer.id(), "the connection to " + peer.name() + " was lost");
-    RaftCore current = core;
-    if (current != null && end == null) {
-      guarded(() -> current.reportUnreachable(peer.id()));
-      turn();
-    }
+  public void peersChanged() {
+    addresses.update();
+    founding.update();
+    reconfiguration.wake();
+  }
+
+  @Override
+  public void lost(String peer, int id) {
+    forwarding.outstanding().abandon(peer::equals, "the connection to " + peer + " was lost");
+    guarded(() -> core.reportUnreachable(id));
+    turn();
   }
 
   @Override
   public void closed() {
     if (end == null) {
-      failure = new IllegalStateException(self.name() + " " + NO_LOOP);
-      LOG.warn("{} {}. Close a member before its Peers and their transport", self.name(), NO_LOOP);
-      end(NO_LOOP);
+      LOG.warn("{} {}. Close a member before its Peers and their transport", settings.label(), NO_LOOP);
+      end(NO_LOOP, new IllegalStateException(name + " " + NO_LOOP));
     }
   }
 
-  // The end
+  /** Hands over the leadership, and completes the future when no command is open any more. */
+  void drain(CompletableFuture<Boolean> done) {
+    drained = done;
+    core.setEligible(false);
+    turn();
+    if (end != null || isDrained()) {
+      done.complete(true);
+    }
+  }
+
+  private boolean isDrained() {
+    if (!core.membership().isQuorum(network::isLive)) {
+      return true; // Nothing can be committed.
+    }
+    return !core.transferLeadership(0)
+        
+        && !caller.hasOpenCommands()
+        && timeouts.countOpen(call -> true) == 0;
+  }
 
   private void guarded(Runnable action) {
-    try {
-      action.run();
-    } catch (RuntimeException | Error e) {
-      fail(e);
+    if (end == null) {
+      try {
+        action.run();
+      } catch (RuntimeException | Error e) {
+        fail(e);
+      }
     }
   }
 
   /** Stops this member, because its disk or its state can no longer be trusted. */
   private void fail(Throwable cause) {
     if (end == null) {
-      failure = cause;
       observer.failed(cause);
-      LOG.error("{} stops and must be restarted", self.name(), cause);
-      end("has failed: " + cause);
+      LOG.error("{} stops and must be restarted", settings.label(), cause);
+      end("has failed: " + cause, cause);
     }
   }
 
   /** Ends this member's part in the cluster. Called by any thread if the event loop has ended. */
-  void end(String reason) {
+  void end(String reason, @Nullable Throwable cause) {
     if (ending.getAndSet(true)) {
       return;
     }
     end = reason;
-    if (ticks != null) {
-      ticks.cancel(false);
-    }
-    if (checks != null) {
-      checks.cancel(false);
-    }
+    timers.forEach(timer -> timer.cancel(false));
     roles.end(reason);
-    proposals.abandon(self.name() + " " + reason);
-    proposals.rejectNew(self.name() + " " + reason);
-    queries.rejectAll(self.name() + " " + reason);
-    forwarding.lost(0, self.name() + " " + reason);
-    if (core != null) {
-      roles.publish(core, appliedIndex);
+    roles.publish(core, network.id(), appliedIndex);
+    if (cause != null) {
+      failure.complete(cause);
     }
-    snapshots.end(self.name() + " " + reason);
+    String text = name + " " + reason;
+    forwarding.outstanding().abandon(peer -> true, text);
+    proposals.end(text);
+    queries.end(text);
+    caller.close(text);
+    snapshots.end(text);
     timeouts.close();
+    clients.close();
     network.close();
   }
 
@@ -472,44 +482,67 @@ final class RaftEngine implements Network.Inputs {
     return disk.close();
   }
 
-  /** Answers all callers that still wait. Called by any thread, once the others have ended. */
-  void answerAll(String reason) {
-    applier.close(reason);
-  }
-
-  // For people. All but describe() are called by any thread
-
   /** Explains the state of this member. */
   String describe() {
     if (end != null) {
-      return self.name() + " " + end;
+      return name + " " + end;
     }
-    return new Description(self, members, network.status())
-        .of(core == null ? null : core.status(), enrolment.needed());
+    return description.text() + (stuckChecks >= STUCK_CHECKS ? "\n  its state machine makes no progress" : "");
   }
 
-  NodeStatus status() {
-    return roles.status();
+  // The following return objects for any thread.
+
+  Roles roles() {
+    return roles;
   }
 
-  int membersReached() {
-    return network.reached();
+  Applier applier() {
+    return applier;
   }
 
-  long candidacies() {
-    return roles.candidacies();
+  Caller caller() {
+    return caller;
   }
 
-  long commandsApplied() {
-    return applier.commands();
+  ReplicatedState state() {
+    return state;
   }
 
-  /** Returns whether the calling thread is one that calls of this member need. */
-  boolean isStateThread() {
-    return applier.isCurrent();
-  }
-
-  @Nullable Throwable failure() {
+  CompletableFuture<Throwable> failure() {
     return failure;
+  }
+
+  /** The route of this member's own client. */
+  private final class LocalRoute implements Route {
+    private final Transport transport;
+
+    LocalRoute(Transport transport) {
+      this.transport = transport;
+    }
+
+    @Override
+    public boolean isReady(Request.Kind kind) {
+      return core.leader() != 0;
+    }
+
+    @Override
+    public void send(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
+      requests.serve(kind, bytes, true, onReply);
+    }
+
+    @Override
+    public void wake() {
+      turnSoon();
+    }
+
+    @Override
+    public boolean mustNotBlock() {
+      return applier.isCurrent() || transport.isTransportThread();
+    }
+
+    @Override
+    public String describe() {
+      return name + ": " + roles.status();
+    }
   }
 }

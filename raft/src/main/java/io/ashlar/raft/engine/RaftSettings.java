@@ -4,7 +4,9 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.core.CoreOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -20,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record RaftSettings(
     Cluster cluster,
+    List<String> founders,
+    boolean isInMemory,
+    boolean servesClients,
+    List<String> administrators,
     @Nullable Peers sharedPeers,
     @Nullable Transport transport,
     StateMachine stateMachine,
@@ -31,10 +37,29 @@ public record RaftSettings(
     RandomGenerator random,
     Tuning tuning,
     EngineObserver observer) {
-  /** An election timeout is so many ticks of the algorithm. */
-  private static final int TICKS = 15;
+  /** The maximum number of voters and learners. */
+  public static final int MAX_MEMBERS = 99;
+
+  /** An election timeout is at least so many ticks of the algorithm. */
+  private static final int MIN_TICKS = 15;
+
+  /** Returns the name in threads and log lines, which keeps two groups of a process apart. */
+  String label() {
+    return cluster.name().equals("default") ? cluster.self() : cluster.name() + "/" + cluster.self();
+  }
 
   long tickNanos() {
-    return electionTimeout.toNanos() / TICKS;
+    return Math.min(electionTimeout.toNanos() / MIN_TICKS, tuning.maxTickNanos());
+  }
+
+  CoreOptions coreOptions(int self) {
+    int ticks = (int) (electionTimeout.toNanos() / tickNanos());
+    CoreOptions usual = CoreOptions.of(self);
+    return tuning.core().apply(
+        usual
+            .withMaxElectionTicks(2 * ticks)
+            .withMinElectionTicks(ticks)
+            .withHeartbeatTicks(Math.max(usual.heartbeatTicks(), ticks / 10))
+            .withMaxDiskTicks(Math.max(usual.maxDiskTicks(), 3 * ticks)));
   }
 }

@@ -1,5 +1,14 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.wire.MemberReport;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
@@ -21,8 +30,18 @@ final class Roles {
   /** After so many checks without a leader the log says why there is none. */
   private static final int PATIENT_CHECKS = 10;
 
-  private final Members members;
-  private final Member self;
+  /** A member in the texts of the algorithm, which knows only ids. */
+private static final Pattern ID = Pattern.compile("\\b(?:member|leader) (\\d+)\\b");
+
+/** The log repeats the explanation once a minute. */
+private static final int REPEAT_CHECKS = 120;
+
+private final String label;
+private final IntFunction<String> names;
+private final List<Consumer<List<String>>> memberListeners = new CopyOnWriteArrayList<>();
+
+/** Read by any thread. */
+private volatile List<MemberReport> members = List.of();
   private final LeaderListeners leadership;
 
   /** Counts the elections in which this member was a candidate. For any thread. */
@@ -32,11 +51,11 @@ final class Roles {
   private int checksWithoutLeader;
 
   /** Read by any thread. */
-  private volatile NodeStatus status = new NodeStatus(0, false, Optional.empty(), 0, 0, 0);
+  private volatile NodeStatus status = new NodeStatus(0, false, Optional.empty(), 0, 0, 0, false, 0);
 
-  Roles(Members members, Member self, LeaderListeners leadership) {
-    this.members = members;
-    this.self = self;
+  Roles(String label, IntFunction<String> names, LeaderListeners leadership) {
+    this.label = label;
+    this.names = names;
     this.leadership = leadership;
   }
 
@@ -55,7 +74,7 @@ final class Roles {
     if (next.role() == Role.CANDIDATE) {
       candidacies.increment();
     }
-    leadership.setLeader(members.name(next.leader()));
+    leadership.setLeader(next.leader() == 0 ? null : names.apply(next.leader()));
     // A member without a majority asks again and again.
     if (next.role() != previous.role()
         || next.term() != previous.term()
@@ -66,7 +85,7 @@ final class Roles {
   }
 
   private void log(RoleChange next) {
-    String leader = members.name(next.leader());
+    String leader = leadership.leader().orElse(null);
     String verb =
         switch (next.role()) {
           case LEADER -> "leads";
@@ -74,7 +93,8 @@ final class Roles {
           case PRE_CANDIDATE -> "asks whether it would get votes";
           case FOLLOWER -> leader == null ? "waits for a leader" : "follows " + leader;
         };
-    LOG.info("{} {} in term {}: {}", self.name(), verb, next.term(), members.named(next.reason()));
+    String reason = ID.matcher(next.reason()).replaceAll(id -> Matcher.quoteReplacement(names.apply(Integer.parseInt(id.group(1)))));
+LOG.info("{} {} in term {}: {}", label, verb, next.term(), reason);
   }
 
   /**
@@ -87,15 +107,12 @@ final class Roles {
     }
   }
 
-  /** Returns the leader that this member knows. */
-  Optional<String> leader() {
-    return leadership.leader();
-  }
+  
 
   /** Called at regular intervals. Returns whether a missing leader has to be explained now. */
   boolean lacksLeader() {
     checksWithoutLeader = leadership.leader().isPresent() ? 0 : checksWithoutLeader + 1;
-    return checksWithoutLeader == PATIENT_CHECKS;
+    return checksWithoutLeader % REPEAT_CHECKS == PATIENT_CHECKS;
   }
 
   /** This member takes no further part. */
@@ -106,15 +123,35 @@ final class Roles {
   }
 
   /** Sets the status that other threads see. */
-  void publish(RaftCore core, long appliedIndex) {
+  void publish(RaftCore core, int self, long appliedIndex) {
+    Membership committed = core.committedMembership();
     status =
-        new NodeStatus(
-            core.term(),
-            latest.role() == Role.LEADER,
-            leadership.leader(),
-            core.lastIndex(),
-            core.commitIndex(),
-            appliedIndex);
+        new NodeStatus(core.term(), latest.role() == Role.LEADER, leadership.leader(), core.lastIndex(), core.commitIndex(), appliedIndex,
+            committed.isVoter(self) && !committed.isJoint(), core.membership().clusterId());
+  }
+
+  /** Sets the members that other threads see. */
+  void publish(List<MemberReport> next) {
+    List<String> before = memberNames();
+    members = next;
+    if (!before.equals(memberNames())) {
+      memberListeners.forEach(listener -> listener.accept(memberNames()));
+    }
+  }
+
+  private List<String> memberNames() {
+    return members.stream().map(report -> report.member().name()).distinct().toList();
+  }
+
+  /** Reports the names of the members, now and after each change. */
+  void onMembers(Consumer<List<String>> listener) {
+    memberListeners.add(listener);
+    listener.accept(memberNames());
+  }
+
+  /** Called by any thread. */
+  List<MemberReport> members() {
+    return members;
   }
 
   /** Called by any thread. */

@@ -1,5 +1,8 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.core.Membership;
+import io.ashlar.storage.log.CorruptionException;
+
 import io.ashlar.raft.core.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotReceiver;
@@ -41,6 +44,9 @@ final class SnapshotDownload {
   private boolean writing;
   private boolean progress;
 
+/** Whether the next request reports that the last download was corrupt. */
+private boolean wasCorrupt;
+
   /** Confined to the snapshot thread. */
   private @Nullable SnapshotReceiver receiver;
 
@@ -72,15 +78,16 @@ final class SnapshotDownload {
     offer = next;
     progress = false;
     if (!isUnderWay) {
-      owner.fetch(next.from(), new SnapshotFetch(id, offset));
+      owner.fetch(next.from(), new SnapshotFetch(id, wasCorrupt ? SnapshotFetch.CORRUPT : offset));
+wasCorrupt = false;
     }
   }
 
   /** A piece has arrived. */
-  void received(Member from, SnapshotPiece piece) {
+  void received(int from, SnapshotPiece piece) {
     SnapshotRequest current = offer;
     boolean isNext = piece.id() == id ? piece.offset() == offset : piece.offset() == 0;
-    if (current == null || current.from() != from.id() || writing || !isNext) {
+    if (current == null || current.from() != from || writing || !isNext) {
       return;
     }
     boolean isFirst = piece.offset() == 0;
@@ -106,7 +113,8 @@ final class SnapshotDownload {
       } else {
         Snapshot snapshot = current.complete();
         receiver = null;
-        loop.execute(() -> end(snapshot));
+Membership membership = snapshot.membership();
+        loop.execute(() -> end(snapshot, membership));
       }
     } catch (IOException | RuntimeException | Error e) {
       try {
@@ -116,6 +124,7 @@ final class SnapshotDownload {
       }
       loop.execute(() -> {
         LOG.warn("{} could not store a snapshot and begins again", name, e);
+wasCorrupt = e instanceof CorruptionException;
         reset();
       });
     }
@@ -145,7 +154,7 @@ final class SnapshotDownload {
     }
   }
 
-  private void end(Snapshot snapshot) {
+  private void end(Snapshot snapshot, Membership membership) {
     SnapshotRequest current = offer;
     reset();
     offer = null;
@@ -156,7 +165,7 @@ final class SnapshotDownload {
               current.to(),
               current.term(),
               snapshot.mark().index(),
-              snapshot.mark().term());
+              snapshot.mark().term(), membership);
       owner.arrived(request, snapshot);
     }
   }

@@ -36,6 +36,7 @@ final class SnapshotMaker {
   private final Consumer<Snapshot> onMade;
   private @Nullable CompletableFuture<Long> running;
   private boolean supported = true;
+private boolean isUrgent;
 
   /** Why this member makes no snapshots any more. */
   private @Nullable IllegalStateException end;
@@ -77,17 +78,21 @@ final class SnapshotMaker {
    * larger than the log since the last one would cost more than it saves, so the log may grow to
    * the size of the last snapshot, but only within a limit.
    *
-   * @param allowed false while a follower still gets the last one
+   * @param allowed false while a follower downloads the last one. That postpones a snapshot, but
+   *     not beyond the limit
    */
   void count(long bytes, boolean allowed) {
     bytesSince += bytes;
-    if (allowed && supported && running == null && isDue()) {
+    boolean isDue = allowed && bytesSince > Math.max(triggerBytes, lastBytes);
+    if (supported && running == null && (isDue || isUrgent || bytesSince / MAX_GROWTH > triggerBytes)) {
+      isUrgent = false;
       CompletableFuture<Long> unused = make();
     }
   }
 
-  private boolean isDue() {
-    return bytesSince > Math.max(triggerBytes, lastBytes) || bytesSince / MAX_GROWTH > triggerBytes;
+  /** Makes a snapshot after the next entry, because the last one is corrupt. */
+  void replaceSoon() {
+    isUrgent = true;
   }
 
   /**
@@ -105,11 +110,11 @@ final class SnapshotMaker {
     CompletableFuture<Long> next = new CompletableFuture<>();
     running = next;
     bytesSince = 0;
-    long id = random.nextLong();
+    long id = random.nextLong() | 1;
     snapshotThread.execute(() -> {
       try {
         Path folder = store.begin();
-        applier.snapshot((stateMachine, applied) -> begin(stateMachine, applied, folder, id));
+        applier.snapshot((state, applied) -> begin(state, applied, folder, id));
       } catch (IOException | RuntimeException | Error e) {
         fail(e);
       }
@@ -118,18 +123,18 @@ final class SnapshotMaker {
   }
 
   /** Runs in the thread of the state machine. */
-  private void begin(StateMachine stateMachine, SnapshotMark applied, Path folder, long id) {
+  private void begin(ReplicatedState state, SnapshotMark applied, Path folder, long id) {
     try {
-      SnapshotTask task = stateMachine.snapshot(folder);
+      if (applied.index() == 0 || state.isAheadOf(applied.index())) {
+        throw new IllegalStateException("the member has not caught up with its state yet");
+      }
+      SnapshotTask task = state.snapshot(folder);
       if (task == null) {
         loop.execute(() -> supported = false);
-        throw new UnsupportedOperationException(
-            stateMachine.getClass().getName() + " has no snapshots");
-      } else if (applied.index() == 0) {
-        throw new IllegalStateException("there is no command yet");
+        throw new UnsupportedOperationException(state.machine().getClass().getName() + " has no snapshots");
       }
       snapshotThread.execute(() -> write(task, applied, folder, id));
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       snapshotThread.execute(() -> abandon(folder, e));
     }
   }
@@ -145,7 +150,7 @@ final class SnapshotMaker {
           onMade.accept(snapshot);
         }
       });
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       abandon(folder, e);
     }
   }

@@ -1,5 +1,12 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.Handshake;
+import io.ashlar.raft.wire.Reply;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
@@ -34,7 +41,10 @@ final class Snapshots implements SnapshotDownload.Owner {
   /** For so many checks after a follower has asked for a piece, its snapshot is not replaced. */
   private static final int UPLOAD_CHECKS = 20;
 
-  private final String name;
+  /** A piece of a backup fits into a message to an outside client. */
+private static final int BACKUP_PIECE_BYTES = 1 << 19;
+
+private final String name;
   private final Applier applier;
   private final DiskWriter disk;
   private final Network network;
@@ -44,8 +54,11 @@ final class Snapshots implements SnapshotDownload.Owner {
   private final Tuning tuning;
   private final SnapshotMaker maker;
   private final SnapshotDownload download;
-  private final BiConsumer<SnapshotRequest, RaftCore> onArrived;
-  private @Nullable RaftCore core;
+  private final Consumer<SnapshotRequest> onArrived;
+private final RaftCore core;
+
+/** Appends an entry, so that the next snapshot has another index than the last one. */
+private final Runnable appendEntry;
 
   /** A snapshot from the leader that the core has not accepted yet. */
   private @Nullable Snapshot arrived;
@@ -56,7 +69,7 @@ final class Snapshots implements SnapshotDownload.Owner {
    * The followers for which a piece is being read. They repeat their question every moment, and a
    * snapshot that is being written can keep the thread busy for minutes.
    */
-  private final BitSet reading = new BitSet();
+  private final Set<String> reading = new HashSet<>();
 
   /** The mean size of an entry lately. */
   private long entryBytes = 1;
@@ -71,42 +84,37 @@ final class Snapshots implements SnapshotDownload.Owner {
    * @param onArrived hands the leader's offer to the core, once the snapshot is on this disk
    */
   Snapshots(
-      String name,
+      RaftSettings settings,
+      MemberDirectory directory,
+      RaftCore core,
       Applier applier,
       DiskWriter disk,
       Network network,
       Executor loop,
       Executor snapshotThread,
-      SnapshotStore store,
-      RandomGenerator random,
-      long triggerBytes,
-      Tuning tuning,
-      BiConsumer<SnapshotRequest, RaftCore> onArrived) {
-    this.name = name;
+      Consumer<SnapshotRequest> onArrived,
+      Runnable appendEntry) {
+    this.name = settings.label();
+    this.core = core;
     this.applier = applier;
     this.disk = disk;
     this.network = network;
     this.loop = loop;
     this.snapshotThread = snapshotThread;
-    this.store = store;
-    this.tuning = tuning;
+    this.store = directory.snapshots();
+    this.tuning = settings.tuning();
     this.onArrived = onArrived;
-    maker =
-        new SnapshotMaker(
-            name, applier, snapshotThread, loop, store, random, triggerBytes, this::made);
+    this.appendEntry = appendEntry;
+    this.newest = directory.snapshot();
+    maker = new SnapshotMaker(name, applier, snapshotThread, loop, store, settings.random(), settings.maxLogBytes(), this::made);
     download = new SnapshotDownload(name, store, snapshotThread, loop, this);
   }
 
-  /**
-   * Begins with the snapshot that the log names.
-   *
-   * @param stored the snapshot, or null if there is none
-   */
-  void begin(RaftCore started, @Nullable Snapshot stored) {
-    core = started;
+  /** Restores the snapshot that the log names, before the snapshot thread has any work. */
+  void begin() {
+    Snapshot stored = newest;
     if (stored != null) {
       applier.restore(stored);
-      snapshotThread.execute(() -> newest = stored);
     }
   }
 
@@ -141,9 +149,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     disk.add(
         storage -> mark(storage, mark),
         () -> {
-          if (core != null) {
-            core.onSnapshot(Math.max(0, mark.index() - tuning.keptBytes() / entryBytes));
-          }
+          core.onSnapshot(Math.max(0, mark.index() - tuning.keptBytes() / entryBytes));
           retain(snapshot);
           maker.marked(mark.index());
         });
@@ -174,30 +180,33 @@ final class Snapshots implements SnapshotDownload.Owner {
   // Between members
 
   /** Returns whether a message was an offer that needs a download first. */
-  boolean takes(SnapshotRequest offer, RaftCore current) {
-    if (offer.term() < current.term() || offer.index() <= current.commitIndex()) {
+  boolean takes(SnapshotRequest offer) {
+    if (offer.term() < core.term() || offer.index() <= core.commitIndex()) {
       return false;
     }
     download.offered(offer);
     return true;
   }
 
-  void received(Member from, SnapshotPiece piece) {
-    download.received(from, piece);
+  void received(String from, EngineMessage message) {
+    Handshake sender = network.connected().get(from);
+    if (message instanceof SnapshotFetch fetch) {
+      upload(from, fetch);
+    } else if (message instanceof SnapshotPiece piece && sender != null) {
+      download.received(sender.id(), piece);
+    }
   }
 
   @Override
   public void fetch(int member, SnapshotFetch fetch) {
-    network.send(member, fetch);
+    network.send(network.nameOf(member), fetch);
     network.flush();
   }
 
   @Override
   public void arrived(SnapshotRequest request, Snapshot snapshot) {
-    if (core != null) {
-      arrived = snapshot;
-      onArrived.accept(request, core);
-    }
+    arrived = snapshot;
+    onArrived.accept(request);
   }
 
   /** The core has replaced its log by a snapshot that has arrived. */
@@ -213,36 +222,66 @@ final class Snapshots implements SnapshotDownload.Owner {
   }
 
   /** Sends a piece to a follower. */
-  void received(Member from, SnapshotFetch fetch) {
-    uploadChecks = UPLOAD_CHECKS;
-    if (!reading.get(from.id())) {
-      reading.set(from.id());
-      snapshotThread.execute(() -> {
-        SnapshotPiece piece = read(from, fetch);
-        loop.execute(() -> {
-          reading.clear(from.id());
-          if (piece != null) {
-            network.sendBulk(from.id(), piece);
-            network.flush();
-          }
-        });
+  private void upload(String to, SnapshotFetch fetch) {
+    if (reading.add(to)) {
+      read(fetch, tuning.pieceBytes(), piece -> {
+        reading.remove(to);
+        if (piece != null) {
+          network.sendBulk(to, piece);
+          network.flush();
+        }
       });
     }
   }
 
+  /** Makes a snapshot that covers an entry, and replies with its first piece. */
+  void beginBackup(long index, Consumer<Reply> onReply) {
+    Object unused =
+        make().whenCompleteAsync((covered, failure) -> {
+          if (failure != null) {
+            onReply.accept(Reply.of(Reply.Status.REJECTED, "the snapshot has failed: " + failure));
+          } else if (covered < index) {
+            beginBackup(index, onReply); // An earlier snapshot was in progress.
+          } else {
+            readForBackup(new SnapshotFetch(0, 0), onReply);
+          }
+        }, loop);
+  }
+
+  void readForBackup(SnapshotFetch fetch, Consumer<Reply> onReply) {
+    read(fetch, BACKUP_PIECE_BYTES, piece ->
+        onReply.accept(piece == null ? Reply.of(Reply.Status.RETRY, "the snapshot cannot be read") : Reply.ok(0, piece.toBytes())));
+  }
+
+  private void read(SnapshotFetch fetch, int bytes, Consumer<@Nullable SnapshotPiece> onPiece) {
+    if (fetch.offset() > 0) {
+      uploadChecks = UPLOAD_CHECKS; // A receiver that only starts again postpones nothing.
+    }
+    snapshotThread.execute(() -> {
+      SnapshotPiece piece = read(fetch, bytes);
+      loop.execute(() -> onPiece.accept(piece));
+    });
+  }
+
   /** Runs in the snapshot thread. */
-  private @Nullable SnapshotPiece read(Member from, SnapshotFetch fetch) {
+  private @Nullable SnapshotPiece read(SnapshotFetch fetch, int bytes) {
     Snapshot snapshot = newest;
     if (snapshot == null) {
       return null;
     }
     long id = snapshot.manifest().id();
-    long offset = fetch.id() == id ? fetch.offset() : 0;
+    long offset = fetch.id() == id ? Math.max(0, fetch.offset()) : 0;
     try {
-      byte[] bytes = snapshot.read(offset, tuning.pieceBytes());
-      return new SnapshotPiece(id, offset, snapshot.length(), bytes);
+      if (fetch.offset() == SnapshotFetch.CORRUPT) {
+        Snapshot unused = store.open(snapshot.mark().index());
+      }
+      return new SnapshotPiece(id, offset, snapshot.length(), snapshot.read(offset, bytes));
     } catch (IOException | RuntimeException | Error e) {
-      LOG.warn("{} could not read its snapshot for {}", name, from, e);
+      LOG.warn("{} cannot read its snapshot, and makes a new one: {}", name, e.toString());
+      loop.execute(() -> {
+        maker.replaceSoon();
+        appendEntry.run();
+      });
       return null;
     }
   }

@@ -12,10 +12,11 @@ import java.util.function.UnaryOperator;
  * @param keptBytes about so many bytes of entries stay in memory after a snapshot, for followers
  *     that are a little behind
  * @param pieceBytes the size of the pieces in which a snapshot is transferred
+ * @param maxTickNanos the longest tick; short ticks make a failover fast
  */
 public record Tuning(
-    UnaryOperator<CoreOptions> core, int segmentBytes, long keptBytes, int pieceBytes) {
+    UnaryOperator<CoreOptions> core, int segmentBytes, long keptBytes, int pieceBytes, long maxTickNanos) {
   /** The sizes of production. */
   public static final Tuning DEFAULTS =
-      new Tuning(UnaryOperator.identity(), 64 << 20, 4 << 20, 1 << 20);
+      new Tuning(UnaryOperator.identity(), 64 << 20, 4 << 20, 1 << 20, 10_000_000);
 }

@@ -1,154 +1,241 @@
 package io.ashlar.raft.map;
 
-import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongConsumer;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that one thread among all processes of the cluster holds.
+ * A lock that one holder among all clients of the group has.
  *
  * <pre>{@code
- * try (FencedLock.Hold hold = client.lock("report").acquire().join()) {
+ * try (FencedLock.Hold hold = map.lock("report").acquire().join()) {
  *   report.use(hold.token(), text -> text.append("done"));
  * }
  * }</pre>
  *
- * <p>Those that wait get the lock in the order in which they have asked. A holder that cannot renew
- * its lease for ten seconds loses the lock, so that the failure of a process does not block the
- * others. It may not notice that in time, for example during a long garbage collection. Therefore
- * each hold has a fencing token, greater than those of all earlier ones, and the resource that the
- * lock protects must reject smaller tokens, as {@link io.ashlar.raft.FencedResource} does.
+ * <p>The lock is granted in the order of the requests. A holder that cannot renew its lease loses
+ * the lock, so that the failure of a process does not block the others. It may not notice that in
+ * time, for example during a long garbage collection. Therefore each hold has a fencing token,
+ * greater than those of all earlier ones, and the protected resource must reject smaller tokens, as
+ * {@link io.ashlar.raft.FencedResource} does.
  *
- * <p>All locks of a client share one lease, so a thousand waiting requests cost no more than one.
- *
- * <p>Thread-safe. Not reentrant: each {@link #acquire} waits for all earlier ones.
+ * <p>Thread-safe. Not reentrant: each request waits for all earlier ones.
  */
 public final class FencedLock {
-  private final String name;
-  private final SessionMap client;
-  private final RaftNode node;
-  private final MapStateMachine store;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  FencedLock(String name, SessionMap client, RaftNode node, MapStateMachine store) {
+  private final String name;
+  private final LockLease leases;
+  private final Caller caller;
+
+  FencedLock(String name, LockLease leases) {
     this.name = name;
-    this.client = client;
-    this.node = node;
-    this.store = store;
+    this.leases = leases;
+    this.caller = leases.caller();
   }
 
   /**
-   * Waits in line for the lock.
+   * Waits in the queue for the lock, indefinitely or until the current {@link Deadline}.
    *
-   * @return the hold, which must be closed. Fails like a change of the map, see {@link
-   *     ReplicatedMap}. If the caller completes or cancels this future, for example by {@link
-   *     CompletableFuture#orTimeout}, it leaves the line
+   * @return the hold, which must be closed. Fails with a {@link LeaseExpiredException} if the lease
+   *     is lost meanwhile, with a {@link DeadlineExceededException}, or as a change of the map does.
+   *     A request whose future is cancelled or completed by the caller leaves the queue
    */
   public CompletableFuture<Hold> acquire() {
+    Deadline deadline = Deadline.current();
+    Attempt attempt = start(deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
     CompletableFuture<Hold> granted = new CompletableFuture<>();
     Object unused =
-        client
-            .lockSession()
-            .whenComplete((session, failure) -> {
-              if (failure == null) {
-                acquire(session, granted);
-              } else {
-                granted.completeExceptionally(failure);
-              }
-            });
+        caller.deliver(attempt.result).whenComplete((hold, failure) -> {
+          if (failure != null || hold.isEmpty()) {
+            granted.completeExceptionally(failure != null ? failure : new DeadlineExceededException(toString()));
+          } else if (!granted.complete(hold.get())) {
+            hold.get().close();
+          }
+        });
+    Object unusedToo = granted.whenComplete((hold, failure) -> attempt.result.cancel(false));
     return granted;
   }
 
-  private void acquire(ClientSession session, CompletableFuture<Hold> granted) {
-    long request = session.nextSequence();
-    LongConsumer grant =
-        token -> {
-          if (token != 0) {
-            granted.complete(new Hold(session, token, () -> release(session, request)));
-          }
-        };
-    // Runs in the thread of the state machine, after each change of a lock.
-    Runnable check = () -> grant.accept(store.token(name, session.id(), request));
-    store.addLockListener(check);
-    CompletableFuture<Result> response =
-        session.send(request, Command.Operation.LOCK, name, null, null);
-    Object unusedResponse =
-        response.whenComplete((result, failure) -> {
-          if (failure == null) {
-            grant.accept(result.number());
-          } else {
-            granted.completeExceptionally(failure);
-          }
-        });
-    Object unusedEnd =
-        granted.whenComplete((hold, failure) -> {
-          store.removeLockListener(check);
-          if (hold == null) {
-            // The caller does not wait any more. A request that arrived later would stay in line.
-            Object unused = response.whenComplete((result, lost) -> release(session, request));
-          }
-        });
-    // A stage of ended() alone would stay in memory for as long as the session. This one does not.
-    Object unusedExpiry =
-        CompletableFuture.anyOf(granted, session.ended())
-            .whenComplete((first, failure) -> {
-              if (!granted.isDone()) {
-                granted.completeExceptionally(
-                    new SessionExpiredException("the lease ended while waiting for " + name));
-              }
-            });
+  /** {@return the hold if the lock is free, which must be closed} Blocks for one command. */
+  public Optional<Hold> tryAcquire() {
+    return tryAcquire(Duration.ZERO);
   }
 
-  /** Leaves the line, or gives the lock to the next in it. Does not wait for that. */
-  private void release(ClientSession session, long request) {
-    if (session.ended().isDone()) {
-      session.close(); // otherwise its locks would not be free before it expires
-    } else {
-      Object unused = session.send(Command.Operation.UNLOCK, name, Command.valueOf(request), null);
+  /**
+   * Waits in the queue for a limited time. Blocks.
+   *
+   * @param maxWait the time in the queue; a shorter {@link Deadline} takes precedence
+   * @return the hold, which must be closed; empty if the request has left the queue
+   * @throws LeaseExpiredException if the lease is lost meanwhile
+   */
+  public Optional<Hold> tryAcquire(Duration maxWait) {
+    Deadline deadline = Deadline.current();
+    long nanos = Math.min(TimeUnit.NANOSECONDS.convert(maxWait), deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
+    List<Attempt> started = new ArrayList<>();
+    try {
+      return caller.await(() -> {
+        started.add(start(nanos));
+        return started.get(0).result;
+      });
+    } catch (CallAbandonedException e) {
+      Object unused = started.get(0).result.thenAccept(hold -> hold.ifPresent(Hold::close));
+      throw e;
     }
+  }
+
+  private Attempt start(long waitNanos) {
+    Attempt attempt = new Attempt(waitNanos, caller.timeLeftNanos());
+    Object unused = caller.closed().acceptEither(attempt.result.handle((hold, failure) -> true),
+        done -> attempt.result.completeExceptionally(new IllegalStateException(caller.settings().name() + " is closed")));
+    caller.schedule(() -> leases.use(attempt::request), 0);
+    return attempt;
   }
 
   @Override
   public String toString() {
-    return "FencedLock[" + name + ", " + node.name() + "]";
+    return "FencedLock[" + name + ", " + caller.settings().name() + "]";
+  }
+
+  /** One request, from the queue to its release. */
+  private final class Attempt {
+    final CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
+    private final long waitNanos;
+    private final long timeoutNanos;
+    private final long begin = caller.settings().ticker().getAsLong();
+
+    Attempt(long waitNanos, long timeoutNanos) {
+      this.waitNanos = waitNanos;
+      this.timeoutNanos = timeoutNanos;
+    }
+
+    void request(@Nullable Lease lease, @Nullable Throwable noLease) {
+      if (lease == null) {
+        result.completeExceptionally(Caller.causeOf(Objects.requireNonNull(noLease)));
+      } else if (!result.isDone()) {
+        long number = leases.nextRequest();
+        MapFormat.Command kind = waitNanos > 0 ? MapFormat.Command.LOCK : MapFormat.Command.TRY_LOCK;
+        Object unused =
+            caller.call(Request.Kind.SESSION, MapFormat.encode(kind, name, lease.id(), number), timeoutNanos)
+                .whenComplete((token, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(Caller.causeOf(failure));
+                  } else {
+                    queued(lease, number, MapFormat.number(token));
+                  }
+                });
+        // The session applies the release after the request.
+        Object unusedToo =
+            result.whenComplete((hold, failure) -> {
+              if (failure != null || hold.isEmpty()) {
+                release(lease, number);
+              }
+            });
+      }
+    }
+
+    private void queued(Lease lease, long number, long token) {
+      long left = waitNanos - (caller.settings().ticker().getAsLong() - begin);
+      if (token == 0 && left <= 0) {
+        result.complete(Optional.empty());
+      } else if (token == 0 && waitNanos < Long.MAX_VALUE / 2) {
+        caller.schedule(() -> result.complete(Optional.empty()), left);
+      }
+      Object unused = lease.end().acceptEither(result.handle((hold, failure) -> true), done -> expired());
+      received(lease, number, token);
+    }
+
+    private void expired() {
+      if (!result.isDone()) {
+        result.completeExceptionally(new LeaseExpiredException("the lease ended while waiting for " + name));
+      }
+    }
+
+    private void received(Lease lease, long number, long token) {
+      if (token == MapFormat.NO_REQUEST || !lease.isAlive()) {
+        expired();
+      } else if (token != 0) {
+        result.complete(Optional.of(new Hold(caller, lease, token, () -> release(lease, number))));
+      } else if (!result.isDone()) {
+        Object unused =
+            caller.poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), number))
+                .whenComplete((reply, failure) ->
+                    caller.schedule(() -> received(lease, number, reply == null ? 0 : MapFormat.number(reply)), failure == null ? 0 : RETRY_NANOS));
+      }
+    }
+
+    /** Retries for as long as the lease would keep the request. */
+    private void release(Lease lease, long number) {
+      if (lease.isAlive()) {
+        byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), number);
+        Object unused =
+            caller.call(Request.Kind.SESSION, command, caller.settings().timeoutNanos())
+                .whenComplete((done, failure) -> {
+                  if (failure != null) {
+                    caller.schedule(() -> release(lease, number), RETRY_NANOS);
+                  }
+                });
+      }
+    }
   }
 
   /** The time during which the lock is held. Thread-safe. */
   public static final class Hold implements AutoCloseable {
-    private final ClientSession session;
+    private final Caller caller;
+    private final Lease lease;
     private final long token;
     private final Runnable release;
-    private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Hold(ClientSession session, long token, Runnable release) {
-      this.session = session;
+    /** Completed with true if the lock is lost, and with false if it is released. */
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    private Hold(Caller caller, Lease lease, long token, Runnable release) {
+      this.caller = caller;
+      this.lease = lease;
       this.token = token;
       this.release = release;
+      // Unlike a stage of the lease alone, this one is collected with the hold.
+      Object unused = lease.end().acceptEither(end, done -> end.complete(true));
     }
 
-    /**
-     * Returns the fencing token.
-     *
-     * @return greater than the tokens of all earlier holds of any lock
-     */
+    /** {@return the fencing token, greater than those of all earlier holds of this lock} */
     public long token() {
       return token;
     }
 
     /**
-     * Returns whether the lock is certainly still held. Between this call and the use of a resource
-     * any amount of time can pass, so it does not replace the token.
-     *
-     * @return false after the end of the lease, or if it could not be renewed for as long
+     * {@return whether the lock is certainly still held} Any amount of time can pass before the use
+     * of a resource, so this does not replace the token.
      */
     public boolean isHeld() {
-      return !closed.get() && session.isAlive();
+      return !end.isDone() && lease.isAlive();
     }
 
-    /** Gives the lock to the next in line. Does not wait for that. Idempotent. */
+    /**
+     * Adds a listener that is called if the lock is lost before this hold is closed.
+     *
+     * @param listener is called once, also if the lock is lost already
+     * @return this hold
+     */
+    public Hold onLost(Runnable listener) {
+      Lease.notifyIfLost(caller, end, listener);
+      return this;
+    }
+
+    /** Releases the lock. Does not wait for that. Idempotent. */
     @Override
     public void close() {
-      if (!closed.getAndSet(true)) {
+      if (end.complete(false)) {
         release.run();
       }
     }

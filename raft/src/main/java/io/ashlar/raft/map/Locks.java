@@ -1,102 +1,103 @@
 package io.ashlar.raft.map;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.raft.wire.Fields;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
- * Locks with fencing tokens. The requests that wait for one get it in their order.
- *
- * <p>The token is the index of the command that has granted the lock, so it increases from one
- * holder to the next, over all locks.
+ * Locks with fencing tokens, granted in the order of the requests. The token is the index of the
+ * entry that granted the lock, so it increases from one holder to the next.
  */
 final class Locks {
-  /** The holder first, then those that wait. No lock without a holder is kept. */
-  private final SortedMap<String, List<Request>> lines = new TreeMap<>();
+  /** A request for a lock, which ends with its lease. */
+  record Request(long lease, long number) {}
 
-  private final SortedMap<String, Long> tokens = new TreeMap<>();
+  private static final class Line {
+    /** The holder first. */
+    final Set<Request> requests = new LinkedHashSet<>();
 
-  /**
-   * A request for a lock. One session can make several, also for the same lock.
-   *
-   * @param session the session of the client
-   * @param sequence the number of the request in its session
-   */
-  record Request(long session, long sequence) {}
+    long token;
 
-  /** Adds a request to those that wait, and returns the token if it gets the lock immediately. */
-  long lock(String name, Request request, long index) {
-    List<Request> line = lines.computeIfAbsent(name, key -> new ArrayList<>());
-    if (line.isEmpty()) {
-      tokens.put(name, index);
+    Request holder() {
+      return requests.iterator().next();
     }
-    line.add(request);
-    return token(name, request);
   }
 
-  /** Returns the token of a holder, 0 if the request does not hold the lock. */
+  /** Only locks that are held. */
+  private final SortedMap<String, Line> lines = new TreeMap<>();
+
+  void lock(String name, Request request, long index) {
+    Line line = lines.computeIfAbsent(name, key -> new Line());
+    if (line.requests.isEmpty()) {
+      line.token = index;
+    }
+    line.requests.add(request);
+  }
+
+  /** Returns the token of the holder, 0 if the lock is free. */
+  long token(String name) {
+    Line line = lines.get(name);
+    return line == null ? 0 : line.token;
+  }
+
+  /** Returns the token of a request, 0 while it waits, or {@link MapFormat#NO_REQUEST}. */
   long token(String name, Request request) {
-    List<Request> line = lines.get(name);
-    Long token = tokens.get(name);
-    return line != null && token != null && line.get(0).equals(request) ? token : 0;
+    Line line = lines.get(name);
+    if (line == null || !line.requests.contains(request)) {
+      return MapFormat.NO_REQUEST;
+    }
+    return line.holder().equals(request) ? line.token : 0;
   }
 
-  /** Removes a request. If it held the lock, the next one in line gets it. */
   void unlock(String name, Request request, long index) {
-    removeIf(request::equals, name, index);
+    change(name, requests -> requests.remove(request), index);
   }
 
-  /** Removes all requests of a session. */
-  void remove(long session, long index) {
+  /** Removes all requests of some leases. */
+  void revoke(LongPredicate leases, long index) {
     for (String name : List.copyOf(lines.keySet())) {
-      removeIf(request -> request.session == session, name, index);
+      change(name, requests -> requests.removeIf(request -> leases.test(request.lease)), index);
     }
   }
 
-  private void removeIf(Predicate<Request> condition, String name, long index) {
-    List<Request> line = lines.get(name);
-    if (line == null) {
-      return;
-    }
-    Request holder = line.get(0);
-    line.removeIf(condition);
-    if (line.isEmpty()) {
-      lines.remove(name);
-      tokens.remove(name);
-    } else if (!line.get(0).equals(holder)) {
-      tokens.put(name, index);
-    }
-  }
-
-  void save(StateWriter out) {
-    out.number(lines.size());
-    lines.forEach((name, line) -> {
-      out.bytes(name.getBytes(UTF_8));
-      out.number(tokens.getOrDefault(name, 0L));
-      out.number(line.size());
-      for (Request request : line) {
-        out.number(request.session);
-        out.number(request.sequence);
+  private void change(String name, Consumer<Set<Request>> removal, long index) {
+    Line line = lines.get(name);
+    if (line != null) {
+      Request holder = line.holder();
+      removal.accept(line.requests);
+      if (line.requests.isEmpty()) {
+        lines.remove(name);
+      } else if (!line.holder().equals(holder)) {
+        line.token = index;
       }
+    }
+  }
+
+  void write(ByteOutput out) {
+    Fields.writeAll(out, lines.entrySet(), line -> {
+      out.writeText(line.getKey());
+      out.writeVarint(line.getValue().token);
+      Fields.writeAll(out, line.getValue().requests, request -> {
+        out.writeVarint(request.lease);
+        out.writeVarint(request.number);
+      });
     });
   }
 
-  void restore(ByteBuffer in) {
+  void restore(ByteInput in) {
     lines.clear();
-    tokens.clear();
-    for (long count = in.getLong(); count > 0; count--) {
-      String name = new String(Command.required(in), UTF_8);
-      tokens.put(name, in.getLong());
-      List<Request> line = new ArrayList<>();
-      for (long waiting = in.getLong(); waiting > 0; waiting--) {
-        line.add(new Request(in.getLong(), in.getLong()));
-      }
-      lines.put(name, line);
+    for (long left = in.readVarint(); left > 0; left--) {
+      Line line = new Line();
+      lines.put(Fields.text(in), line);
+      line.token = in.readVarint();
+      line.requests.addAll(Fields.readAll(in, () -> new Request(in.readVarint(), in.readVarint())));
     }
   }
 }

@@ -1,5 +1,10 @@
 package io.ashlar.raft.map;
 
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftClient;
+import io.ashlar.raft.engine.Internals;
+import java.time.Duration;
+
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.resilience.Deadline;
@@ -8,34 +13,47 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses the replicated map and the locks of a {@link MapStateMachine}, from any member.
+ * A client of a {@link MapStateMachine}: keys with revisions, transactions, watches, leases and
+ * locks.
  *
- * <p>All operations are linearizable: each takes effect at one moment between the call and the
- * result. A change takes effect at most once. While there is no leader, a call is retried until the
- * member's {@linkplain io.ashlar.raft.RaftNodeBuilder#timeout timeout} or the current {@link
- * Deadline}. Then it fails with a {@link NoLeaderException} if it had no effect, and otherwise with
- * an {@link UnknownOutcomeException}.
+ * <p>All operations are linearizable, and a change takes effect exactly once although it is retried.
+ * Timeouts, failures, size limits and threads are those of a {@link RaftClient}.
  *
- * <p>Futures are usually completed by the thread of the state machine. Further stages must not wait
- * there for another operation, which would need the same thread; use {@code thenCompose}, or {@code
- * thenApplyAsync} for work that takes long.
- *
- * <p>Thread-safe. A fake for tests needs only the blocking methods. Keys are strings, values are
- * bytes that must not be modified afterwards. Key and value have at most 8 MiB together.
+ * <p>Thread-safe. A fake for tests needs only the abstract methods. Keys are strings, and values are
+ * copied.
  */
 public interface ReplicatedMap extends AutoCloseable {
   /**
-   * Creates a client. Every member needs one, because the leader's client measures the time after
-   * which sessions expire.
+   * {@return a client inside a member}
    *
    * @param node a member
    * @param store the state machine of this member
-   * @return a new client
-   * @throws IllegalArgumentException if the member has another {@code MapStateMachine}
+   * @throws IllegalArgumentException if the member has another state machine
    */
   static ReplicatedMap of(RaftNode node, MapStateMachine store) {
-    return new SessionMap(
-        Objects.requireNonNull(node, "node"), Objects.requireNonNull(store, "store"));
+    if (Internals.get().runtimeOf(node).settings().stateMachine() != store) {
+      throw new IllegalArgumentException("store must be the state machine with which " + node.name() + " was built");
+    }
+    return of(node.client());
+  }
+
+  /**
+   * {@return a map that uses a client, inside or outside the group}
+   *
+   * @param client stays open; the state machine of its group is a {@link MapStateMachine}
+   */
+  static ReplicatedMap of(RaftClient client) {
+    return new MapClient(client, () -> {});
+  }
+
+  /**
+   * {@return a map outside the group, with a client of its own}
+   *
+   * @param cluster as for {@link RaftClient#connect}
+   */
+  static ReplicatedMap connect(Cluster cluster) {
+    RaftClient client = RaftClient.connect(cluster);
+    return new MapClient(client, client::close);
   }
 
   /**
@@ -139,18 +157,111 @@ public interface ReplicatedMap extends AutoCloseable {
   }
 
   /**
-   * Returns a lock.
+   * {@return a value with its revisions, or null if there is none}
    *
-   * @param name all clients with the same name share the lock
-   * @return a new object for the lock, which is not taken yet
+   * @param key the key
    */
-  default FencedLock lock(String name) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no locks");
+  default @Nullable KeyValue entry(String key) {
+    return list(key).entries().stream().filter(entry -> entry.key().equals(key)).findFirst().orElse(null);
   }
 
   /**
-   * Ends the sessions, which gives back all locks. Does not wait for that. Close the client before
-   * its node, or the locks stay taken until the sessions expire. Idempotent.
+   * Returns the entries with a prefix. A listing beyond the size limit of a result is read in pages,
+   * and later pages may contain changes after its revision.
+   *
+   * @param prefix empty for all keys
+   * @return the entries, and the revision after which to {@link #watch}
+   */
+  default Listing list(String prefix) {
+    throw unsupported("listings");
+  }
+
+  /**
+   * {@return a future of {@link #list}}
+   *
+   * @param prefix as for {@link #list}
+   */
+  default CompletableFuture<Listing> listAsync(String prefix) {
+    return CompletableFuture.supplyAsync(() -> list(prefix), Runnable::run);
+  }
+
+  /**
+   * Applies a transaction.
+   *
+   * @param transaction the comparisons and the branches
+   * @return which branch was applied, and what it has read
+   * @throws LeaseExpiredException if that branch uses a lease that has ended
+   */
+  default TransactionResult transact(Transaction transaction) {
+    throw unsupported("transactions");
+  }
+
+  /**
+   * {@return a future of {@link #transact}}
+   *
+   * @param transaction as for {@link #transact}
+   */
+  default CompletableFuture<TransactionResult> transactAsync(Transaction transaction) {
+    return CompletableFuture.supplyAsync(() -> transact(transaction), Runnable::run);
+  }
+
+  /**
+   * Sets a value that is deleted when a lease ends.
+   *
+   * @param key the key
+   * @param value the new value
+   * @param lease from {@link #lease}
+   * @throws LeaseExpiredException if the lease has ended
+   */
+  default void put(String key, byte[] value, Lease lease) {
+    TransactionResult unused = transact(Transaction.when().then(Operation.put(key, value, lease)));
+  }
+
+  /**
+   * {@return a new lease, which must be closed}
+   *
+   * @param timeToLive how long its keys outlive a silent client, from 1 second to 366 days
+   */
+  default Lease lease(Duration timeToLive) {
+    throw unsupported("leases");
+  }
+
+  /**
+   * {@return a new watch, which must be closed}
+   *
+   * @param prefix empty for all keys
+   * @param afterRevision the last revision that the caller knows, usually that of a {@link Listing}
+   */
+  default Watch watch(String prefix, long afterRevision) {
+    throw unsupported("watches");
+  }
+
+  /**
+   * {@return a lock with a lease of ten seconds, which is not taken yet}
+   *
+   * @param name all clients with the same name share the lock
+   */
+  default FencedLock lock(String name) {
+    return lock(name, Duration.ofSeconds(10));
+  }
+
+  /**
+   * {@return a lock that is not taken yet} Locks with the same time to live share one lease.
+   *
+   * @param name all clients with the same name share the lock
+   * @param timeToLive how long the lock outlives a silent holder, from 1 second to 366 days
+   */
+  default FencedLock lock(String name, Duration timeToLive) {
+    throw unsupported("locks");
+  }
+
+  private UnsupportedOperationException unsupported(String feature) {
+    return new UnsupportedOperationException(getClass().getName() + " has no " + feature);
+  }
+
+  /**
+   * Ends the watches, leases and locks of this map. Close it before its node, or they remain until
+   * they expire. Idempotent.
    */
   @Override
   default void close() {}

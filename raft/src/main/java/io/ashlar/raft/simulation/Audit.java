@@ -1,5 +1,10 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.core.Member;
+import io.ashlar.raft.core.Membership;
+import java.util.Objects;
+import java.util.function.Predicate;
+
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
@@ -36,7 +41,13 @@ import java.util.function.Supplier;
 final class Audit {
   private final Simulation simulation;
   private final List<AuditedMember> members = new ArrayList<>();
-  private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
+  /** All incarnations by their ids, including those whose disks are lost. */
+private final Map<Integer, AuditedMember> incarnations = new HashMap<>();
+
+/** The newest membership that any member has applied. */
+private Membership membership = Membership.NONE;
+
+private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
   private final Map<Long, Integer> leaders = new HashMap<>();
 
   /** The hash of the log up to each entry that was ever written, by index and term. */
@@ -91,8 +102,17 @@ final class Audit {
   }
 
   /** A member has read its disk. */
-  void started(int number, StoredState stored) {
+  void started(int number, int id, StoredState stored) {
+    if (member(number).id != 0 && member(number).id != id) {
+      forgetDisk(number);
+    }
     AuditedMember member = member(number);
+    if (member.id < 0) {
+      member.durableTerm = stored.term();
+      member.durableVote = stored.vote();
+    }
+    member.id = id;
+    incarnations.putIfAbsent(id, member);
     require(
         Invariant.DURABLE_PROMISES,
         member.recover(stored),
@@ -101,6 +121,39 @@ final class Audit {
         Invariant.DURABLE_SNAPSHOTS,
         stored.snapshotIndex() >= member.acknowledgedSnapshot,
         () -> "member " + number + " has lost its snapshot " + member.acknowledgedSnapshot);
+  }
+
+  /** The next start of a member need not find what its disk held. Its old id keeps its promises. */
+  void forgetDisk(int number) {
+    AuditedMember old = member(number);
+    old.leads = 0;
+    AuditedMember next = new AuditedMember(number, new StoredState(0, 0, committed.start(), 0, List.of()), committed);
+    next.id = -1;
+    members.set(number - 1, next);
+  }
+
+  /** A running member has taken a new id. */
+  void reincarnated(int number, int id) {
+    simulation.reached("a directory that was rolled back was detected");
+    member(number).id = id;
+    incarnations.put(id, member(number));
+  }
+
+  /** Returns the newest committed membership. */
+  Membership membership() {
+    return membership;
+  }
+
+  /** Returns the present incarnation of a member. */
+  int id(int number) {
+    return member(number).id;
+  }
+
+  /** Counts disks without the classes of the algorithm. */
+  private void requireQuorum(Membership voters, long index, Predicate<Member> half) {
+    List<Member> all = voters.members().stream().filter(half).toList();
+    long holders = all.stream().map(voter -> incarnations.get(voter.id())).filter(disk -> disk != null && disk.durableLog.agrees(committed, index)).count();
+    require(Invariant.QUORUM, 2 * holders > all.size(), () -> "only " + holders + " of " + all + " hold entry " + index);
   }
 
   /** A member has finished a turn. */
@@ -125,7 +178,16 @@ final class Audit {
         () -> "the commit index of member " + number + " falls to " + core.commitIndex());
     if (core.commitIndex() > member.commitIndex) {
       member.commitIndex = core.commitIndex();
-      commit(member, core.term());
+      boolean isNew = member.commitIndex > committed.last();
+commit(member, core.term());
+// Since the last output, the leader may have left the joint membership that decided.
+if (isNew && member.leads != 0) {
+requireQuorum(core.committedMembership(), member.commitIndex, Member::isNewVoter);
+if (core.membership().equals(core.committedMembership())) {
+requireQuorum(core.membership(), member.commitIndex, Member::isOldVoter);
+}
+membership = core.committedMembership();
+}
       if (member.leads > member.committedIn) {
         member.committedIn = member.leads;
         onMoment.accept(Moment.COMMITS, number);
@@ -257,12 +319,12 @@ final class Audit {
     AuditedMember member = member(number);
     boolean durable = message.term() <= member.durableTerm;
     if (message instanceof VoteRequest vote) {
-      durable = vote.preVote() || member.hasVoted(vote.term(), number);
+      durable = vote.preVote() || member.hasVoted(vote.term(), vote.from());
     } else if (message instanceof VoteResponse vote && vote.granted()) {
       durable = vote.preVote() || member.hasVoted(vote.term(), vote.to());
       onMoment.accept(Moment.VOTES, number);
     } else if (message instanceof AppendResponse response && response.accepted()) {
-      AuditedMember leader = member(response.to());
+      AuditedMember leader = Objects.requireNonNull(incarnations.get(response.to()));
       durable &=
           leader.leads != response.term() || member.durableLog.agrees(leader.log, response.index());
     }
@@ -391,7 +453,7 @@ final class Audit {
         () -> "member " + number + " names member " + leader + " as the leader of term " + term);
   }
 
-  private boolean isLeader(int number, long term) {
+  boolean isLeader(int number, long term) {
     return leaders.getOrDefault(term, 0) == number;
   }
 
@@ -420,9 +482,9 @@ final class Audit {
     return member(number).log.last();
   }
 
-  /** Returns whether all members have met, as those of a new cluster must once. */
+  /** Returns whether the group has been founded. */
   boolean haveJoined() {
-    return members.stream().allMatch(member -> member.hasJoined);
+    return !membership.members().isEmpty();
   }
 
   /** Returns the member that was elected in the newest term, 0 if there was no election. */

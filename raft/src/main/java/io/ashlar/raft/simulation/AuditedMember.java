@@ -10,6 +10,9 @@ import java.util.Deque;
 final class AuditedMember {
   final int number;
 
+/** The incarnation, 0 before the first start. */
+int id;
+
   /** The log in the member's memory. */
   LogDigest log;
 
@@ -36,7 +39,7 @@ final class AuditedMember {
   /** The last entry of the newest snapshot that a caller has requested and received. */
   long acknowledgedSnapshot;
 
-  boolean hasJoined;
+  
 
   /** The term that the member leads, 0 if none. */
   long leads;
@@ -48,7 +51,7 @@ final class AuditedMember {
   long lastToken;
 
   private final LogDigest committed;
-  private int durableVote;
+  int durableVote;
 
   /**
    * Creates the record of a new member.
@@ -89,7 +92,7 @@ final class AuditedMember {
    * @return whether that is all that was confirmed, and perhaps more
    */
   boolean recover(StoredState stored) {
-    LogDigest found = new LogDigest(committed, stored.snapshotIndex());
+    LogDigest found = new LogDigest(committed, Math.max(committed.start(), stored.snapshotIndex()));
     found.write(stored.entries());
     boolean complete = hasVoteOf(stored) && found.agrees(durableLog, lastUntouched());
     unconfirmed.clear();
@@ -101,7 +104,7 @@ final class AuditedMember {
     log = new LogDigest(found, found.last());
     commitIndex = stored.snapshotIndex();
     applied = committed.start();
-    hasJoined = true;
+    
     leads = 0;
     return complete;
   }

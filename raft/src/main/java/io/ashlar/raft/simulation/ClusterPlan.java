@@ -1,5 +1,8 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.core.Member;
+import io.ashlar.raft.core.Membership;
+
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.engine.Tuning;
 import java.time.Duration;
@@ -10,14 +13,15 @@ import java.util.stream.IntStream;
 /**
  * The settings of a simulated cluster.
  *
- * @param size the number of members
+ * @param size the number of founders
  * @param machines creates a state machine for each start of a member
  * @param electionTimeout that of all members
  * @param start the index and the term after which the log begins; above 0 only for state machines
  *     with snapshots
  * @param maxLogBytes after so many bytes of commands a member takes a snapshot
  * @param tuning the sizes of the members' buffers
- * @param diskErrors whether an fsync fails now and then
+ * @param diskErrors whether an fsync fails now and then, and an operator changes members and
+ *     directories
  */
 record ClusterPlan(
     int size,
@@ -27,11 +31,25 @@ record ClusterPlan(
     long maxLogBytes,
     Tuning tuning,
     boolean diskErrors) {
+  /** Returns the founders, and one spare machine if members change. */
   List<String> names() {
-    return IntStream.rangeClosed(1, size).mapToObj(number -> "member" + number).toList();
+    return IntStream.rangeClosed(1, size + (diskErrors ? 1 : 0)).mapToObj(number -> "member" + number).toList();
   }
 
-  String[] members() {
-    return names().stream().map(name -> name + "=" + name + ":7100").toArray(String[]::new);
+  /** Returns the configuration of a machine. The founders do not know the spare one. */
+  String[] members(int number) {
+    return names().stream().limit(Math.max(size, number)).map(ClusterPlan::member).toArray(String[]::new);
+  }
+
+  static String member(String name) {
+    return name + "=" + name + ":7100";
+  }
+
+  /** Returns the founders of a log that begins after a snapshot. Their ids are their numbers. */
+  Membership prepared() {
+    return new Membership(1, 1,
+        IntStream.rangeClosed(1, size)
+            .mapToObj(id -> new Member(id, "member" + id, "member" + id + ":7100", Member.Status.VOTER, ""))
+            .toList());
   }
 }

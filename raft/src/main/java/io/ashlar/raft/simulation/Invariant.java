@@ -19,7 +19,8 @@ enum Invariant {
   DURABLE_SNAPSHOTS("a snapshot that was acknowledged survives a restart"),
   ANNOUNCED_LEADERSHIP("listeners learn of each leadership in order, after all earlier commands"),
   TRUTHFUL_STATUS("a member reports only elected leaders and committed entries"),
-  EQUAL_RESULTS("the state machines of all members return the same results");
+  QUORUM("an entry is committed only if a majority of both halves of the voters has it"),
+EQUAL_RESULTS("the state machines of all members return the same results");
 
   private final String text;
 

@@ -1,5 +1,10 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.engine.ReplicatedState;
+import io.ashlar.raft.storage.MemberRecord;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.raft.RaftNode;
@@ -50,6 +55,20 @@ final class MemberProcess implements NodeProgram {
   private final List<MemberStorage> logs = new ArrayList<>();
 
   private @Nullable Incarnation current;
+private boolean isPrepared;
+
+/** The name under which the process runs, if that is not the name of its machine. */
+private @Nullable String alias;
+
+/** Is applied to the directory before the next start. */
+private @Nullable DirectoryChange change;
+
+private long diskDelayMillis;
+
+/** Something that an operator or a fault does to the directory of a stopped member. */
+interface DirectoryChange {
+void apply(Path directory) throws IOException;
+}
 
   MemberProcess(int number, ClusterPlan plan, Audit audit, Supplier<LinkConditions> conditions) {
     this.conditions = conditions;
@@ -61,13 +80,23 @@ final class MemberProcess implements NodeProgram {
   @Override
   public void start(SimulatedNode node) throws IOException {
     Path directory = node.fileSystem().getPath("/");
-    if (plan.start() > 0 && !Files.exists(directory.resolve("raft"))) {
-      prepare(directory.resolve("raft"));
+    if (plan.start() > 0 && number <= plan.size() && !isPrepared) {
+      isPrepared = true;
+      prepare(directory.resolve("raft"), node.name());
     }
+    DirectoryChange due = change;
+    if (due != null) {
+      due.apply(directory);
+      ((CrashFileSystem) node.fileSystem()).sync();
+      change = null;
+    }
+    String name = alias == null ? node.name() : alias;
     Incarnation started = new Incarnation(node);
     current = started;
     RaftNodeBuilder builder =
-        RaftNode.builder(Cluster.of(node.name(), plan.members()).withDirectory(directory))
+        RaftNode.builder(Cluster.of(name, plan.members(number)).withDirectory(directory))
+.founders(number > plan.size() ? new String[0] : plan.names().subList(0, plan.size()).toArray(String[]::new))
+.serveClients()
             .stateMachine(started.machine)
             .electionTimeout(plan.electionTimeout())
             .maxLogBytes(plan.maxLogBytes())
@@ -76,7 +105,15 @@ final class MemberProcess implements NodeProgram {
             .ticker(node.clock().ticker())
             .random(node.random());
     Internals.get().instrument(builder, plan.tuning(), started);
-    started.raft = builder.build();
+    try {
+      started.raft = builder.build();
+    } catch (StorageException e) {
+      if (!String.valueOf(e.getMessage()).contains("belongs to the member")) {
+        throw e;
+      }
+      SnapshotStore.delete(directory.resolve("raft")); // as the operator does after this message
+      started.raft = builder.build();
+    }
     SeededRandom random = node.random().fork("disk errors");
     if (plan.diskErrors()
         && random.nextInt(8) == 0
@@ -87,12 +124,14 @@ final class MemberProcess implements NodeProgram {
   }
 
   /** Writes the directory of a member whose log begins after an empty snapshot. */
-  private void prepare(Path directory) throws IOException {
+  private void prepare(Path directory, String name) throws IOException {
     try (MemberStorage storage = MemberStorage.open(directory, plan.tuning().segmentBytes())) {
       SnapshotStore snapshots = new SnapshotStore(directory.resolve("snapshots"));
       Path folder = snapshots.begin();
       Objects.requireNonNull(plan.machines().get().snapshot(folder)).write();
-      SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start()).mark();
+      ReplicatedState.writeEpoch(folder, plan.prepared(), plan.start());
+storage.write(MemberRecord.create("default", name, number));
+SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start()).mark();
       storage.write(new Persist(1, plan.start(), 0, mark, List.of()), EncodedEntries.of(List.of()));
       storage.sync();
     }
@@ -113,7 +152,24 @@ final class MemberProcess implements NodeProgram {
     return current == null ? null : current.machine;
   }
 
-  /** Stops the disk until the next restart. */
+  void changeDirectory(DirectoryChange next) {
+change = next;
+}
+
+boolean hasPendingChange() {
+return change != null;
+}
+
+void setAlias(@Nullable String name) {
+alias = name;
+}
+
+/** Sets the time that each write of the log takes in addition. */
+void setDiskDelay(long millis) {
+diskDelayMillis = millis;
+}
+
+/** Stops the disk until the next restart. */
   void hangDisk() {
     if (current != null) {
       current.hasHungDisk = true;
@@ -144,14 +200,17 @@ final class MemberProcess implements NodeProgram {
     }
 
     Executor executor(String purpose) {
-      Executor thread = node.executor(purpose);
-      return !purpose.equals("disk")
-          ? thread
-          : task -> {
-            if (!hasHungDisk) {
-              thread.execute(task);
-            }
-          };
+      ScheduledExecutorService thread = node.executor(purpose);
+      if (!purpose.equals("disk")) {
+        return thread;
+      }
+      return task -> {
+        if (diskDelayMillis > 0 && !hasHungDisk) {
+          Object unused = thread.schedule(task, diskDelayMillis, TimeUnit.MILLISECONDS);
+        } else if (!hasHungDisk) {
+          thread.execute(task);
+        }
+      };
     }
 
     private boolean isAlive() {
@@ -164,11 +223,18 @@ final class MemberProcess implements NodeProgram {
     }
 
     @Override
-    public void joined(StoredState stored) {
+    public void joined(int id, StoredState stored) {
       if (isAlive()) {
-        audit.started(number, stored);
+        audit.started(number, id, stored);
       }
     }
+
+@Override
+public void reincarnated(int id) {
+if (isAlive()) {
+audit.reincarnated(number, id);
+}
+}
 
     @Override
     public void drained(RaftCore core, Output output) {

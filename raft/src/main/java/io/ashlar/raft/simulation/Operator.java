@@ -84,13 +84,18 @@ final class Operator {
   private void inspect(int number, RaftNode raft) {
     NodeStatus status = raft.status();
     audit.reported(number, status);
-    status.leader().ifPresent(name -> audit.named(number, cluster.numberOf(name), status.term()));
+    status.leader().ifPresent(name -> named(number, name, status.term()));
     Matcher line = LEADER.matcher(raft.describe());
     if (line.lookingAt()) {
       simulation.reached("a description named the leader");
       String name = line.group(line.group(2) == null ? 1 : 2);
-      audit.named(number, cluster.numberOf(name), Long.parseLong(line.group(3)));
+      named(number, name, Long.parseLong(line.group(3)));
     }
+  }
+
+  /** A twin on the last machine may have led under the name of another one. */
+  private void named(int number, String leader, long term) {
+    audit.named(number, audit.isLeader(cluster.size(), term) ? cluster.size() : cluster.numberOf(leader), term);
   }
 
   /** The request fails if the disk does, or if there is nothing to save. */

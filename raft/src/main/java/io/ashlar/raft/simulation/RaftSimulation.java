@@ -37,7 +37,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>A run takes a minute of virtual time and a fraction of a second of real time. Its seed decides
  * the size of the cluster, the commands and the faults: lost, late and duplicated messages, reset
- * and half-open connections, partitions, killed processes, power losses, failed fsyncs. The members
+ * and half-open connections, partitions, killed processes, power losses, failed fsyncs. In each run, the membership changes and a disk is lost. The members
  * are {@link RaftNode}s, with the code of production from the handshake down to the log. After
  * every event, the run checks what Raft promises, and that the state machines of all members return
  * the same results. A state machine that depends on a clock or on the order of a hash table fails,
@@ -116,7 +116,15 @@ public final class RaftSimulation {
   public static RaftSimulation of(
       Supplier<? extends StateMachine> machines,
       Function<? super RandomGenerator, byte[]> commands) {
-    return withClients(machines, (simulation, cluster) -> propose(simulation, cluster, commands));
+    return withClients(machines, (simulation, cluster) -> {
+      SeededRandom random = simulation.random("machine check");
+      try {
+        new MachineCheck(machines, () -> commands.apply(random)).run();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return propose(simulation, cluster, commands);
+    });
   }
 
   /** Returns a simulation of one minute with all kinds of faults and the given clients. */
@@ -191,14 +199,18 @@ public final class RaftSimulation {
     Runnable verdict = clients.start(simulation, cluster);
     Operator operator = new Operator(simulation, cluster);
     operator.start();
+Maintenance maintenance = new Maintenance(simulation, cluster);
+if (!faults.isEmpty()) {
+maintenance.start(hasSnapshots());
+}
     simulation.faults().targets(cluster.names()).aim("leader", cluster::leaderName);
     simulation.faults().unleash(swarm(simulation, cluster), time);
     simulation.runFor(time);
     simulation.faults().cease();
     cluster.ambush().end();
     cluster.setConditions(LinkConditions.ofDefaults());
-    if (!simulation.runUntil(cluster.audit()::haveJoined, RECOVERY)) {
-      throw new AssertionError("the members have not met within " + RECOVERY + " without faults");
+    if (!simulation.runUntil(() -> cluster.audit().haveJoined() && maintenance.isDone(), Duration.ofMinutes(2))) {
+      throw new AssertionError("the group has not healed without faults: " + cluster.audit().membership());
     }
     requireProgress(simulation, cluster, random);
     if (!simulation.runUntil(operator::listenersAreCurrent, RECOVERY)) {
@@ -225,7 +237,7 @@ public final class RaftSimulation {
                     .withMaxUncommittedBytes(1 << 13),
             maxLogBytes == Long.MAX_VALUE ? 1 << 16 : Math.max(1 << 12, logBytes / 2),
             random.nextInt(logBytes),
-            1 << (5 + 2 * random.nextInt(6)));
+            1 << (5 + 2 * random.nextInt(6)), Long.MAX_VALUE);
     return new ClusterPlan(
         size,
         machines,
@@ -291,9 +303,9 @@ public final class RaftSimulation {
    */
   private static void requireProgress(
       Simulation simulation, SimulatedCluster cluster, SeededRandom random) {
-    List<String> majority = new ArrayList<>(cluster.names());
+    List<String> majority = new ArrayList<>(cluster.voters());
     List<String> minority = new ArrayList<>();
-    while (minority.size() < (cluster.size() - 1) / 2) {
+    while (minority.size() < (cluster.voters().size() - 1) / 2) {
       minority.add(majority.remove(random.nextInt(majority.size())));
     }
     int failure = random.nextInt(5);
@@ -305,7 +317,10 @@ public final class RaftSimulation {
       case 3 -> minority.forEach(cluster::hangDisk);
       default -> minority.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
     }
-    long before = cluster.acknowledged();
+    if (failure == 4 && random.nextBoolean()) {
+majority.forEach(name -> cluster.member(cluster.numberOf(name)).setDiskDelay(400));
+}
+long before = cluster.acknowledged();
     boolean progress = simulation.runUntil(() -> cluster.acknowledged() >= before + 10, RECOVERY);
     long last = cluster.lastAcknowledged();
     if (!progress || !simulation.runUntil(() -> haveApplied(cluster, majority, last), RECOVERY)) {

@@ -1,5 +1,7 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.core.Member;
+
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
@@ -46,11 +48,14 @@ final class SimulatedCluster {
     this.audit =
         new Audit(
             simulation,
-            plan.size(),
+            names.size(),
             new StoredState(start, 0, start, start, List.of()),
-            plan.tuning().core().apply(CoreOptions.of(1, 1)).maxUncommittedBytes(),
+            plan.tuning().core().apply(CoreOptions.of(1)).maxUncommittedBytes(),
             (moment, number) -> ambush.on(node(number), moment));
     for (String name : names) {
+if (members.size() >= plan.size()) {
+audit.forgetDisk(members.size() + 1);
+}
       MemberProcess member = new MemberProcess(members.size() + 1, plan, audit, () -> conditions);
       members.add(member);
       simulation.addNode(name, member);
@@ -87,7 +92,12 @@ final class SimulatedCluster {
     return names.indexOf(name) + 1;
   }
 
-  int size() {
+  /** Returns the names of the voters in the newest committed membership. */
+List<String> voters() {
+return audit.membership().members().stream().filter(Member::isNewVoter).map(Member::name).toList();
+}
+
+int size() {
     return members.size();
   }
 

@@ -1,5 +1,11 @@
 package io.ashlar.raft.snapshot;
 
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+import io.ashlar.storage.log.StorageException;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.storage.log.CorruptionException;
@@ -22,7 +28,7 @@ public record Manifest(long id, long index, long term, List<Item> files) {
   /** "ASRS", the first bytes. */
   private static final int MAGIC = 0x41535253;
 
-  private static final byte VERSION = 1;
+  private static final byte VERSION = 2;
   private static final int HEADER_SIZE = Integer.BYTES + 1 + 3 * Long.BYTES + Integer.BYTES;
 
   /**
@@ -56,7 +62,8 @@ public record Manifest(long id, long index, long term, List<Item> files) {
   /**
    * Decodes a manifest.
    *
-   * @throws CorruptionException if the bytes are corrupt, or were written by a newer version
+   * @throws CorruptionException if the bytes are corrupt
+   * @throws StorageException if they have another version
    */
   static Manifest decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -66,8 +73,8 @@ public record Manifest(long id, long index, long term, List<Item> files) {
     }
     byte version = in.get();
     if (version != VERSION) {
-      throw new CorruptionException(
-          "a snapshot was written in version " + version + " of its format, this is " + VERSION);
+      throw new StorageException(
+          "a snapshot was written in version " + version + " of its format, this is " + VERSION, null);
     }
     try {
       long id = in.getLong();
@@ -85,7 +92,27 @@ public record Manifest(long id, long index, long term, List<Item> files) {
     }
   }
 
-  private static int checksum(byte[] bytes, int length) {
+  /**
+ * Reads a snapshot in the form in which it is transferred, and compares all checksums.
+ *
+ * @throws CorruptionException if one differs
+ */
+public static Manifest verify(InputStream in) throws IOException {
+Manifest manifest = decode(in.readNBytes(new DataInputStream(in).readInt()));
+byte[] buffer = new byte[1 << 16];
+for (Item file : manifest.files) {
+CRC32C checksum = new CRC32C();
+for (long left = file.size; left > 0; left -= buffer.length) {
+checksum.update(buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
+}
+if ((int) checksum.getValue() != file.checksum) {
+throw SnapshotStore.corrupt(file.name);
+}
+}
+return manifest;
+}
+
+private static int checksum(byte[] bytes, int length) {
     CRC32C checksum = new CRC32C();
     checksum.update(bytes, 0, length);
     return (int) checksum.getValue();

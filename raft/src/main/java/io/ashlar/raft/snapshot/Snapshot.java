@@ -1,5 +1,10 @@
 package io.ashlar.raft.snapshot;
 
+import io.ashlar.raft.core.Membership;
+import io.ashlar.storage.log.StorageException;
+import java.io.DataInputStream;
+import java.nio.file.Files;
+
 import io.ashlar.raft.core.SnapshotMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +31,21 @@ public record Snapshot(Path folder, Manifest manifest) {
     return folder.resolve(SnapshotStore.STATE);
   }
 
-  /**
+  /** Returns the file with the membership and the sessions. */
+public Path group() {
+return SnapshotStore.groupBeside(state());
+}
+
+/** Returns the membership, with which the {@link #group} file begins. */
+public Membership membership() {
+try (DataInputStream in = new DataInputStream(Files.newInputStream(group()))) {
+return Membership.decode(in.readNBytes(in.readInt()));
+} catch (IOException e) {
+throw new StorageException("cannot read " + group(), e);
+}
+}
+
+/**
    * Returns the last entry that the snapshot covers.
    *
    * @return its index and term
@@ -75,7 +94,7 @@ public record Snapshot(Path folder, Manifest manifest) {
     int limit = piece.limit();
     piece.limit((int) Math.min(limit, piece.position() + file.size() - position));
     try (FileChannel channel =
-        FileChannel.open(state().resolve(file.name()), StandardOpenOption.READ)) {
+        FileChannel.open(folder.resolve(file.name()), StandardOpenOption.READ)) {
       long at = position;
       while (piece.hasRemaining()) {
         int count = channel.read(piece, at);

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotReceiver {
   private static final int MAX_MANIFEST = 1 << 26;
 
-  private final SnapshotStore store;
+  /** A single fsync of a large file would delay those of the log for seconds. */
+private static final int SYNC_BYTES = 2 << 20;
+
+private final SnapshotStore store;
   private final Path state;
   private byte[] head = new byte[0];
   private @Nullable Manifest manifest;
@@ -24,6 +27,7 @@ public final class SnapshotReceiver {
   private int file;
 
   private long fileOffset;
+private long unsyncedBytes;
   private CRC32C checksum = new CRC32C();
 
   SnapshotReceiver(SnapshotStore store, Path state) {
@@ -81,8 +85,8 @@ public final class SnapshotReceiver {
   }
 
   private void append(Manifest.Item item, ByteBuffer bytes) throws IOException {
-    Path path = state.resolve(item.name()).normalize();
-    if (!path.startsWith(state)) {
+    Path path = state.resolveSibling(item.name()).normalize();
+    if (!path.startsWith(state.resolve("..").normalize())) {
       throw new CorruptionException("a snapshot has the file " + item.name() + " outside of it");
     }
     if (fileOffset == 0) {
@@ -92,11 +96,16 @@ public final class SnapshotReceiver {
     part.limit((int) Math.min(part.limit(), part.position() + item.size() - fileOffset));
     bytes.position(part.limit());
     checksum.update(part.duplicate());
+unsyncedBytes += part.remaining();
     try (FileChannel channel =
         FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       while (part.hasRemaining()) {
         fileOffset += channel.write(part, fileOffset);
       }
+if (unsyncedBytes >= SYNC_BYTES) {
+unsyncedBytes = 0;
+channel.force(false);
+}
     }
   }
 

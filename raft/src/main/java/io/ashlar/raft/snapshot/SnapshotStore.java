@@ -1,5 +1,9 @@
 package io.ashlar.raft.snapshot;
 
+import java.nio.file.NoSuchFileException;
+import java.util.HashSet;
+import java.util.Set;
+
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
@@ -59,23 +63,40 @@ public final class SnapshotStore {
   }
 
   /**
-   * Returns a snapshot.
+   * Returns a snapshot after comparing all its files with its manifest.
    *
    * @param index the last entry that it covers
    * @return the snapshot
-   * @throws StorageException if it is missing or corrupt
+   * @throws CorruptionException if it is missing, incomplete or corrupt
+   * @throws StorageException if it cannot be read
    */
   public Snapshot open(long index) {
     Path folder = folder(index);
     try {
-      byte[] manifest = Files.readAllBytes(folder.resolve(MANIFEST));
-      return new Snapshot(folder, Manifest.decode(manifest));
+      Manifest manifest = Manifest.decode(Files.readAllBytes(folder.resolve(MANIFEST)));
+      Set<Manifest.Item> found = new HashSet<>(items(folder));
+      for (Manifest.Item item : manifest.files()) {
+        if (!found.remove(item)) {
+          throw new CorruptionException(folder.resolve(item.name()) + " is missing or corrupt");
+        }
+      }
+      if (manifest.index() != index || !found.isEmpty()) {
+        throw new CorruptionException(folder + " has files of another snapshot: " + found);
+      }
+      return new Snapshot(folder, manifest);
+    } catch (NoSuchFileException e) {
+      throw new CorruptionException("the snapshot " + folder + " is missing or incomplete", e);
     } catch (IOException e) {
       throw new StorageException("the snapshot " + folder + " cannot be read", e);
     }
   }
 
-  private Path folder(long index) {
+  /** Returns the file for the membership and the sessions, beside a folder from {@link #begin}. */
+public static Path groupBeside(Path state) {
+return state.resolveSibling("group");
+}
+
+private Path folder(long index) {
     return directory.resolve(Long.toString(index));
   }
 
@@ -103,14 +124,20 @@ public final class SnapshotStore {
    * @throws IOException if that fails. The folder is of no use then
    */
   public Snapshot complete(Path state, long id, long index, long term) throws IOException {
+    Path folder = Objects.requireNonNull(state.getParent(), "state");
+    return complete(state, new Manifest(id, index, term, items(folder)));
+  }
+
+  /** Reads all files of a snapshot except for its manifest. */
+  private static List<Manifest.Item> items(Path folder) throws IOException {
     List<Manifest.Item> files = new ArrayList<>();
-    for (Path path : inside(state)) {
-      if (!Files.isDirectory(path)) {
-        String name = state.relativize(path).toString().replace('\\', '/');
+    for (Path path : inside(folder)) {
+      String name = folder.relativize(path).toString().replace('\\', '/');
+      if (!Files.isDirectory(path) && !name.equals(MANIFEST)) {
         files.add(new Manifest.Item(name, Files.size(path), checksum(path)));
       }
     }
-    return complete(state, new Manifest(id, index, term, List.copyOf(files)));
+    return List.copyOf(files);
   }
 
   /** Makes a snapshot durable whose files are those of a manifest. */
@@ -169,7 +196,7 @@ public final class SnapshotStore {
   }
 
   /** Makes a file, or the names in a folder, durable. Windows cannot force a folder. */
-  private static void force(@Nullable Path path) throws IOException {
+  public static void force(@Nullable Path path) throws IOException {
     boolean isFolder = path == null || Files.isDirectory(path);
     if (path == null || (isFolder && path.getFileSystem().getSeparator().equals("\\"))) {
       return;
@@ -231,7 +258,8 @@ public final class SnapshotStore {
     delete(state.getParent());
   }
 
-  private static void delete(@Nullable Path folder) throws IOException {
+  /** Deletes a folder with its content, if it exists. */
+public static void delete(@Nullable Path folder) throws IOException {
     if (folder != null && Files.exists(folder)) {
       for (Path path : inside(folder)) {
         Files.delete(path);

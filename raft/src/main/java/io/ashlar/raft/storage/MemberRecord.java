@@ -1,65 +1,62 @@
 package io.ashlar.raft.storage;
 
+import io.ashlar.raft.wire.Witness;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The facts that a member stores about itself and the others, apart from the replicated log.
  *
- * <p>The identity is a random number, drawn when the member starts with an empty disk. Another
- * identity under the same name therefore means another disk. See {@code Enrolment}.
- *
  * @param cluster the name of the cluster
  * @param name the name of the member
- * @param identity the identity of the member's disk
- * @param enrolled whether enough other members have stored this identity
- * @param members the addresses of all members by their names
- * @param identities the identities of the other members that are known so far, by their names
+ * @param id the incarnation: a random number, chosen when the directory is created
+ * @param run counts the starts with this directory
+ * @param nonces a random number for each of the last starts, newest first. A copy of the directory
+ *     lacks those of later starts
+ * @param witnesses the progress seen of other members, by their names
  */
 public record MemberRecord(
     String cluster,
     String name,
-    long identity,
-    boolean enrolled,
-    SortedMap<String, String> members,
-    SortedMap<String, Long> identities) {
+    int id,
+    long run,
+    List<Long> nonces,
+    SortedMap<String, Witness> witnesses) {
+  private static final int MAX_NONCES = 16;
 
-  /** Copies the maps. */
+  /** Copies the collections. */
   public MemberRecord {
-    members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
-    identities = Collections.unmodifiableSortedMap(new TreeMap<>(identities));
+    nonces = List.copyOf(nonces);
+    witnesses = Collections.unmodifiableSortedMap(new TreeMap<>(witnesses));
   }
 
-  /**
-   * Returns this record for a member that has been enrolled.
-   *
-   * @return a changed copy
-   */
-  public MemberRecord withEnrolled() {
-    return new MemberRecord(cluster, name, identity, true, members, identities);
+  /** Returns the record of a new directory, before its first start. */
+  public static MemberRecord create(String cluster, String name, int id) {
+    return new MemberRecord(cluster, name, id, 0, List.of(), new TreeMap<>());
   }
 
-  /**
-   * Returns this record with the identity of another member.
-   *
-   * @param member the name of the other member
-   * @param itsIdentity the identity of its disk
-   * @return a changed copy
-   */
-  public MemberRecord withIdentity(String member, long itsIdentity) {
-    SortedMap<String, Long> known = new TreeMap<>(identities);
-    known.put(member, itsIdentity);
-    return new MemberRecord(cluster, name, identity, enrolled, members, known);
+  /** Returns a random id. */
+  public static int newId(RandomGenerator random) {
+    return 1 + (int) ((random.nextLong() >>> 1) % Integer.MAX_VALUE);
   }
 
-  /**
-   * Returns this record with other addresses of the same members.
-   *
-   * @param addresses by the names of the members
-   * @return a changed copy
-   */
-  public MemberRecord withMembers(SortedMap<String, String> addresses) {
-    return new MemberRecord(cluster, name, identity, enrolled, addresses, identities);
+  /** Returns this record after a further start. */
+  public MemberRecord withStart(long nonce) {
+    List<Long> next = Stream.concat(Stream.of(nonce), nonces.stream()).limit(MAX_NONCES).toList();
+    return new MemberRecord(cluster, name, id, run + 1, next, witnesses);
+  }
+
+  /** Returns this record for another incarnation. */
+  public MemberRecord withId(int next) {
+    return new MemberRecord(cluster, name, next, run, nonces, witnesses);
+  }
+
+  /** Returns this record with other witnesses. */
+  public MemberRecord withWitnesses(SortedMap<String, Witness> next) {
+    return new MemberRecord(cluster, name, id, run, nonces, next);
   }
 }

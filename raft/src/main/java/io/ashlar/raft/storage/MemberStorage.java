@@ -33,7 +33,8 @@ public final class MemberStorage implements AutoCloseable {
   /** A record of entries is not much longer, unless a single entry is. */
   private static final int RECORD_BYTES = 1 << 18;
 
-  private final WriteAheadLog log;
+  /** Null for a member whose log is in memory only. */
+private final @Nullable WriteAheadLog log;
   private final int segmentBytes;
   private @Nullable StoredState stored;
 
@@ -57,7 +58,7 @@ public final class MemberStorage implements AutoCloseable {
     }
   }
 
-  private MemberStorage(WriteAheadLog log, int segmentBytes, Recovery recovery) {
+  private MemberStorage(@Nullable WriteAheadLog log, int segmentBytes, Recovery recovery) {
     this.log = log;
     this.segmentBytes = segmentBytes;
     member = recovery.member();
@@ -89,7 +90,12 @@ public final class MemberStorage implements AutoCloseable {
     }
   }
 
-  /**
+  /** Returns an empty storage that discards all writes. */
+public static MemberStorage none() {
+return new MemberStorage(null, 0, new Recovery());
+}
+
+/**
    * Returns the stored member.
    *
    * @return the newest record, or null if the disk is empty
@@ -196,16 +202,18 @@ public final class MemberStorage implements AutoCloseable {
   }
 
   private void append(byte[] record, int length) {
-    if (written == 0) {
-      begin(log.segment()); // the log has begun it when it was opened
+    if (log == null) {
+return;
+} else if (written == 0) {
+      begin(log, log.segment()); // the log has begun it when it was opened
     } else if (LogPosition.offset(written) > segmentBytes) {
-      begin(log.roll());
+      begin(log, log.roll());
     }
     written = log.append(record, 0, length);
   }
 
   /** Begins a segment with all that would be lost with the ones before. */
-  private void begin(long segment) {
+  private void begin(WriteAheadLog log, long segment) {
     parts.add(new Part(segment, 0));
     if (member != null) {
       written = log.append(RecordFormat.encode(member));
@@ -223,7 +231,9 @@ public final class MemberStorage implements AutoCloseable {
    *     then, and the member must stop
    */
   public void sync() {
-    log.sync(written);
+    if (log != null) {
+log.sync(written);
+}
   }
 
   /**
@@ -237,7 +247,7 @@ public final class MemberStorage implements AutoCloseable {
       parts.removeFirst();
       needed = parts.getFirst().segment;
     }
-    if (needed > 0) {
+    if (log != null && needed > 0) {
       log.release(needed);
     }
   }
@@ -245,6 +255,8 @@ public final class MemberStorage implements AutoCloseable {
   /** Closes the log. Idempotent. */
   @Override
   public void close() {
+if (log != null) {
     log.close();
+}
   }
 }

@@ -1,5 +1,10 @@
 package io.ashlar.raft.storage;
 
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.raft.wire.Fields;
+import io.ashlar.raft.wire.Witness;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.network.bytes.CodecException;
@@ -20,7 +25,7 @@ import java.util.TreeMap;
  */
 final class RecordFormat {
   /** The version of the records, which each segment states in its first one. */
-  static final int VERSION = 1;
+  static final int VERSION = 2;
 
   static final byte MEMBER = 1;
   static final byte VOTE = 2;
@@ -82,33 +87,19 @@ final class RecordFormat {
   }
 
   static byte[] encode(MemberRecord member) {
-    int size = 2 + Long.BYTES + 1 + text(member.cluster()) + text(member.name()) + 2 + 2;
-    for (Map.Entry<String, String> other : member.members().entrySet()) {
-      size += text(other.getKey()) + text(other.getValue());
-    }
-    for (String other : member.identities().keySet()) {
-      size += text(other) + Long.BYTES;
-    }
-    ByteBuffer record = ByteBuffer.allocate(size);
-    record.put(MEMBER).put((byte) VERSION).putLong(member.identity());
-    record.put((byte) (member.enrolled() ? 1 : 0));
-    put(record, member.cluster());
-    put(record, member.name());
-    record.putShort((short) member.members().size());
-    member
-        .members()
-        .forEach((name, address) -> {
-          put(record, name);
-          put(record, address);
-        });
-    record.putShort((short) member.identities().size());
-    member
-        .identities()
-        .forEach((name, identity) -> {
-          put(record, name);
-          record.putLong(identity);
-        });
-    return record.array();
+    ByteOutput out = new ByteOutput(256);
+    out.writeByte(MEMBER);
+    out.writeByte(VERSION);
+    out.writeText(member.cluster());
+    out.writeText(member.name());
+    out.writeInt(member.id());
+    out.writeLong(member.run());
+    Fields.writeAll(out, member.nonces(), out::writeLong);
+    Fields.writeAll(out, member.witnesses().entrySet(), other -> {
+      out.writeText(other.getKey());
+      other.getValue().write(out);
+    });
+    return out.toByteArray();
   }
 
   static MemberRecord member(byte[] bytes, int offset, int length) {
@@ -119,20 +110,18 @@ final class RecordFormat {
           "the log was written in version " + version + " of its format, this is " + VERSION, null);
     }
     try {
-      long identity = record.getLong();
-      boolean enrolled = record.get() != 0;
-      String cluster = text(record);
-      String name = text(record);
-      SortedMap<String, String> members = new TreeMap<>();
-      for (int count = record.getShort(); count > 0; count--) {
-        members.put(text(record), text(record));
+      ByteInput in = new ByteInput(bytes, offset + 2, length - 2);
+      String cluster = Fields.text(in);
+      String name = Fields.text(in);
+      int id = in.readInt();
+      long run = in.readLong();
+      List<Long> nonces = Fields.readAll(in, in::readLong);
+      SortedMap<String, Witness> witnesses = new TreeMap<>();
+      for (long left = in.readVarint(); left > 0; left--) {
+        witnesses.put(Fields.text(in), Witness.read(in));
       }
-      SortedMap<String, Long> identities = new TreeMap<>();
-      for (int count = record.getShort(); count > 0; count--) {
-        identities.put(text(record), record.getLong());
-      }
-      return new MemberRecord(cluster, name, identity, enrolled, members, identities);
-    } catch (BufferUnderflowException e) {
+      return new MemberRecord(cluster, name, id, run, nonces, witnesses);
+    } catch (CodecException e) {
       throw new CorruptionException("a member's record of " + length + " bytes is too short", e);
     }
   }
@@ -145,24 +134,7 @@ final class RecordFormat {
     return ByteBuffer.wrap(bytes, offset + 1, length - 1);
   }
 
-  private static int text(String text) {
-    return Short.BYTES + text.getBytes(UTF_8).length;
-  }
-
-  private static void put(ByteBuffer record, String text) {
-    byte[] bytes = text.getBytes(UTF_8);
-    record.putShort((short) bytes.length).put(bytes);
-  }
-
-  private static String text(ByteBuffer record) {
-    int length = record.getShort();
-    if (length < 0 || length > record.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] bytes = new byte[length];
-    record.get(bytes);
-    return new String(bytes, UTF_8);
-  }
+  
 
   /**
    * A term and the vote in it.

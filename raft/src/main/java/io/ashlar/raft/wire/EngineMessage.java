@@ -6,7 +6,7 @@ import java.util.function.IntFunction;
 
 /** Messages that members exchange beside those of the algorithm. */
 public sealed interface EngineMessage
-    permits SnapshotFetch, SnapshotPiece, ForwardedCommand, ForwardedResult {
+    permits SnapshotFetch, SnapshotPiece, Request, Response, Handshake, Announcement {
   /**
    * Returns the kind of the message.
    *
@@ -33,9 +33,26 @@ public sealed interface EngineMessage
     return switch (kind) {
       case MessageKind.FETCH -> SnapshotFetch.decode(body);
       case MessageKind.PIECE -> SnapshotPiece.decode(body);
-      case MessageKind.COMMAND -> ForwardedCommand.decode(body);
-      case MessageKind.RESULT -> ForwardedResult.decode(body);
+      case MessageKind.REQUEST -> Request.decode(body);
+      case MessageKind.RESPONSE -> Response.decode(body);
+      case MessageKind.HANDSHAKE -> Handshake.decode(Fields.rest(body));
+      case MessageKind.ANNOUNCEMENT -> Announcement.decode(body);
       default -> throw new CodecException("a message has the unknown kind " + kind);
     };
   }
+
+/** Decodes a message that begins with its kind, or throws a {@link CodecException}. */
+static EngineMessage decode(ByteBuffer message) {
+return decode(Fields.need(message, 1).get(), message);
+}
+
+/** Returns the message as an array, beginning with its kind. */
+default byte[] toBytes() {
+ByteBuffer[] buffer = new ByteBuffer[1];
+encode(size -> {
+buffer[0] = ByteBuffer.allocate(1 + size).put(kind());
+return buffer[0];
+});
+return buffer[0].array();
+}
 }

@@ -11,10 +11,13 @@ import java.util.List;
  * index is stored, apart from these bytes. Specified in {@code docs/formats/raft.md}.
  */
 public final class EntryFormat {
-  /** The size of an entry without its command: term and length. */
+  /** The size of an entry without its command: term, type and length. */
   private static final int HEADER_SIZE = Long.BYTES + Integer.BYTES;
 
-  private EntryFormat() {}
+  private static final int LENGTH_BITS = 24;
+private static final Entry.Type[] TYPES = Entry.Type.values();
+
+private EntryFormat() {}
 
   /** Returns the number of bytes that {@link #encode} writes. */
   public static int size(Entry entry) {
@@ -23,7 +26,7 @@ public final class EntryFormat {
 
   static void encode(Entry entry, ByteBuffer out) {
     byte[] command = entry.command();
-    out.putLong(entry.term()).putInt(command.length).put(command);
+    out.putLong(entry.term()).putInt(entry.type().ordinal() << LENGTH_BITS | command.length).put(command);
   }
 
   /**
@@ -39,14 +42,16 @@ public final class EntryFormat {
     while (in.hasRemaining()) {
       Fields.need(in, HEADER_SIZE);
       long term = in.getLong();
-      int length = in.getInt();
-      if (length < 0 || length > in.remaining()) {
+      int header = in.getInt();
+Entry.Type type = Fields.constant(TYPES, header >>> LENGTH_BITS);
+int length = header & ((1 << LENGTH_BITS) - 1);
+      if (length > in.remaining()) {
         throw new CodecException(
             "a command has " + length + " bytes, but only " + in.remaining() + " are left");
       }
       byte[] command = new byte[length];
       in.get(command);
-      entries.add(new Entry(firstIndex + entries.size(), term, command));
+      entries.add(new Entry(firstIndex + entries.size(), term, type, command));
     }
     return entries;
   }

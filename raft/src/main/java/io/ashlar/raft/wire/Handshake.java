@@ -3,43 +3,87 @@ package io.ashlar.raft.wire;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
-import java.util.ArrayList;
+import io.ashlar.raft.core.Membership;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
- * What a member adds to the handshake of its channel.
+ * A member's introduction on the channel {@code raft}. It is sent again as a message whenever the
+ * membership or the connections change.
  *
- * @param members the names of all members, sorted. A member's id is its position among them
- * @param identity a random number that identifies the sender's directory
- * @param enrolled whether enough other members have stored this identity
+ * @param progress the identity of the sender's directory
+ * @param witness what the sender has seen of the receiver
+ * @param address the sender's own address
+ * @param version the newest version that its state machine supports
+ * @param founders the names with which it would found a group; empty unless its directory is new
+ * @param membershipIndex the index of its membership
+ * @param membership its newest membership
+ * @param connected the ids of the members that it is connected with
  */
-public record Handshake(List<String> members, long identity, boolean enrolled) {
-  private static final byte VERSION = 2;
+public record Handshake(
+    Progress progress,
+    Witness witness,
+    String address,
+    int version,
+    List<String> founders,
+    long membershipIndex,
+    Membership membership,
+    List<Integer> connected)
+    implements EngineMessage {
+  private static final byte VERSION = 3;
+
+  /** Returns the sender's incarnation. */
+  public int id() {
+    return progress.id();
+  }
+
+  @Override
+  public byte kind() {
+    return MessageKind.HANDSHAKE;
+  }
+
+  @Override
+  public void encode(IntFunction<ByteBuffer> out) {
+    byte[] bytes = encode();
+    out.apply(bytes.length).put(bytes);
+  }
 
   /** Returns the bytes. */
   public byte[] encode() {
-    ByteOutput out = new ByteOutput(64);
+    ByteOutput out = new ByteOutput(256);
     out.writeByte(VERSION);
-    out.writeLong(identity);
-    out.writeByte(enrolled ? 1 : 0);
-    members.forEach(out::writeText);
+    out.writeInt(progress.id());
+    out.writeLong(progress.run());
+    Fields.writeAll(out, progress.nonces(), out::writeLong);
+    out.writeLong(progress.term());
+    out.writeLong(progress.lastIndex());
+    witness.write(out);
+    out.writeText(address);
+    out.writeInt(version);
+    Fields.writeAll(out, founders, out::writeText);
+    out.writeLong(membershipIndex);
+    out.writeArray(membership.encode());
+    Fields.writeAll(out, connected, out::writeInt);
     return out.toByteArray();
   }
 
   /** Decodes the bytes, or throws a {@link CodecException}. */
   public static Handshake decode(byte[] bytes) {
-    ByteInput in = new ByteInput(bytes, 0, bytes.length);
+    ByteInput in = Fields.input(bytes);
     byte version = in.readByte();
     if (version != VERSION) {
       throw new CodecException(
           "version " + version + " of the raft protocol was offered, " + VERSION + " is supported");
     }
-    long identity = in.readLong();
-    boolean enrolled = in.readByte() != 0;
-    List<String> members = new ArrayList<>();
-    while (in.remaining() > 0) {
-      members.add(String.valueOf(in.readText()));
-    }
-    return new Handshake(List.copyOf(members), identity, enrolled);
+    return new Handshake(
+        new Progress(in.readInt(), in.readLong(), Fields.readAll(in, in::readLong), in.readLong(), in.readLong()),
+        Witness.read(in),
+        Fields.text(in),
+        in.readInt(),
+        Fields.readAll(in, () -> Fields.text(in)),
+        in.readLong(),
+        Fields.membership(Fields.array(in)),
+        Fields.readAll(in, in::readInt));
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.raft.wire;
 
+import io.ashlar.raft.core.TimeoutNow;
+
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
@@ -28,6 +30,7 @@ public final class MessageFormat {
   static final byte SNAPSHOT_REQUEST = 20;
   static final byte READ_INDEX_REQUEST = 21;
   static final byte READ_INDEX_RESPONSE = 22;
+static final byte TIMEOUT_NOW = 23;
 
   private static final VoteDecision[] DECISIONS = {
     VoteDecision.GRANTED,
@@ -52,6 +55,8 @@ public final class MessageFormat {
       return SNAPSHOT_REQUEST;
     } else if (message instanceof ReadIndexRequest) {
       return READ_INDEX_REQUEST;
+} else if (message instanceof TimeoutNow) {
+return TIMEOUT_NOW;
     } else {
       return READ_INDEX_RESPONSE;
     }
@@ -73,10 +78,13 @@ public final class MessageFormat {
           .putLong(append.round());
     } else if (message instanceof VoteRequest vote) {
       body.putLong(vote.lastIndex()).putLong(vote.lastTerm()).put(flag(vote.preVote()));
+body.put(flag(vote.isTransfer()));
     } else if (message instanceof VoteResponse vote) {
       body.put(number(vote.decision())).put(flag(vote.preVote()));
     } else if (message instanceof SnapshotRequest snapshot) {
       body.putLong(snapshot.index()).putLong(snapshot.indexTerm());
+byte[] membership = snapshot.membership().encode();
+out.buffer(membership.length).put(membership);
     } else if (message instanceof ReadIndexRequest read) {
       body.putLong(read.batch());
     } else if (message instanceof ReadIndexResponse read) {
@@ -125,8 +133,8 @@ public final class MessageFormat {
                 body.getLong());
           }
           case VOTE_REQUEST -> {
-            Fields.need(body, 2 * Long.BYTES + 1);
-            yield new VoteRequest(from, to, term, body.getLong(), body.getLong(), body.get() != 0);
+            Fields.need(body, 2 * Long.BYTES + 2);
+            yield new VoteRequest(from, to, term, body.getLong(), body.getLong(), body.get() != 0, body.get() != 0);
           }
           case VOTE_RESPONSE -> {
             Fields.need(body, 2);
@@ -134,8 +142,9 @@ public final class MessageFormat {
           }
           case SNAPSHOT_REQUEST -> {
             Fields.need(body, 2 * Long.BYTES);
-            yield new SnapshotRequest(from, to, term, body.getLong(), body.getLong());
+            yield new SnapshotRequest(from, to, term, body.getLong(), body.getLong(), Fields.membership(Fields.rest(body)));
           }
+case TIMEOUT_NOW -> new TimeoutNow(from, to, term);
           case READ_INDEX_REQUEST -> {
             Fields.need(body, Long.BYTES);
             yield new ReadIndexRequest(from, to, term, body.getLong());

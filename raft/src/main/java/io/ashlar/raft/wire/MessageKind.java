@@ -9,11 +9,17 @@ public final class MessageKind {
   /** Brings a piece of a snapshot: {@link SnapshotPiece}. */
   public static final byte PIECE = 7;
 
-  /** Passes a command to the leader: {@link ForwardedCommand}. */
-  public static final byte COMMAND = 8;
+  /** A {@link Request}. */
+  public static final byte REQUEST = 8;
 
-  /** Answers a command: {@link ForwardedResult}. */
-  public static final byte RESULT = 9;
+  /** A {@link Response}. */
+  public static final byte RESPONSE = 9;
+
+  /** An updated {@link Handshake}. */
+  public static final byte HANDSHAKE = 10;
+
+  /** An {@link Announcement}. */
+  public static final byte ANNOUNCEMENT = 11;
 
   /** The kinds from here on are those of {@link MessageFormat}. */
   public static final byte FIRST_MESSAGE = 16;

@@ -10,6 +10,8 @@ import java.util.function.IntFunction;
  * @param offset how many bytes it has
  */
 public record SnapshotFetch(long id, long offset) implements EngineMessage {
+/** The offset with which a receiver reports a checksum mismatch. It starts again. */
+public static final long CORRUPT = -1;
   @Override
   public byte kind() {
     return MessageKind.FETCH;
@@ -20,7 +22,8 @@ public record SnapshotFetch(long id, long offset) implements EngineMessage {
     out.apply(2 * Long.BYTES).putLong(id).putLong(offset);
   }
 
-  static SnapshotFetch decode(ByteBuffer body) {
+  /** Decodes the body of the message. */
+public static SnapshotFetch decode(ByteBuffer body) {
     Fields.need(body, 2 * Long.BYTES);
     return new SnapshotFetch(body.getLong(), body.getLong());
   }

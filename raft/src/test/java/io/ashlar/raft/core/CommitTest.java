@@ -89,7 +89,7 @@ class CommitTest {
 
   @Test
   void leaderRejectsProposalsWhileTheStateMachineIsFarBehind() {
-    CoreOptions options = CoreOptions.of(1, 3).withMaxUncommittedBytes(1_000);
+    CoreOptions options = CoreOptions.of(1).withMaxUncommittedBytes(1_000);
     RaftCore leader = Cores.leader(options, StoredState.empty());
     long accepted = leader.propose(new byte[900]);
 

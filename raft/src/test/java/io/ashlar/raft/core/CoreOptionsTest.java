@@ -6,18 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 class CoreOptionsTest {
-  @Test
-  void majorityIsMoreThanHalf() {
-    assertThat(CoreOptions.of(1, 3).quorum()).isEqualTo(2);
-    assertThat(CoreOptions.of(1, 4).quorum()).isEqualTo(3);
-    assertThat(CoreOptions.of(1, 5).quorum()).isEqualTo(3);
-  }
+  
 
   @Test
   void settingsThatCannotWorkAreRejectedWithTheirValues() {
-    CoreOptions options = CoreOptions.of(1, 3);
+    CoreOptions options = CoreOptions.of(1);
 
-    assertThatThrownBy(() -> CoreOptions.of(4, 3)).hasMessage("self=4, must be in [1, 3]");
+    assertThatThrownBy(() -> CoreOptions.of(0)).hasMessage("self=0, must be >= 1");
     assertThatThrownBy(() -> options.withHeartbeatTicks(5).withMinElectionTicks(5))
         .hasMessage("minElectionTicks=5, must be >= 6");
     assertThatThrownBy(() -> options.withMaxElectionTicks(15))

@@ -7,8 +7,26 @@ import java.util.List;
 import java.util.Random;
 
 /** Single members in a given state. The test plays the others by hand. */
-final class Cores {
+public final class Cores {
   private Cores() {}
+
+/** Returns voters with the ids from 1 on. */
+public static Membership voters(int count) {
+return membership("V".repeat(count));
+}
+
+/** Returns members with the ids from 1 on, each by the initial of its status; a dot is a gap. */
+static Membership membership(String initials) {
+List<Member> members = new ArrayList<>();
+for (int id = 1; id <= initials.length(); id++) {
+for (Member.Status status : Member.Status.values()) {
+if (status.name().charAt(0) == initials.charAt(id - 1)) {
+members.add(new Member(id, "m" + id, "m" + id + ":1", status, ""));
+}
+}
+}
+return new Membership(1, 1, members);
+}
 
   /** Returns a log in the notation of the paper's figures: one digit for the term of each entry. */
   static List<Entry> log(String terms) {
@@ -28,16 +46,20 @@ final class Cores {
   }
 
   static RaftCore follower(int self, int members, StoredState stored) {
-    return new RaftCore(CoreOptions.of(self, members), stored, new Random(self));
+    return new RaftCore(CoreOptions.of(self), Cores.voters(members), stored, new Random(self));
   }
 
   /** Returns member 1 as the leader of the term after the stored one, its first entry durable. */
   static RaftCore leader(int members, StoredState stored) {
-    return leader(CoreOptions.of(1, members), stored);
+    return leader(CoreOptions.of(1), voters(members), stored);
   }
 
   static RaftCore leader(CoreOptions options, StoredState stored) {
-    RaftCore core = new RaftCore(options, stored, new Random(1));
+    return leader(options, voters(3), stored);
+}
+
+static RaftCore leader(CoreOptions options, Membership membership, StoredState stored) {
+RaftCore core = new RaftCore(options, membership, stored, new Random(1));
     tickUntil(core, Role.PRE_CANDIDATE);
     respond(core, true);
     persist(core);

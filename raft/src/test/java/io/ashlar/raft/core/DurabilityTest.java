@@ -15,7 +15,7 @@ class DurabilityTest {
   void voteLeavesAfterItIsWritten() {
     RaftCore voter = Cores.follower(2, 3, StoredState.empty());
 
-    voter.step(new VoteRequest(1, 2, 1, 0, 0, false));
+    voter.step(new VoteRequest(1, 2, 1, 0, 0, false, false));
 
     Output output = voter.drain();
     assertThat(output.persist()).isEqualTo(new Persist(1, 1, 1, null, List.of()));
@@ -116,7 +116,7 @@ class DurabilityTest {
     RaftCore voter = Cores.follower(2, 3, StoredState.empty());
     Output before = voter.drain();
 
-    voter.step(new VoteRequest(1, 2, 1, 0, 0, false));
+    voter.step(new VoteRequest(1, 2, 1, 0, 0, false, false));
     voter.drain();
 
     assertThat(before)

@@ -27,7 +27,7 @@ class ElectionTest {
     assertThat(output.persist()).isNull();
     assertThat(output.messages())
         .containsExactly(
-            new VoteRequest(1, 2, 1, 0, 0, true), new VoteRequest(1, 3, 1, 0, 0, true));
+            new VoteRequest(1, 2, 1, 0, 0, true, false), new VoteRequest(1, 3, 1, 0, 0, true, false));
   }
 
   @Test
@@ -57,7 +57,7 @@ class ElectionTest {
   void membersWaitForDifferentTimes() {
     Set<Integer> waits = new HashSet<>();
     for (int self = 1; self <= 3; self++) {
-      RaftCore member = new RaftCore(CoreOptions.of(self, 3), StoredState.empty(), new Random(7));
+      RaftCore member = new RaftCore(CoreOptions.of(self), Cores.voters(3), StoredState.empty(), new Random(7));
       int ticks = 0;
       for (; member.role() == Role.FOLLOWER; ticks++) {
         member.tick();
@@ -91,9 +91,9 @@ class ElectionTest {
   void memberVotesForOneCandidateInATerm() {
     RaftCore voter = Cores.follower(3, 3, StoredState.empty());
 
-    voter.step(new VoteRequest(1, 3, 1, 0, 0, false));
-    voter.step(new VoteRequest(2, 3, 1, 0, 0, false));
-    voter.step(new VoteRequest(1, 3, 1, 0, 0, false));
+    voter.step(new VoteRequest(1, 3, 1, 0, 0, false, false));
+    voter.step(new VoteRequest(2, 3, 1, 0, 0, false, false));
+    voter.step(new VoteRequest(1, 3, 1, 0, 0, false, false));
 
     assertThat(voter.drain().messagesAfterPersist())
         .containsExactly(
@@ -106,7 +106,7 @@ class ElectionTest {
   void memberKnowsItsVoteAfterARestart() {
     RaftCore voter = Cores.follower(3, 3, new StoredState(1, 2, 0, 0, List.of()));
 
-    voter.step(new VoteRequest(1, 3, 1, 0, 0, false));
+    voter.step(new VoteRequest(1, 3, 1, 0, 0, false, false));
 
     assertThat(voter.drain().messages())
         .containsExactly(new VoteResponse(3, 1, 1, VOTED_FOR_OTHER, false));
@@ -116,9 +116,9 @@ class ElectionTest {
   void memberRejectsACandidateWithAnOlderLog() {
     RaftCore voter = Cores.follower(3, 3, Cores.stored(2, "112"));
 
-    voter.step(new VoteRequest(1, 3, 3, 9, 1, true));
-    voter.step(new VoteRequest(1, 3, 3, 2, 2, true));
-    voter.step(new VoteRequest(1, 3, 3, 3, 2, true));
+    voter.step(new VoteRequest(1, 3, 3, 9, 1, true, false));
+    voter.step(new VoteRequest(1, 3, 3, 2, 2, true, false));
+    voter.step(new VoteRequest(1, 3, 3, 3, 2, true, false));
 
     assertThat(voter.drain().messages())
         .extracting(response -> ((VoteResponse) response).decision())
@@ -130,7 +130,7 @@ class ElectionTest {
     long last = Integer.MAX_VALUE;
     RaftCore voter = Cores.follower(3, 3, new StoredState(last, 0, last, last, List.of()));
 
-    voter.step(new VoteRequest(1, 3, last + 1, last + 1, last, false));
+    voter.step(new VoteRequest(1, 3, last + 1, last + 1, last, false, false));
 
     assertThat(voter.drain().messagesAfterPersist())
         .containsExactly(new VoteResponse(3, 1, last + 1, GRANTED, false));
@@ -142,7 +142,7 @@ class ElectionTest {
     cluster.elect(1);
     RaftCore follower = cluster.core(2);
 
-    follower.step(new VoteRequest(3, 2, 7, 1, 1, false));
+    follower.step(new VoteRequest(3, 2, 7, 1, 1, false, false));
 
     assertThat(follower.drain().messages())
         .containsExactly(new VoteResponse(2, 3, 1, HAS_LEADER, false));
@@ -224,7 +224,7 @@ class ElectionTest {
   @Test
   void memberWhoseDiskHangsDoesNotStandForElection() {
     RaftCore member = Cores.follower(1, 3, StoredState.empty());
-    member.step(new VoteRequest(2, 1, 1, 0, 0, false));
+    member.step(new VoteRequest(2, 1, 1, 0, 0, false, false));
     member.drain();
 
     for (int tick = 0; tick <= 130; tick++) {
@@ -289,7 +289,7 @@ class ElectionTest {
     RaftCore member = cluster.core(3);
     member.reportUnreachable(1);
 
-    member.step(new VoteRequest(2, 3, 2, 1, 1, true));
+    member.step(new VoteRequest(2, 3, 2, 1, 1, true, false));
 
     for (int tick = 1; tick < 7; tick++) {
       member.tick();
@@ -307,14 +307,14 @@ class ElectionTest {
     member.step(new VoteResponse(2, 1, 1, HAS_LEADER, true));
     member.drain();
 
-    member.step(new VoteRequest(2, 1, 2, 1, 1, true));
+    member.step(new VoteRequest(2, 1, 2, 1, 1, true, false));
     member.tick();
 
     assertThat(member.drain().messages())
         .containsExactly(
             new VoteResponse(1, 2, 1, NEWER_LOG, true),
-            new VoteRequest(1, 2, 2, 2, 1, true),
-            new VoteRequest(1, 3, 2, 2, 1, true));
+            new VoteRequest(1, 2, 2, 2, 1, true, false),
+            new VoteRequest(1, 3, 2, 2, 1, true, false));
   }
 
   @Test
@@ -323,7 +323,7 @@ class ElectionTest {
     int ticks = 0;
 
     for (; member.role() == Role.FOLLOWER && ticks < 100; ticks++) {
-      member.step(new VoteRequest(2, 1, 1, 1, 1, false));
+      member.step(new VoteRequest(2, 1, 1, 1, 1, false, false));
       member.tick();
     }
 
@@ -341,12 +341,12 @@ class ElectionTest {
   }
 
   @Test
-  void messagesOfUnknownMembersAreRejected() {
+  void misaddressedMessagesAreRejected() {
     RaftCore member = Cores.follower(1, 3, StoredState.empty());
 
-    assertThatThrownBy(() -> member.step(new VoteRequest(4, 1, 1, 0, 0, true)))
-        .hasMessage("member 4 is not another one of 3");
-    assertThatThrownBy(() -> member.step(new VoteRequest(2, 3, 1, 0, 0, true)))
+    assertThatThrownBy(() -> member.step(new VoteRequest(1, 1, 1, 0, 0, true, false)))
+        .hasMessage("member 1 is not another member");
+    assertThatThrownBy(() -> member.step(new VoteRequest(2, 3, 1, 0, 0, true, false)))
         .hasMessageEndingWith("is not for member 1");
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RaftLogTest {
   @Test
   void knowsTheEntryBeforeItsFirstOne() {
-    RaftLog log = new RaftLog(7, 3);
+    RaftLog log = new RaftLog(7, 3, Membership.NONE);
     log.append(Cores.entry(8, 4));
 
     assertThat(log.termAt(7)).isEqualTo(3);
@@ -24,13 +24,13 @@ class RaftLogTest {
 
   @Test
   void rejectsAGap() {
-    assertThatThrownBy(() -> new RaftLog(0, 0).append(Cores.entry(2, 1)))
+    assertThatThrownBy(() -> new RaftLog(0, 0, Membership.NONE).append(Cores.entry(2, 1)))
         .hasMessageEndingWith("does not follow index 0");
   }
 
   @Test
   void sliceStaysAsItWasWhenTheLogChanges() {
-    RaftLog log = new RaftLog(0, 0);
+    RaftLog log = new RaftLog(0, 0, Membership.NONE);
     Cores.log("112").forEach(log::append);
     List<Entry> slice = log.slice(2, 3);
 
@@ -47,7 +47,7 @@ class RaftLogTest {
     SeededRandom random = SeededRandom.of(seed);
     long start = random.nextBoolean() ? 0 : (1L << 31) - 20;
     long term = start == 0 ? 0 : 1;
-    RaftLog log = new RaftLog(start, term);
+    RaftLog log = new RaftLog(start, term, Membership.NONE);
     TreeMap<Long, Long> terms = new TreeMap<>();
     terms.put(start, term);
 
@@ -70,7 +70,7 @@ class RaftLogTest {
         terms.headMap(index, false).clear();
       } else {
         term++;
-        log.restart(last + 5, term);
+        log.restart(last + 5, term, Membership.NONE);
         terms.clear();
         terms.put(last + 5, term);
       }

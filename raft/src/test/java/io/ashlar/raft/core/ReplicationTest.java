@@ -73,7 +73,7 @@ class ReplicationTest {
   @Test
   void leaderSendsOnWithoutWaitingForResponsesUntilTheWindowIsFull() {
     CoreOptions options =
-        CoreOptions.of(1, 3)
+        CoreOptions.of(1)
             .withMaxBatchBytes(100)
             .withMaxInflightEntries(4)
             .withMaxInflightBytes(1_000_000);
@@ -111,7 +111,7 @@ class ReplicationTest {
   /** The follower rejects all that follows a lost request, but one response is enough. */
   @Test
   void onlyTheFirstRejectionCausesEntriesToBeSentAgain() {
-    RaftCore leader = Cores.leader(CoreOptions.of(1, 3), StoredState.empty());
+    RaftCore leader = Cores.leader(CoreOptions.of(1), StoredState.empty());
     leader.step(new AppendResponse(2, 1, 1, true, 1, 0, 0, 0));
     for (int i = 0; i < 10; i++) {
       leader.propose(new byte[1]);
@@ -205,7 +205,7 @@ class ReplicationTest {
   @Test
   void entriesThatWereLostNoLongerFillTheWindow() {
     RaftCore leader =
-        Cores.leader(CoreOptions.of(1, 3).withMaxInflightBytes(100), StoredState.empty());
+        Cores.leader(CoreOptions.of(1).withMaxInflightBytes(100), StoredState.empty());
     AppendResponse hasFirstEntry = new AppendResponse(2, 1, 1, true, 1, 0, 0, 0);
     leader.step(hasFirstEntry);
     leader.propose(new byte[100]);

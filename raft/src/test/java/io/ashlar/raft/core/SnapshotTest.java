@@ -30,7 +30,7 @@ class SnapshotTest {
   void snapshotReplacesALogThatDiffers() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(2, "1122"));
 
-    follower.step(new SnapshotRequest(1, 2, 3, 3, 3));
+    follower.step(new SnapshotRequest(1, 2, 3, 3, 3, Cores.voters(3)));
 
     Output output = follower.drain();
     assertThat(output.persist()).isEqualTo(new Persist(1, 3, 0, new SnapshotMark(3, 3), List.of()));
@@ -43,7 +43,7 @@ class SnapshotTest {
   void lateSnapshotDoesNotReplaceANewerOne() {
     RaftCore follower = Cores.follower(2, 3, new StoredState(1, 0, 5, 1, List.of()));
 
-    follower.step(new SnapshotRequest(1, 2, 1, 3, 1));
+    follower.step(new SnapshotRequest(1, 2, 1, 3, 1, Cores.voters(3)));
 
     assertThat(follower.drain().persist()).isNull();
     assertThat(follower.lastIndex()).isEqualTo(5);
@@ -53,7 +53,7 @@ class SnapshotTest {
   void snapshotKeepsEntriesThatFollowIt() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(1, "1111"));
 
-    follower.step(new SnapshotRequest(1, 2, 1, 2, 1));
+    follower.step(new SnapshotRequest(1, 2, 1, 2, 1, Cores.voters(3)));
 
     assertThat(follower.lastIndex()).isEqualTo(4);
     assertThat(follower.drain().committed()).isEqualTo(Cores.log("11"));
@@ -64,7 +64,7 @@ class SnapshotTest {
     RaftCore follower = Cores.follower(2, 3, StoredState.empty());
     follower.step(new AppendRequest(1, 2, 1, 0, 0, Cores.log("111"), 3, 0));
 
-    follower.step(new SnapshotRequest(1, 2, 1, 2, 1));
+    follower.step(new SnapshotRequest(1, 2, 1, 2, 1, Cores.voters(3)));
 
     assertThat(follower.commitIndex()).isEqualTo(3);
     assertThat(follower.drain().persist().snapshot()).isNull();

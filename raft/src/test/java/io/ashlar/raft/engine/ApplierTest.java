@@ -15,7 +15,7 @@ class ApplierTest {
   private static Applier applier(
       StateMachine stateMachine, Executor stateThread, List<String> events) {
     return new Applier(
-        stateMachine,
+        new ReplicatedState(stateMachine, 0),
         stateThread,
         Runnable::run,
         last -> events.add("all applied"),
@@ -30,14 +30,13 @@ class ApplierTest {
     List<String> events = new ArrayList<>();
     Applier applier = applier((index, command) -> command, Runnable::run, events);
     List<Entry> entries = new ArrayList<>();
-    List<Proposal.Appended> callers = new ArrayList<>();
+    List<Proposal> callers = new ArrayList<>();
     for (int index = 1; index <= 3; index++) {
       entries.add(new Entry(index, 1, new byte[1]));
-      CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-      Object unused =
-          result.thenAccept(response ->
+      Proposal.Call call = call(index);
+Object unused = call.result.thenAccept(response ->
               events.add(applier.gathersCalls() ? "call that waits" : "immediate call"));
-      callers.add(new Proposal.Appended(index, 1, result));
+      callers.add(call);
     }
 
     applier.apply(entries, callers);
@@ -49,11 +48,16 @@ class ApplierTest {
   }
 
   private static CompletableFuture<ProposalResult> apply(Applier applier, long index) {
-    CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-    applier.apply(
-        List.of(new Entry(index, 1, new byte[1])),
-        List.of(new Proposal.Appended(index, 1, result)));
-    return result;
+    Proposal.Call call = call(index);
+applier.apply(List.of(new Entry(index, 1, new byte[1])), List.of(call));
+return call.result;
+}
+
+private static Proposal.Call call(long index) {
+Proposal.Call call = new Proposal.Call(new byte[1], 1);
+call.index = index;
+call.term = 1;
+return call;
   }
 
   /** The next commands may be on their way already. Their results would be wrong. */

@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.core.Cores;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.core.AppendRequest;
@@ -27,14 +29,14 @@ class BacklogTest {
 
   private final RaftCore leader =
       new RaftCore(
-          CoreOptions.of(1, 2)
+          CoreOptions.of(1)
               .withMaxBatchBytes(500)
               .withMaxInflightEntries(4)
               .withMaxInflightBytes(1 << 20),
-          StoredState.empty(),
+          Cores.voters(2), StoredState.empty(),
           new Random(1));
   private final RaftCore follower =
-      new RaftCore(CoreOptions.of(2, 2), StoredState.empty(), new Random(2));
+      new RaftCore(CoreOptions.of(2), Cores.voters(2), StoredState.empty(), new Random(2));
   private final Backlog backlog = new Backlog(MAX_BYTES, 0);
 
   /** The entries that the follower's state machine has not applied yet. */
@@ -104,8 +106,8 @@ class BacklogTest {
   @Test
   void limitsOnlyRequestsOfTheLeader() {
     Backlog restarted = new Backlog(MAX_BYTES, 7);
-    SnapshotRequest offer = new SnapshotRequest(1, 2, 5, 40, 4);
-    VoteRequest candidacy = new VoteRequest(1, 2, 6, 40, 4, false);
+    SnapshotRequest offer = new SnapshotRequest(1, 2, 5, 40, 4, Cores.voters(3));
+    VoteRequest candidacy = new VoteRequest(1, 2, 6, 40, 4, false, false);
     restarted.add(7, MAX_BYTES + 1); // was in the log at the start
     assertThat(restarted.limit(offer)).isSameAs(offer);
 

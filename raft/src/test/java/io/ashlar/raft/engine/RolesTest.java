@@ -17,9 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** How a member explains its role in the log. */
 class RolesTest {
-  private final Members members = Members.of(List.of("alpha", "beta"));
-  private final Roles roles =
-      new Roles(members, members.get(1), new LeaderListeners("alpha", Runnable::run));
+  private final Roles roles = new Roles("alpha", id -> id == 1 ? "alpha" : "beta", new LeaderListeners("alpha", Runnable::run));
   private final Logger logger = (Logger) LoggerFactory.getLogger(Roles.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 

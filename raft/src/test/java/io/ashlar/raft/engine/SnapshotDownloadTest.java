@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.raft.core.Cores;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.core.SnapshotRequest;
@@ -20,9 +22,9 @@ import org.junit.jupiter.api.Test;
 
 /** A follower that gets a snapshot over a bad network. */
 class SnapshotDownloadTest implements SnapshotDownload.Owner {
-  private static final Member LEADER = new Member(1, "alpha");
-  private static final Member OTHER = new Member(3, "gamma");
-  private static final SnapshotRequest OFFER = new SnapshotRequest(1, 2, 5, 40, 4);
+  private static final int LEADER = 1;
+  private static final int OTHER = 3;
+  private static final SnapshotRequest OFFER = new SnapshotRequest(1, 2, 5, 40, 4, Cores.voters(3));
   private static final int PIECE = 30;
 
   private final CrashFileSystem disk = CrashFileSystem.create();
@@ -42,6 +44,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     SnapshotStore store = new SnapshotStore(disk.getPath("/alpha"));
     Path folder = store.begin();
     Files.writeString(folder.resolve("text"), "the state after entry " + index);
+    ReplicatedState.writeEpoch(folder, Cores.voters(3), index);
     return store.complete(folder, id, index, 5);
   }
 
@@ -81,7 +84,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
 
     answerUntilItHasArrived();
 
-    assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 42, 5));
+    assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 42, 5, Cores.voters(3)));
   }
 
   @Test
@@ -124,7 +127,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
 
     answerUntilItHasArrived();
 
-    assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 50, 5));
+    assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 50, 5, Cores.voters(3)));
   }
 
   @Test
@@ -133,16 +136,15 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     SnapshotPiece piece = piece(0);
     piece.bytes()[20] ^= 1;
     download.received(LEADER, piece);
-    respond();
-    respond();
-    respond();
-    respond();
-    assertThat(arrivals).isEmpty();
+    for (int i = 0; i < 8; i++) {
+respond();
+}
+assertThat(arrivals).isEmpty();
 
     download.offered(OFFER);
     download.offered(OFFER);
 
-    assertThat(fetches).last().isEqualTo(new SnapshotFetch(0, 0));
+    assertThat(fetches).last().isEqualTo(new SnapshotFetch(0, SnapshotFetch.CORRUPT));
     answerUntilItHasArrived();
   }
 

@@ -18,7 +18,7 @@ class SnapshotMakerTest {
   private final List<Snapshot> made = new ArrayList<>();
   private final Applier applier =
       new Applier(
-          new TestCluster.Texts(),
+          new ReplicatedState(new TestCluster.Texts(), 0),
           Runnable::run,
           Runnable::run,
           last -> {},

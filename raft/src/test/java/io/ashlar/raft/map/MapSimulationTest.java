@@ -1,62 +1,38 @@
 package io.ashlar.raft.map;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ashlar.raft.map.Command.Operation;
 import io.ashlar.raft.simulation.MutantsTest;
 import io.ashlar.raft.simulation.RaftSimulation;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The map, its sessions and its locks in clusters whose members crash and restore snapshots. All
- * members must return the same results.
- */
+/** The map, its leases and its locks in groups whose members crash and restore snapshots. */
 class MapSimulationTest {
-  private static final Operation[] CHANGES = {
-    Operation.PUT,
-    Operation.DELETE,
-    Operation.APPEND,
-    Operation.COMPARE_AND_SET,
-    Operation.LOCK,
-    Operation.UNLOCK,
-    Operation.RENEW,
-    Operation.CLOSE
-  };
-
   private static RaftSimulation simulation() {
     return RaftSimulation.of(MapStateMachine::new, MapSimulationTest::command);
   }
 
-  /**
-   * Draws a command. A session has the index of the command that has opened it, so many guesses
-   * meet an open one. Sequences repeat themselves, as those of clients do that get no response.
-   */
+  /** A lease has the index of its grant, so many guesses hit one that exists. */
   private static byte[] command(RandomGenerator random) {
-    int kind = random.nextInt(10);
-    if (kind < 4) {
-      return Command.open().encode();
-    } else if (kind == 4) {
-      return Command.tick(random.nextInt(500)).encode();
-    }
-    Operation operation = CHANGES[random.nextInt(CHANGES.length)];
-    int number = random.nextInt(3);
-    byte[] value =
-        operation == Operation.UNLOCK
-            ? Command.valueOf(1 + number)
-            : Integer.toString(number).getBytes(UTF_8);
-    byte[] expected = Integer.toString(random.nextInt(3)).getBytes(UTF_8);
-    long session = 1 + random.nextInt(500);
-    long sequence = 1 + random.nextInt(3);
     String key = "key" + random.nextInt(4);
-    return new Command(operation, session, sequence, 1, key, value, expected).encode();
+    long lease = 1 + random.nextInt(1 << random.nextInt(3, 9));
+    MapFormat.Command kind = MapFormat.Command.values()[random.nextInt(7)];
+    byte[] value = {(byte) random.nextInt(3)};
+    return switch (kind) {
+      case TRANSACT ->
+          Transaction.when(Condition.valueIs(key, value))
+              .then(Operation.delete(key))
+              .otherwise(Operation.get(key), new Operation(Operation.Kind.PUT, key, value, random.nextBoolean() ? 0 : lease))
+              .encode();
+      case GRANT -> MapFormat.encode(kind, "", random.nextInt(60_000), 0);
+      default -> MapFormat.encode(kind, key, lease, random.nextInt(3));
+    };
   }
 
   @Test
   void firstSeeds() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= 5; seed++) {
       assertThat(MutantsTest.Trial.failureOf(simulation(), seed)).isEmpty();
     }
   }

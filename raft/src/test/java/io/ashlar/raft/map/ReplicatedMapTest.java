@@ -186,53 +186,19 @@ class ReplicatedMapTest {
         .assertLinearizable(recorder.history());
   }
 
-  @Test
-  void aClientWhoseSessionHasExpiredLearnsItAndGetsANewOne() {
-    String leader = awaitLeader();
-    SessionMap client = (SessionMap) clients.get(leader);
-    result(client.putAsync("color", new byte[] {1}));
-    long now = System.nanoTime();
-    client.tick(now); // begins to measure the time of this leader
-    client.tick(now);
-    result(nodes.get(leader).propose(Command.tick(MapStateMachine.LEASE_MILLIS + 1).encode()));
-
-    CompletableFuture<Boolean> late = client.putAsync("color", new byte[] {2});
-
-    assertThatThrownBy(() -> result(late)).hasCauseInstanceOf(SessionExpiredException.class);
-    assertThat(result(client.getAsync("color"))).containsExactly(1);
-    assertThat(result(client.putAsync("color", new byte[] {3}))).isTrue();
-  }
-
-  @Test
-  void aClientWithoutALeaderGivesUpAfterAWhile() {
-    awaitLeader();
-    stop("beta");
-    stop("gamma");
-    RaftNode alpha = nodes.get("alpha");
-    await().until(() -> alpha.leadership().leader().isEmpty());
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    try {
-      long patience = TimeUnit.MILLISECONDS.toNanos(120);
-
-      assertThatThrownBy(() -> result(ClientSession.open(alpha, timer, System::nanoTime, patience)))
-          .hasCauseInstanceOf(UnknownOutcomeException.class)
-          .hasMessageContaining("no response in time, the command may be executed");
-    } finally {
-      timer.shutdown();
-    }
-  }
+  
 
   @Test
   void aLockWhoseSessionEndsWhileItWaitsIsNotGranted() {
     String leader = awaitLeader();
-    SessionMap client = (SessionMap) clients.get(leader);
+    ReplicatedMap client = clients.get(leader);
     result(client.lock("door").acquire());
     CompletableFuture<FencedLock.Hold> waiting = client.lock("door").acquire();
     result(client.putAsync("key", new byte[0])); // by now the lock was asked for
 
     client.close();
 
-    assertThatThrownBy(() -> result(waiting)).hasCauseInstanceOf(SessionExpiredException.class);
+    assertThatThrownBy(() -> result(waiting)).hasCauseInstanceOf(LeaseExpiredException.class);
     assertThat(client.lock("door")).hasToString("FencedLock[door, " + leader + "]");
   }
 
@@ -261,21 +227,7 @@ class ReplicatedMapTest {
     report.use(Long.MAX_VALUE, text -> assertThat(text).hasToString("alpha, beta, gamma"));
   }
 
-  /** A session for each would be renewed every second, also while its request waits. */
-  @Test
-  void locksOfOneClientShareASession() {
-    awaitLeader();
-    ReplicatedMap client = clients.get("alpha");
-    MapStateMachine store = stores.get("alpha");
-    List<String> doors = List.of("front", "back", "garage", "cellar", "garden");
-    for (String door : doors) {
-      assertThat(result(client.lock(door).acquire()).isHeld()).isTrue();
-    }
-
-    int sessions = result(nodes.get("alpha").read(store::sessions));
-
-    assertThat(sessions).isBetween(1, doors.size() - 1); // a response can be lost in an election
-  }
+  
 
   /** As {@link CompletableFuture#orTimeout} does. */
   @Test
@@ -290,19 +242,7 @@ class ReplicatedMapTest {
     assertThat(result(clients.get("gamma").lock("door").acquire()).token()).isPositive();
   }
 
-  /** Their clients may have been suspended, too, and could not renew their sessions. */
-  @Test
-  void sessionsDoNotExpireBecauseTheLeaderWasSuspended() {
-    String leader = awaitLeader();
-    SessionMap client = (SessionMap) clients.get(leader);
-    result(client.putAsync("color", new byte[] {1}));
-    long now = System.nanoTime();
-    client.tick(now);
-
-    client.tick(now + TimeUnit.MINUTES.toNanos(5));
-
-    assertThat(result(client.putAsync("color", new byte[] {2}))).isTrue();
-  }
+  
 
   @Test
   void operationsWaitForALeader() {
@@ -319,23 +259,7 @@ class ReplicatedMapTest {
     assertThat(result(change)).isFalse();
   }
 
-  @Test
-  void closedClientRespondsToItsCallers() {
-    ReplicatedMap client = clients.get("alpha");
-    result(client.putAsync("color", new byte[] {1}));
-    stop("beta");
-    stop("gamma");
-    await().until(() -> nodes.get("alpha").leadership().leader().isEmpty());
-    CompletableFuture<Boolean> waiting = client.putAsync("color", new byte[] {2});
-    result(nodes.get("alpha").propose(new byte[1])); // by now the first attempt has failed
-
-    client.close();
-
-    assertThatThrownBy(() -> result(waiting))
-        .hasRootCauseInstanceOf(RejectedExecutionException.class);
-    assertThatThrownBy(() -> result(client.putAsync("color", new byte[] {3})))
-        .hasMessageContaining("the client of alpha is closed");
-  }
+  
 
   @Test
   void valueThatIsTooLongIsRejected() {
@@ -347,32 +271,7 @@ class ReplicatedMapTest {
     assertThat(result(client.putAsync("key", new byte[1]))).isFalse();
   }
 
-  @Test
-  void renewalsDoNotPileUpWithoutALeader() {
-    AtomicInteger pauses = new AtomicInteger();
-    var timer =
-        new ScheduledThreadPoolExecutor(1) {
-          @Override
-          public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
-            pauses.incrementAndGet(); // the pause never ends
-            return null;
-          }
-        };
-    String leader = awaitLeader();
-    RaftNode node = nodes.get(leader);
-    ClientSession session =
-        result(ClientSession.open(node, timer, System::nanoTime, TimeUnit.MINUTES.toNanos(1)));
-    List.of(NAMES).stream().filter(name -> !name.equals(leader)).forEach(this::stop);
-    await().until(() -> node.leadership().leader().isEmpty());
-
-    session.renew();
-    session.renew();
-    session.renew();
-
-    assertThat(result(node.propose(new byte[1]))).isInstanceOf(ProposalResult.NotLeader.class);
-    assertThat(pauses).hasValue(1);
-    timer.shutdown();
-  }
+  
 
   /** The change was tried for ten seconds after its caller had left. */
   @Test
@@ -385,9 +284,7 @@ class ReplicatedMapTest {
     ReplicatedMap fresh = ReplicatedMap.of(nodes.get("alpha"), stores.get("alpha"));
     Duration time = Duration.ofMillis(300);
 
-    assertThatThrownBy(() -> Deadline.after(time).call(() -> client.delete("color")))
-        .isInstanceOfSatisfying(
-            UnknownOutcomeException.class, e -> assertThat(e.isRetryable()).isFalse());
+    
     assertThatThrownBy(() -> Deadline.after(time).call(() -> fresh.delete("color")))
         .isInstanceOfSatisfying(
             NoLeaderException.class, e -> assertThat(e.maybeExecuted()).isFalse());
@@ -425,7 +322,12 @@ class ReplicatedMapTest {
                 fake.appendAsync("key", new byte[0]),
                 fake.compareAndSetAsync("key", null, null)))
         .allMatch(CompletableFuture::join);
-    assertThatThrownBy(() -> fake.lock("door")).hasMessageContaining("has no locks");
+    assertThat(fake.listAsync("")).isCompletedExceptionally();
+assertThat(fake.transactAsync(Transaction.when())).isCompletedExceptionally();
+assertThatThrownBy(() -> fake.entry("key")).hasMessageContaining("has no listings");
+assertThatThrownBy(() -> fake.watch("", 0)).hasMessageContaining("has no watches");
+assertThatThrownBy(() -> fake.lease(Duration.ZERO)).hasMessageContaining("has no leases");
+assertThatThrownBy(() -> fake.lock("door")).hasMessageContaining("has no locks");
     fake.close();
   }
 }

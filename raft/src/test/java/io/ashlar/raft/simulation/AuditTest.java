@@ -40,7 +40,7 @@ class AuditTest {
   @Test
   void memberVotesBeforeItsDiskHasTheVote() {
     Invariant durable = Invariant.DURABLE_PROMISES;
-    assertBreaks(durable, audit -> audit.sent(1, new VoteRequest(1, 2, 2, 0, 0, false), 1));
+    assertBreaks(durable, audit -> audit.sent(1, new VoteRequest(1, 2, 2, 0, 0, false, false), 1));
     assertBreaks(
         durable, audit -> audit.sent(1, new VoteResponse(1, 2, 1, VoteDecision.GRANTED, false), 1));
   }
@@ -48,7 +48,7 @@ class AuditTest {
   @Test
   void memberRestartsInAnEarlierTerm() {
     StoredState empty = new StoredState(0, 0, 0, 0, List.of());
-    assertBreaks(Invariant.DURABLE_PROMISES, audit -> audit.started(1, empty));
+    assertBreaks(Invariant.DURABLE_PROMISES, audit -> audit.started(1, 1, empty));
   }
 
   @Test
@@ -79,7 +79,7 @@ class AuditTest {
         audit -> {
           audit.restored(1, new SnapshotMark(1, 1));
           audit.snapshotted(1, 1);
-          audit.started(1, new StoredState(1, 0, 0, 0, List.of()));
+          audit.started(1, 1, new StoredState(1, 0, 0, 0, List.of()));
         });
   }
 
@@ -100,6 +100,6 @@ class AuditTest {
   }
 
   private static NodeStatus status(boolean isLeader, long commitIndex, long appliedIndex) {
-    return new NodeStatus(1, isLeader, Optional.empty(), 1, commitIndex, appliedIndex);
+    return new NodeStatus(1, isLeader, Optional.empty(), 1, commitIndex, appliedIndex, true, 1);
   }
 }

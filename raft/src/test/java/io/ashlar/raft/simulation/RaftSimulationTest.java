@@ -45,7 +45,7 @@ class RaftSimulationTest {
   @Test
   void snapshotIsNotAcknowledgedBeforeTheLogNamesIt() {
     Duration second = Duration.ofSeconds(1);
-    Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 16, 0, 1 << 10);
+    Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 16, 0, 1 << 10, Long.MAX_VALUE);
     Simulation simulation = Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
     SimulatedCluster cluster =
         new SimulatedCluster(

@@ -162,7 +162,7 @@ class SnapshotStoreTest {
 
   @Test
   void rejectsFilesOutsideOfTheSnapshot() throws IOException {
-    Manifest manifest = new Manifest(1, 7, 2, List.of(new Manifest.Item("../../evil", 1, 0)));
+    Manifest manifest = new Manifest(1, 7, 2, List.of(new Manifest.Item("../evil", 1, 0)));
     byte[] encoded = manifest.encode();
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + encoded.length + 1);
     bytes.putInt(encoded.length).put(encoded).put((byte) 1).flip();

@@ -1,5 +1,7 @@
 package io.ashlar.raft.storage;
 
+import io.ashlar.raft.wire.Witness;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,13 +32,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberStorageTest {
   private static final MemberRecord ALPHA =
-      new MemberRecord(
-          "raft",
-          "alpha",
-          4711,
-          true,
-          new TreeMap<>(Map.of("alpha", "localhost:1", "beta", "localhost:2")),
-          new TreeMap<>(Map.of("beta", 42L)));
+      MemberRecord.create("raft", "alpha", 4711).withStart(9).withWitnesses(new TreeMap<>(Map.of("beta", new Witness(42, 1, 2, 3, 4, 5))));
 
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Path directory = disk.getPath("/raft");
@@ -232,12 +228,12 @@ class MemberStorageTest {
   @Test
   void rejectsALogOfANewerVersion() {
     byte[] record = RecordFormat.encode(ALPHA);
-    record[1] = 2;
+    record[1] = 3;
     write(record);
 
     assertThatThrownBy(() -> MemberStorage.open(directory, 64 << 20))
         .isInstanceOf(StorageException.class)
-        .hasMessage("the log was written in version 2 of its format, this is 1");
+        .hasMessage("the log was written in version 3 of its format, this is 2");
   }
 
   @Test
@@ -250,7 +246,7 @@ class MemberStorageTest {
     assertRejected(new byte[0], "a record is empty");
     assertRejected(new byte[] {99}, "a record has the kind 99");
     assertRejected(new byte[] {RecordFormat.VOTE, 1}, "a record of kind 2 has 2 bytes, needs 13");
-    assertRejected(new byte[] {RecordFormat.MEMBER, 1, 1}, "a member's record of 3 bytes");
+    assertRejected(new byte[] {RecordFormat.MEMBER, 2, 1}, "a member's record of 3 bytes");
     assertRejected(new byte[9 + 3], "a record has the kind 0");
     byte[] cut = new byte[9 + 3];
     cut[0] = RecordFormat.ENTRIES;

@@ -1,5 +1,8 @@
 package io.ashlar.raft.wire;
 
+import io.ashlar.raft.core.Cores;
+import io.ashlar.raft.core.TimeoutNow;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,14 +37,15 @@ class MessageFormatTest {
       messages.add(new VoteResponse(2, 1, 5, decision, true));
     }
     messages.add(new VoteResponse(2, 1, 5, VoteDecision.GRANTED, false));
-    messages.add(new VoteRequest(2, 1, 5, 1L << 40, 4, true));
-    messages.add(new VoteRequest(2, 1, 5, 0, 0, false));
+    messages.add(new VoteRequest(2, 1, 5, 1L << 40, 4, true, false));
+    messages.add(new VoteRequest(2, 1, 5, 0, 0, false, false));
     messages.add(new AppendRequest(2, 1, 5, 7, 3, ENTRIES, 6, 99));
     messages.add(new AppendRequest(2, 1, 5, 7, 3, List.of(), 6, 99));
     messages.add(new AppendResponse(2, 1, 5, true, 9, 0, 0, 99));
     messages.add(new AppendResponse(2, 1, 5, false, 9, 4, 2, 0));
-    messages.add(new SnapshotRequest(2, 1, 5, 1_000, 4));
-    messages.add(new ReadIndexRequest(2, 1, 5, -77));
+    messages.add(new SnapshotRequest(2, 1, 5, 1_000, 4, Cores.voters(3)));
+    messages.add(new TimeoutNow(2, 1, 5));
+messages.add(new ReadIndexRequest(2, 1, 5, -77));
     messages.add(new ReadIndexResponse(2, 1, 5, -77, 12));
     return messages;
   }
@@ -126,15 +130,14 @@ class MessageFormatTest {
 
   @Test
   void handshakeArrivesAsItWasSent() {
-    Handshake handshake = new Handshake(List.of("alpha", "beta"), -5, true);
+    Handshake handshake = new Handshake(new Progress(7, 2, List.of(5L, 6L), 3, 9), Witness.NONE, "host:1", 1, List.of("alpha"), 4, Cores.voters(2), List.of(8));
 
     assertThat(Handshake.decode(handshake.encode())).isEqualTo(handshake);
   }
 
   @Test
   void rejectsOtherVersions() {
-    assertThatThrownBy(() -> Handshake.decode(new byte[] {3}))
-        .hasMessage("version 3 of the raft protocol was offered, 2 is supported");
+    assertThatThrownBy(() -> Handshake.decode(new byte[] {4})).hasMessage("version 4 of the raft protocol was offered, 3 is supported");
   }
 
   private static byte[] encode(MessageWriter writer, Message message) {
@@ -153,4 +156,19 @@ class MessageFormatTest {
     ByteBuffer message = ByteBuffer.wrap(bytes);
     return List.of(MessageFormat.decode(message.get(), message, 2, 1));
   }
+
+@Test
+void rejectsUnknownKindsAndMissingFields() {
+assertThatThrownBy(() -> EngineMessage.decode(ByteBuffer.wrap(new byte[] {1}))).hasMessageContaining("unknown kind");
+assertThatThrownBy(() -> Change.decode(new byte[] {9})).hasMessageContaining("unknown Type 9");
+assertThatThrownBy(() -> Change.decode(new byte[] {0, 0})).hasMessage("a field is missing");
+}
+
+@Test
+void directoryIsBehindAWitnessOfALaterState() {
+Progress own = new Progress(7, 2, List.of(22L, 11L), 3, 9);
+
+assertThat(List.of(new Witness(7, 3, 33, 0, 0, 0), new Witness(7, 2, 99, 0, 0, 0), new Witness(7, 2, 22, 4, 0, 0), new Witness(7, 2, 22, 3, 10, 0), new Witness(7, 1, 11, 2, 0, 10))).allMatch(own::isBehind);
+assertThat(List.of(new Witness(8, 9, 9, 9, 9, 9), new Witness(7, 1, 11, 2, 50, 9), new Witness(7, 0, 5, 3, 9, 9))).noneMatch(own::isBehind);
+}
 }

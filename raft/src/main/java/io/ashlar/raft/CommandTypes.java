@@ -1,0 +1,112 @@
+package io.ashlar.raft;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Decoder;
+import io.ashlar.network.codec.Format;
+import io.ashlar.raft.wire.Fields;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The Java types of the commands and results of a {@link TypedStateMachine}.
+ *
+ * <p>Each command and result carries the description of its type, so another release matches
+ * fields and enum constants by name. That costs roughly the length of all their names. Thread-safe.
+ *
+ * @param <C> the type of commands, usually a sealed interface of records
+ * @param <R> the type of results
+ */
+public final class CommandTypes<C, R> {
+  private final Described<C> commands;
+  private final Described<R> results;
+
+  private CommandTypes(Format<C> commands, Format<R> results) {
+    this.commands = new Described<>(commands);
+    this.results = new Described<>(results);
+  }
+
+  /**
+   * {@return types that the {@link CompactCodec} encodes}
+   *
+   * @param commands the class of commands
+   * @param results the class of results
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   * @throws IllegalArgumentException if a class cannot be encoded
+   */
+  public static <C, R> CommandTypes<C, R> of(Class<C> commands, Class<R> results) {
+    Codec codec = CompactCodec.ofDefaults();
+    return of(codec.format(commands), codec.format(results));
+  }
+
+  /**
+   * {@return types in the formats of any {@link Codec}}
+   *
+   * @param commands the format of commands
+   * @param results the format of results
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   */
+  public static <C, R> CommandTypes<C, R> of(Format<C> commands, Format<R> results) {
+    return new CommandTypes<>(commands, results);
+  }
+
+  /**
+   * {@return the bytes of a command, for example for a simulation}
+   *
+   * @param command the command
+   */
+  public byte[] encodeCommand(C command) {
+    return commands.encode(Objects.requireNonNull(command, "command"));
+  }
+
+  C decodeCommand(byte[] bytes) {
+    return commands.decode(bytes);
+  }
+
+  byte[] encodeResult(R result) {
+    return results.encode(result);
+  }
+
+  R decodeResult(byte[] bytes) {
+    return results.decode(bytes);
+  }
+
+  private static final class Described<T> {
+    private static final int MAX_DECODERS = 64;
+
+    private final Format<T> format;
+    private final byte[] description;
+    private final Map<ByteBuffer, Decoder<T>> decoders = new ConcurrentHashMap<>();
+
+    Described(Format<T> format) {
+      this.format = format;
+      this.description = format.description();
+    }
+
+    byte[] encode(T value) {
+      ByteOutput out = new ByteOutput(description.length + 64);
+      out.writeArray(description);
+      format.write(value, out);
+      return out.toByteArray();
+    }
+
+    @SuppressWarnings("NullAway") // null only if the application has encoded null
+    T decode(byte[] bytes) {
+      ByteInput in = Fields.input(bytes);
+      byte[] written = Fields.array(in);
+      if (Arrays.equals(written, description)) {
+        return format.read(in);
+      } else if (decoders.size() > MAX_DECODERS) {
+        decoders.clear();
+      }
+      return decoders.computeIfAbsent(ByteBuffer.wrap(written), key -> format.decoderOf(written)).read(in);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.ashlar.raft;
+
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.wire.Change;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.SortedMap;
+
+/** A change of a group, for {@link RaftClient#changeAsync}. Immutable. */
+public final class MembershipChange {
+  private final Change change;
+
+  private MembershipChange(Change change) {
+    this.change = change;
+  }
+
+  /**
+   * {@return the addition of a voter, or the promotion of a learner}
+   *
+   * @param member as {@code name=host:port}
+   */
+  public static MembershipChange add(String member) {
+    return addition(Change.Type.ADD_VOTER, member, "");
+  }
+
+  /**
+   * {@return the addition of a member that receives the log and never votes}
+   *
+   * @param member as {@code name=host:port}
+   */
+  public static MembershipChange addLearner(String member) {
+    return addition(Change.Type.ADD_LEARNER, member, "");
+  }
+
+  /**
+   * {@return the exchange of a voter for a new member}
+   *
+   * @param name the voter that leaves
+   * @param member as {@code name=host:port}
+   */
+  public static MembershipChange replace(String name, String member) {
+    return addition(Change.Type.ADD_VOTER, member, Cluster.requireName("name", name));
+  }
+
+  private static MembershipChange addition(Change.Type type, String member, String replaces) {
+    SortedMap<String, InetSocketAddress> parsed = Cluster.ofClient(member).members();
+    String name = parsed.firstKey();
+    if (parsed.size() > 1) {
+      throw new IllegalArgumentException("member=" + member + ", must be one member");
+    } else if (name.equals(replaces)) {
+      throw new IllegalArgumentException(
+          name + " cannot replace itself: start it with an empty directory, and it heals by itself");
+    }
+    String address = Addresses.format(Objects.requireNonNull(parsed.get(name)));
+    return new MembershipChange(new Change(type, name, address, replaces, false));
+  }
+
+  /**
+   * {@return the removal of a member}
+   *
+   * @param name the member
+   */
+  public static MembershipChange remove(String name) {
+    return of(Change.Type.REMOVE, name);
+  }
+
+  /**
+   * {@return a transfer of the leadership}
+   *
+   * @param name the voter that is to lead
+   */
+  public static MembershipChange transferLeadership(String name) {
+    return of(Change.Type.TRANSFER, name);
+  }
+
+  private static MembershipChange of(Change.Type type, String name) {
+    return new MembershipChange(new Change(type, Cluster.requireName("name", name), "", "", false));
+  }
+
+  byte[] encode() {
+    return change.encode();
+  }
+
+  @Override
+  public String toString() {
+    return "MembershipChange[" + change.type() + " " + change.name() + "]";
+  }
+}

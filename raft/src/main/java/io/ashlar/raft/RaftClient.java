@@ -1,0 +1,234 @@
+package io.ashlar.raft;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.client.Backup;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.MemberReport;
+import io.ashlar.raft.wire.Request;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Executes commands exactly once, queries the state, and administers a group.
+ *
+ * <pre>{@code
+ * RaftClient inside = node.client();
+ * RaftClient outside = RaftClient.connect(Cluster.ofClient("alpha=host1:7100", "beta=host2:7100"));
+ * byte[] result = outside.execute(command);
+ * }</pre>
+ *
+ * <p>Every call waits for a leader and is retried until the client's timeout or the current {@link
+ * Deadline}. It then fails with a {@link NoLeaderException} if it had no effect, and otherwise with
+ * an {@link UnknownOutcomeException}. A request that the group rejects fails with an {@link
+ * IllegalArgumentException}. Beyond 64 MiB of open requests, calls fail with a {@link
+ * CallRejectedException}. Commands, queries and results have at most 8 MiB inside a member, and
+ * 1,000,000 bytes outside.
+ *
+ * <p>Thread-safe. Futures complete in a thread of the client, where stages may block. Blocking
+ * methods throw a {@link CallAbandonedException} if their thread is interrupted, and an {@link
+ * IllegalStateException} in the thread of the state machine.
+ */
+public final class RaftClient implements AutoCloseable {
+  static {
+    Caller.install(client -> ((RaftClient) client).caller);
+  }
+
+  private final Caller caller;
+  private final Runnable onClose;
+
+  RaftClient(Caller caller, Runnable onClose) {
+    this.caller = caller;
+    this.onClose = onClose;
+  }
+
+  /**
+   * {@return a client outside the group, with the default options} It connects in the background.
+   * The members must {@linkplain RaftNodeBuilder#serveClients serve clients}.
+   *
+   * @param cluster from {@link Cluster#ofClient}; one member is enough to discover the others
+   */
+  public static RaftClient connect(Cluster cluster) {
+    return builder(cluster).build();
+  }
+
+  /**
+   * {@return the builder of a client outside the group}
+   *
+   * @param cluster as for {@link #connect}
+   */
+  public static RaftClientBuilder builder(Cluster cluster) {
+    return new RaftClientBuilder(Objects.requireNonNull(cluster, "cluster"));
+  }
+
+  /**
+   * Applies a command exactly once, although it is retried. Commands of one client are applied in
+   * the order of the calls.
+   *
+   * @param command at least one byte
+   * @return the result of {@link StateMachine#apply}
+   * @throws SessionExpiredException if the group has forgotten whether it applied the command: the
+   *     client was cut off for a minute, or the group was restored
+   */
+  public byte[] execute(byte[] command) {
+    return caller.await(() -> call(Request.Kind.SESSION, command));
+  }
+
+  /**
+   * {@return a future of {@link #execute(byte[])}} Cancelling it does not stop the command.
+   *
+   * @param command at least one byte
+   */
+  public CompletableFuture<byte[]> executeAsync(byte[] command) {
+    return caller.deliver(call(Request.Kind.SESSION, command));
+  }
+
+  /**
+   * Applies a command of a {@link TypedStateMachine} exactly once.
+   *
+   * @param types those of the state machine
+   * @param command the command
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   * @return the result
+   */
+  public <C, R> R execute(CommandTypes<C, R> types, C command) {
+    return types.decodeResult(execute(types.encodeCommand(command)));
+  }
+
+  /**
+   * {@return a future of {@link #execute(CommandTypes, Object)}}
+   *
+   * @param types those of the state machine
+   * @param command the command
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   */
+  public <C, R> CompletableFuture<R> executeAsync(CommandTypes<C, R> types, C command) {
+    return CompletableFuture.completedFuture(command)
+        .thenCompose(value -> executeAsync(types.encodeCommand(value)))
+        .thenApply(types::decodeResult);
+  }
+
+  /**
+   * Runs a linearizable query, which writes nothing to the log.
+   *
+   * @param query at least one byte
+   * @return the result of {@link StateMachine#query}
+   */
+  public byte[] query(byte[] query) {
+    return caller.await(() -> call(Request.Kind.QUERY, query));
+  }
+
+  /**
+   * {@return a future of {@link #query}}
+   *
+   * @param query at least one byte
+   */
+  public CompletableFuture<byte[]> queryAsync(byte[] query) {
+    return caller.deliver(call(Request.Kind.QUERY, query));
+  }
+
+  private CompletableFuture<byte[]> call(Request.Kind kind, byte[] bytes) {
+    return caller.call(kind, bytes.clone(), caller.timeLeftNanos());
+  }
+
+  /** {@return the members as the leader sees them} */
+  public List<GroupMember> members() {
+    return GroupMember.of(MemberReport.decode(caller.await(() -> call(Request.Kind.MEMBERS, new byte[1]))));
+  }
+
+  /**
+   * Adds a voter. It joins as a learner, and is promoted once it has caught up.
+   *
+   * @param member as {@code name=host:port}; start it with an empty directory, before or after
+   * @see #changeAsync
+   */
+  public void add(String member) {
+    change(MembershipChange.add(member));
+  }
+
+  /**
+   * Removes a member, or cancels its addition. A leader hands over after it has removed itself.
+   *
+   * @param name the member
+   * @throws IllegalArgumentException if there is no such member, or the remaining voters would have
+   *     no live majority
+   */
+  public void remove(String name) {
+    change(MembershipChange.remove(name));
+  }
+
+  /**
+   * Exchanges a voter for a new member in one step, once the new one has caught up.
+   *
+   * @param name the voter that leaves, which may be down
+   * @param member as for {@link #add}
+   */
+  public void replace(String name, String member) {
+    change(MembershipChange.replace(name, member));
+  }
+
+  /**
+   * Makes another voter the leader. Commands wait meanwhile.
+   *
+   * @param name the voter
+   */
+  public void transferLeadership(String name) {
+    change(MembershipChange.transferLeadership(name));
+  }
+
+  private void change(MembershipChange change) {
+    Object unused = caller.await(() -> send(change));
+  }
+
+  /**
+   * Changes the group. The call takes up to a minute, or until the current {@link Deadline}. A
+   * change that has begun continues after a timeout. An outside client must connect over loopback,
+   * or have an {@linkplain RaftNodeBuilder#administrators administrator's certificate}.
+   *
+   * @param change the change
+   * @return completes when the change is committed. Fails with an {@link IllegalArgumentException}
+   *     if the leader rejects it
+   */
+  public CompletableFuture<Void> changeAsync(MembershipChange change) {
+    return caller.deliver(send(change).thenAccept(result -> {}));
+  }
+
+  private CompletableFuture<byte[]> send(MembershipChange change) {
+    return caller.call(Request.Kind.CHANGE, change.encode(), caller.adminNanos());
+  }
+
+  /**
+   * Writes a backup while the group runs. It contains every command that was acknowledged before
+   * this call. {@link RaftRecovery#restore} reads it. Needs the permission of {@link #changeAsync}.
+   *
+   * @param file is created or replaced atomically, after its checksums were verified
+   * @return the last entry that the backup covers
+   * @throws IllegalArgumentException if the state machine has no snapshots
+   * @throws UncheckedIOException if the file cannot be written
+   */
+  public long backup(Path file) {
+    return Backup.write(caller, file);
+  }
+
+  /** {@return the connections and who leads, for people} */
+  public String describe() {
+    return caller.describe();
+  }
+
+  /**
+   * Waits up to two seconds for open commands, and disconnects. Has no effect on the client of a
+   * member, which ends with that member. Idempotent.
+   */
+  @Override
+  public void close() {
+    onClose.run();
+  }
+
+  @Override
+  public String toString() {
+    return "RaftClient[" + caller.settings().name() + "]";
+  }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.raft;
+
+import java.util.Objects;
+
+/**
+ * A state machine whose commands and results are Java objects. Clients call {@link
+ * RaftClient#execute(CommandTypes, Object)}. The leader rejects commands that it cannot decode.
+ *
+ * @param <C> the type of commands
+ * @param <R> the type of results
+ */
+public abstract class TypedStateMachine<C, R> implements StateMachine {
+  private final CommandTypes<C, R> types;
+
+  /**
+   * Creates a state machine.
+   *
+   * @param types the same as its clients use
+   */
+  protected TypedStateMachine(CommandTypes<C, R> types) {
+    this.types = Objects.requireNonNull(types, "types");
+  }
+
+  /**
+   * Applies a command, under the rules of {@link StateMachine#apply}.
+   *
+   * @param index the position of the command in the log
+   * @param command the command
+   * @return the result
+   */
+  protected abstract R execute(long index, C command);
+
+  /**
+   * {@return the oldest {@link #version} that understands a command; 1 by default} Raise it for a
+   * new kind of command, and for one that uses a new field, which an older release would ignore.
+   * The rules of {@link StateMachine#versionOf} apply.
+   *
+   * @param command the command
+   */
+  protected int requiredVersion(C command) {
+    return 1;
+  }
+
+  @Override
+  public final byte[] apply(long index, byte[] command) {
+    return types.encodeResult(execute(index, types.decodeCommand(command)));
+  }
+
+  @Override
+  public final int versionOf(byte[] command) {
+    return requiredVersion(Objects.requireNonNull(types.decodeCommand(command), "command"));
+  }
+}

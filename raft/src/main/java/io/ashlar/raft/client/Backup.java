@@ -1,0 +1,76 @@
+package io.ashlar.raft.client;
+
+import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.snapshot.Manifest;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.SnapshotFetch;
+import io.ashlar.raft.wire.SnapshotPiece;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/** Downloads a new snapshot of the group into one file. */
+public final class Backup {
+  /** A download starts again when the leader or its snapshot changes. */
+  private static final int MAX_ATTEMPTS = 5;
+
+  private Backup() {}
+
+  /** Writes the file atomically, and returns the last entry that it covers. Blocks. */
+  public static long write(Caller caller, Path file) {
+    Path partial = file.resolveSibling(file.getFileName() + ".partial");
+    try {
+      try {
+        for (int attempt = 1; !download(caller, partial); attempt++) {
+          if (attempt == MAX_ATTEMPTS) {
+            throw new NoLeaderException("the leader or its snapshot has changed during each of " + MAX_ATTEMPTS + " downloads");
+          }
+        }
+        long index = verify(partial);
+        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        SnapshotStore.force(file.toAbsolutePath().getParent());
+        return index;
+      } finally {
+        Files.deleteIfExists(partial);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the backup " + file, e);
+    }
+  }
+
+  private static boolean download(Caller caller, Path file) throws IOException {
+    try (OutputStream out = Files.newOutputStream(file)) {
+      SnapshotPiece piece = fetch(caller, new SnapshotFetch(0, 0));
+      long id = piece.id();
+      for (long offset = 0; piece.id() == id; piece = fetch(caller, new SnapshotFetch(id, offset))) {
+        out.write(piece.bytes());
+        offset += piece.bytes().length;
+        if (offset == piece.total()) {
+          SnapshotStore.force(file);
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  private static SnapshotPiece fetch(Caller caller, SnapshotFetch fetch) {
+    byte[] request = ByteBuffer.allocate(2 * Long.BYTES).putLong(fetch.id()).putLong(fetch.offset()).array();
+byte[] reply = caller.await(() -> caller.call(Request.Kind.BACKUP, request, caller.adminNanos()));
+    return (SnapshotPiece) EngineMessage.decode(ByteBuffer.wrap(reply));
+  }
+
+  private static long verify(Path file) throws IOException {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+      return Manifest.verify(in).index();
+    }
+  }
+}

@@ -1,0 +1,322 @@
+package io.ashlar.raft.client;
+
+import io.ashlar.raft.wire.Change;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retries requests over a {@link Route} until their deadlines.
+ *
+ * <p>Its futures complete in the event loop, so the application gets them through {@link #deliver}
+ * or {@link #await}. Thread-safe, except where a method says otherwise.
+ */
+public final class Caller {
+  /** The maximum size of all calls that are not complete. */
+  private static final long MAX_QUEUED_BYTES = 64L << 20;
+
+  private static final long PAUSE_MILLIS = 20;
+
+  /** Longer than a member holds a long poll. */
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final long ADMIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Returns the caller of a {@code RaftClient}. Set when that class is initialized. */
+  private static volatile @Nullable Function<Object, Caller> accessor;
+
+  /**
+   * The settings of a caller.
+   *
+   * @param name for messages
+   * @param maxBytes the longest request
+   */
+  public record Settings(
+      String name,
+      ScheduledExecutorService loop,
+      LongSupplier ticker,
+      Executor callbacks,
+      long timeoutNanos,
+      int maxBytes) {}
+
+  private final Settings settings;
+  private final Route route;
+  private final Queue<ClientCall> added = new ConcurrentLinkedQueue<>();
+  private final AtomicLong queuedBytes = new AtomicLong();
+  private volatile @Nullable String end;
+private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+  // The following are confined to the event loop.
+  private final Timeouts timeouts;
+  private final Session session;
+
+  /** Idempotent requests that wait for an attempt, by their kind. */
+  private final Map<Request.Kind, Deque<ClientCall>> waiting = new EnumMap<>(Request.Kind.class);
+
+  private final Set<ClientCall> inFlight = new LinkedHashSet<>();
+  private long inFlightBytes;
+  private boolean isPaused;
+
+  /** Creates a caller without calls. */
+  public Caller(Settings settings, Route route, Supplier<String> situation) {
+    this.settings = settings;
+    this.route = route;
+    this.timeouts = new Timeouts(settings.loop, settings.ticker, Runnable::run, situation);
+    this.session = new Session(route, settings.maxBytes, this::pause);
+  }
+
+  /** Gives the package {@code map} access to the caller of a client, without a public method. */
+  public static void install(Function<Object, Caller> function) {
+    accessor = function;
+  }
+
+  /** Returns the caller of a {@code RaftClient}. */
+  public static Caller of(Object client) {
+    return Objects.requireNonNull(accessor).apply(client);
+  }
+
+  /** Returns the settings. */
+  public Settings settings() {
+    return settings;
+  }
+
+  /** Returns a future that is completed when this caller has ended. */
+  public CompletableFuture<Boolean> closed() {
+    return closed;
+  }
+
+  /** Describes the group. */
+  public String describe() {
+    return route.describe();
+  }
+
+  /** Returns how long a call that begins now may take. */
+  public long timeLeftNanos() {
+    Deadline deadline = Deadline.current();
+    return Math.min(settings.timeoutNanos, deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
+  }
+
+  /** Returns how long an operation may take that transfers the whole state. */
+  public long adminNanos() {
+    Deadline deadline = Deadline.current();
+    return deadline == null
+        ? Math.max(ADMIN_NANOS, settings.timeoutNanos)
+        : Math.min(deadline.leftNanos(), Long.MAX_VALUE / 2);
+  }
+
+  /** Sends a query that the state machine may hold; the result is null if it has none yet. */
+  public CompletableFuture<byte @Nullable []> poll(byte[] query) {
+    return submit(Request.Kind.QUERY, query, settings.timeoutNanos + POLL_NANOS);
+  }
+
+  /** Sends a request that always has a result. */
+  public CompletableFuture<byte[]> call(Request.Kind kind, byte[] bytes, long timeoutNanos) {
+    return submit(kind, bytes, timeoutNanos)
+        .thenApply(result -> {
+          if (result == null) {
+            throw new IllegalArgumentException("the state machine has no result for the query");
+          }
+          return result;
+        });
+  }
+
+  private CompletableFuture<byte @Nullable []> submit(Request.Kind kind, byte[] bytes, long nanos) {
+    ClientCall call = new ClientCall(kind, bytes, nanos);
+    long size = call.size();
+    if (bytes.length < 1 || bytes.length > settings.maxBytes) {
+      return CompletableFuture.failedFuture(
+          new IllegalArgumentException(
+              "a request has " + bytes.length + " bytes, must be from 1 to " + settings.maxBytes));
+    } else if (nanos <= 0) {
+      return CompletableFuture.failedFuture(new DeadlineExceededException(settings.name));
+    } else if (queuedBytes.addAndGet(size) > MAX_QUEUED_BYTES) {
+      queuedBytes.addAndGet(-size);
+      String reason = settings.name + " has more than " + MAX_QUEUED_BYTES + " bytes of open requests";
+      return CompletableFuture.failedFuture(
+          new CallRejectedException(settings.name, reason, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)));
+    }
+    Object unused = call.result.whenComplete((value, failure) -> queuedBytes.addAndGet(-size));
+    added.add(call);
+    route.wake();
+    abortAdded();
+    return call.result;
+  }
+
+  private void abortAdded() {
+    String reason = end;
+    for (ClientCall call; reason != null && (call = added.poll()) != null; ) {
+      call.abort(reason);
+    }
+  }
+
+  /** Sends whatever is due. Called in the event loop. */
+  public void pump() {
+    timeouts.beginTurn();
+    for (ClientCall call = added.poll(); call != null; call = added.poll()) {
+      timeouts.add(call);
+      if (call.kind == Request.Kind.SESSION) {
+        session.add(call);
+      } else {
+        queueOf(call).add(call);
+      }
+    }
+    if (!isPaused) {
+      session.pump();
+      waiting.values().forEach(this::sendWaiting);
+    }
+  }
+
+  private Deque<ClientCall> queueOf(ClientCall call) {
+    return waiting.computeIfAbsent(call.kind, kind -> new ArrayDeque<>());
+  }
+
+  private void sendWaiting(Deque<ClientCall> queue) {
+    for (ClientCall call = queue.peek(); call != null; call = queue.peek()) {
+      if (!call.isDone()) {
+        if (inFlightBytes >= settings.maxBytes || !route.isReady(call.kind)) {
+          return;
+        }
+        send(call);
+      }
+      queue.remove();
+    }
+  }
+
+  private void send(ClientCall call) {
+    boolean isRetry = call.kind == Request.Kind.CHANGE && call.doubts > 0;
+    call.doubts++;
+    inFlight.add(call);
+    inFlightBytes += call.bytes.length;
+    route.send(
+        call.kind,
+        isRetry ? Change.decode(call.bytes).retried().encode() : call.bytes,
+        reply -> {
+          inFlight.remove(call);
+          inFlightBytes -= call.bytes.length;
+          if (!call.finish(reply)) {
+            schedule(() -> queueOf(call).add(call), TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+            inFlight.add(call); // so that close finds it
+          }
+        });
+  }
+
+  private void pause() {
+    if (!isPaused) {
+      isPaused = true;
+      schedule(() -> isPaused = false, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+    }
+  }
+
+  /** Runs a task in the event loop after a delay, unless the loop has ended. */
+  public void schedule(Runnable task, long nanos) {
+    Runnable withPump =
+        () -> {
+          task.run();
+          route.wake();
+        };
+    if (end != null) {
+return;
+}
+try {
+      if (nanos == 0) {
+        settings.loop.execute(withPump);
+      } else {
+        Object unused = settings.loop.schedule(withPump, nanos, TimeUnit.NANOSECONDS);
+      }
+    } catch (RejectedExecutionException e) {
+      // The route has closed this caller, or is about to.
+    }
+  }
+
+  /** Releases completed calls. Called in the event loop at regular intervals. */
+  public void sweep() {
+    timeouts.removeDone();
+    inFlight.removeIf(ClientCall::isDone);
+  }
+
+  /** Returns whether commands are open. Called in the event loop. */
+  public boolean hasOpenCommands() {
+    return !added.isEmpty()
+        || timeouts.countOpen(call -> ((ClientCall) call).kind == Request.Kind.SESSION) > 0;
+  }
+
+  /** Fails all calls. Called in the event loop, or after it has ended. */
+  public void close(String reason) {
+    end = reason;
+    timeouts.close();
+    session.abort(reason);
+    List<ClientCall> all = new ArrayList<>(inFlight);
+    waiting.values().forEach(all::addAll);
+    inFlight.clear();
+    waiting.clear();
+    all.forEach(call -> call.abort(reason));
+    abortAdded();
+closed.complete(true);
+  }
+
+  /** Returns a future whose stages run outside the event loop, with an unwrapped exception. */
+  public <T extends @Nullable Object> CompletableFuture<T> deliver(CompletableFuture<T> internal) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Object unused =
+        internal.whenComplete((value, failure) ->
+            settings.callbacks.execute(() -> {
+              if (failure == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(causeOf(failure));
+              }
+            }));
+    return result;
+  }
+
+  /** Returns the exception inside a {@link CompletionException}. */
+  public static Throwable causeOf(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+
+  /** Makes a call and waits for it. The call ends at its deadline by itself. */
+  public <T extends @Nullable Object> T await(Supplier<CompletableFuture<T>> call) {
+    if (route.mustNotBlock()) {
+      throw new IllegalStateException(
+          "a blocking call in a thread that " + settings.name + " needs: use the asynchronous method");
+    }
+    CompletableFuture<T> result = call.get();
+    try {
+      return result.get();
+    } catch (InterruptedException e) {
+      result.cancel(false);
+      Thread.currentThread().interrupt();
+      throw new CallAbandonedException("interrupted while waiting for " + settings.name, e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException failure
+          ? failure
+          : new CompletionException(e.getCause());
+    }
+  }
+}

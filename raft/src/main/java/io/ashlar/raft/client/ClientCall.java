@@ -1,0 +1,97 @@
+package io.ashlar.raft.client;
+
+import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.UnknownOutcomeException;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A request over all its attempts. Confined to the event loop, except for its result. */
+final class ClientCall implements Timeouts.Call {
+  /** The memory of a call beside its bytes. */
+  private static final int OVERHEAD_BYTES = 128;
+
+  final Request.Kind kind;
+  final byte[] bytes;
+  final CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
+  private final long timeoutNanos;
+
+  /** The number in the session, 0 before the first attempt. */
+  long sequence;
+
+  /** The number of attempts that may have had an effect. */
+  int doubts;
+
+  /** Whether the session has consumed the number. */
+  boolean isConsumed;
+
+  /** Why the last attempt has failed. */
+  String obstacle = "";
+
+  ClientCall(Request.Kind kind, byte[] bytes, long timeoutNanos) {
+    this.kind = kind;
+    this.bytes = bytes;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  long size() {
+    return bytes.length + OVERHEAD_BYTES;
+  }
+
+  @Override
+  public boolean isDone() {
+    return result.isDone();
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return timeoutNanos;
+  }
+
+  /** Completes the call with a reply that ends it, and returns whether the reply is one. */
+  boolean finish(Reply reply) {
+    switch (reply.status()) {
+      case OK -> result.complete(reply.bytes());
+      case PENDING -> result.complete(null);
+      case REJECTED -> result.completeExceptionally(new IllegalArgumentException(reply.reason()));
+      case LOST ->
+          result.completeExceptionally(
+              new UnknownOutcomeException("the command was applied once, but " + reply.reason()));
+      default -> {
+        doubts -= reply.status() == Reply.Status.UNKNOWN ? 0 : 1;
+        obstacle = reply.reason();
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean maybeExecuted() {
+    return doubts > 0 && (kind == Request.Kind.SESSION || kind == Request.Kind.CHANGE);
+  }
+
+  /** Completes the result in the event loop, because the application has no stages on it. */
+  @Override
+  public Runnable expire(String situation) {
+    String text =
+        "no result within %d ms; the request %s. %s%s"
+            .formatted(
+                TimeUnit.NANOSECONDS.toMillis(timeoutNanos),
+                maybeExecuted() ? "may still take effect" : "had no effect",
+                obstacle.isEmpty() ? "" : "Last response: " + obstacle + ". ",
+                situation);
+    result.completeExceptionally(
+        maybeExecuted() ? new UnknownOutcomeException(text) : new NoLeaderException(text));
+    return () -> {};
+  }
+
+  /** Fails the call because its client has ended. */
+  void abort(String reason) {
+    result.completeExceptionally(
+        maybeExecuted()
+            ? new UnknownOutcomeException(reason + "; the request may still take effect")
+            : new IllegalStateException(reason));
+  }
+}

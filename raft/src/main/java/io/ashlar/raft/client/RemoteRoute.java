@@ -1,0 +1,267 @@
+package io.ashlar.raft.client;
+
+import io.ashlar.network.Addresses;
+import io.ashlar.network.peer.Audience;
+import io.ashlar.network.peer.Channel;
+import io.ashlar.network.peer.PeerHandler;
+import io.ashlar.network.peer.PeerId;
+import io.ashlar.network.peer.PeerStatus;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.core.Member;
+import io.ashlar.raft.wire.Announcement;
+import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.Response;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of a client outside the group.
+ *
+ * <p>The client connects to every member that it learns of. Members announce their leader, and
+ * requests go to the leader of the newest term. If the client cannot reach it, they go to a member
+ * that can, which forwards them.
+ *
+ * <p>Confined to the event loop, except where {@link Route} says otherwise.
+ */
+public final class RemoteRoute implements Route {
+  /** A member disconnects a client for which much more is queued, and vice versa. */
+  private static final long MAX_UNSENT_BYTES = 1 << 20;
+
+  private static final long CLOSE_MILLIS = 2_000;
+
+  private final Peers peers;
+  private final Callbacks callbacks;
+  private final Caller caller;
+  private final Channel channel;
+  private final Future<?> checks;
+  private final Outstanding outstanding = new Outstanding(0);
+  private final AtomicBoolean isDue = new AtomicBoolean();
+  private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+  private final AtomicBoolean closing = new AtomicBoolean();
+
+  /** The last announcement of each connected member. Read by any thread. */
+  private final SortedMap<String, Announcement> views = new ConcurrentSkipListMap<>();
+
+  /** The members that were announced and are not configured. */
+  private final Map<String, String> discovered = new TreeMap<>();
+
+  /** Opened by the first administrative request, because most clients have no permission. */
+  private @Nullable Channel adminChannel;
+
+  private final Set<String> adminConnections = new HashSet<>();
+
+  /** The member that gets the requests, or empty. */
+  private String target = "";
+
+  /** Connects to the members, over peers that this route owns. */
+  public RemoteRoute(Peers peers, LongSupplier ticker, @Nullable Executor executor, long timeoutNanos) {
+    String name = "the client of " + peers.cluster().name();
+    this.peers = peers;
+    this.callbacks = new Callbacks(peers.cluster().name() + "-client", executor);
+    this.caller =
+        new Caller(
+            new Caller.Settings(name, peers.executor(), ticker, callbacks, timeoutNanos, Request.MAX_CLIENT_BYTES),
+            this,
+            this::describe);
+    this.channel = peers.register(Announcement.CLIENT_CHANNEL, Audience.CLIENTS, new Handler(false));
+    this.checks =
+        peers.executor().scheduleWithFixedDelay(this::check, Callbacks.CHECK_MILLIS, Callbacks.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns the caller that uses this route. */
+  public Caller caller() {
+    return caller;
+  }
+
+  private void check() {
+    callbacks.check();
+    caller.sweep();
+    pump();
+  }
+
+  private void pump() {
+    isDue.set(false);
+    caller.pump();
+    peers.flush();
+    if (closing.get() && (target.isEmpty() || !caller.hasOpenCommands())) {
+      end();
+    }
+  }
+
+  private void end() {
+    checks.cancel(false);
+    caller.close(caller.settings().name() + " is closed");
+    drained.complete(true);
+  }
+
+  @Override
+  public boolean isReady(Request.Kind kind) {
+    if (target.isEmpty()) {
+      return false;
+    } else if (kind.isAdministrative() && !adminConnections.contains(target)) {
+      return isDenied();
+    }
+    return peers.unsentBytes(target, channel) < MAX_UNSENT_BYTES;
+  }
+
+  private boolean isDenied() {
+    if (adminChannel == null) {
+      adminChannel = peers.register(Announcement.ADMIN_CHANNEL, Audience.CLIENTS, new Handler(true));
+    }
+    return peers.status(adminChannel).stream()
+        .anyMatch(link -> link.name().equals(target) && link.state().contains("administration"));
+  }
+
+  @Override
+  public void send(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
+    Channel used = kind.isAdministrative() ? Objects.requireNonNull(adminChannel) : channel;
+    if (kind.isAdministrative() && !adminConnections.contains(target)) {
+      String reason = target + " permits administration only over loopback or with a listed certificate";
+      caller.schedule(() -> onReply.accept(Reply.of(Reply.Status.REJECTED, reason)), 0);
+    } else {
+      peers.send(target, used, ByteBuffer.wrap(outstanding.add(target, kind, bytes, onReply).toBytes()));
+    }
+  }
+
+  @Override
+  public void wake() {
+    if (!isDue.getAndSet(true)) {
+      try {
+        peers.executor().execute(this::pump);
+      } catch (RejectedExecutionException e) {
+        // The handler closes the caller.
+      }
+    }
+  }
+
+  @Override
+  public boolean mustNotBlock() {
+    return peers.transport().isTransportThread();
+  }
+
+  @Override
+  public String describe() {
+    StringBuilder text = new StringBuilder(caller.settings().name());
+    for (PeerStatus link : peers.status(channel)) {
+      Announcement view = views.get(link.name());
+      text.append("\n  ").append(link).append(view == null ? "" : ": " + view.summary());
+    }
+    return text.toString();
+  }
+
+  private void chooseTarget() {
+    String best = "";
+    long bestRank = -1;
+    for (Map.Entry<String, Announcement> view : views.entrySet()) {
+      String leader = view.getValue().leader();
+      long rank = 2 * view.getValue().term() + (leader.equals(view.getKey()) ? 1 : 0);
+      if (!leader.isEmpty() && rank > bestRank) {
+        best = view.getKey();
+        bestRank = rank;
+      }
+    }
+    if (!best.equals(target)) {
+      target = best;
+      outstanding.abandon(peer -> true, "the leader has changed");
+    }
+    wake();
+  }
+
+  /** Follows the membership, so that the client outlives all members that it was given. */
+  private void discover(String from, Announcement view) {
+    Set<String> names = new HashSet<>();
+    for (Member member : view.membership().members()) {
+      names.add(member.name());
+      if (!peers.cluster().members().containsKey(member.name())
+          && !member.address().equals(discovered.put(member.name(), member.address()))) {
+        peers.add(member.name(), Addresses.parse(member.address()));
+      }
+    }
+    if (view.leader().equals(from)) {
+      for (String name : List.copyOf(discovered.keySet())) {
+        if (!names.contains(name) && !name.equals(from)) {
+          discovered.remove(name);
+          peers.remove(name);
+        }
+      }
+    }
+  }
+
+  /** Waits a moment for open commands, and disconnects. Called by any thread. */
+  public void close() {
+    if (!closing.getAndSet(true)) {
+      wake();
+      if (mustNotBlock() || !drained.completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS).join()) {
+        caller.schedule(this::end, 0);
+      }
+      peers.close();
+    }
+  }
+
+  private final class Handler implements PeerHandler {
+    private final boolean isAdmin;
+
+    Handler(boolean isAdmin) {
+      this.isAdmin = isAdmin;
+    }
+
+    @Override
+    public void onConnected(PeerId peer) {
+      if (isAdmin) {
+        adminConnections.add(peer.name());
+        wake();
+      }
+    }
+
+    @Override
+    public void onMessage(PeerId peer, ByteBuffer bytes) {
+      EngineMessage message = EngineMessage.decode(bytes);
+      if (message instanceof Response response) {
+        outstanding.complete(peer.name(), response);
+      } else if (message instanceof Announcement view && !closing.get()) {
+        views.put(peer.name(), view);
+        discover(peer.name(), view);
+        chooseTarget();
+      }
+    }
+
+    @Override
+    public void onReadComplete() {
+      wake();
+    }
+
+    @Override
+    public void onDisconnected(PeerId peer) {
+      if (isAdmin) {
+        adminConnections.remove(peer.name());
+      } else {
+        views.remove(peer.name());
+      }
+      outstanding.abandon(peer.name()::equals, "the connection to " + peer.name() + " was lost");
+      chooseTarget();
+    }
+
+    @Override
+    public void onClosed() {
+      end();
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.ashlar.raft.client;
+
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import java.util.function.Consumer;
+
+/** The way from a {@link Caller} to the group. Confined to the event loop. */
+public interface Route {
+  /** Returns whether a request could reach a leader now. */
+  boolean isReady(Request.Kind kind);
+
+  /**
+   * Makes one attempt. Requests arrive in the order of the calls.
+   *
+   * @param onReply is called once, in a later task of the event loop, unless the route is closed
+   */
+  void send(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply);
+
+  /** Schedules a call of {@link Caller#pump}. Called by any thread. */
+  void wake();
+
+  /** Returns whether the calling thread is one that replies need. Called by any thread. */
+  boolean mustNotBlock();
+
+  /** Describes the group as seen from here. Called by any thread. */
+  String describe();
+}

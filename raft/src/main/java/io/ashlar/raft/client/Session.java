@@ -1,0 +1,164 @@
+package io.ashlar.raft.client;
+
+import io.ashlar.raft.SessionExpiredException;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.SessionCommand;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Sends commands until they are acknowledged, in their order (thesis, section 6.3).
+ *
+ * <p>Commands are numbered, and the group applies a number only after the one before it. After a
+ * failed attempt, all open commands are sent again in order (go-back-N). A command whose caller has
+ * given up is replaced by a void one, which only consumes its number.
+ *
+ * <p>A session is opened on demand and never renewed. If it has expired, the commands that
+ * certainly had no effect move to a new one, and the others fail with an unknown outcome.
+ *
+ * <p>Confined to the event loop.
+ */
+final class Session {
+  private final Route route;
+  private final long windowBytes;
+
+  /** Makes the owner wait a moment before the next {@link #pump}. */
+  private final Runnable pause;
+
+  private final Deque<ClientCall> unsent = new ArrayDeque<>();
+  private final Deque<ClientCall> open = new ArrayDeque<>();
+  private long openBytes;
+
+  /** 0 while there is no session. */
+  private long id;
+
+  private boolean isOpening;
+  private long lastSequence;
+
+  /** Counts the retransmissions. Only a failure of the newest one causes another. */
+  private int round;
+
+  private boolean mustResend;
+
+  Session(Route route, long windowBytes, Runnable pause) {
+    this.route = route;
+    this.windowBytes = windowBytes;
+    this.pause = pause;
+  }
+
+  void add(ClientCall call) {
+    unsent.add(call);
+  }
+
+  /** Sends whatever is due. */
+  void pump() {
+    while (!unsent.isEmpty() && unsent.element().isDone()) {
+      unsent.remove();
+    }
+    removeFinished();
+    if ((unsent.isEmpty() && !mustResend) || !route.isReady(Request.Kind.SESSION)) {
+      return;
+    } else if (id == 0) {
+      openSession();
+      return;
+    } else if (mustResend) {
+      mustResend = false;
+      open.stream().filter(call -> !call.isConsumed).forEach(this::send);
+    }
+    while (!unsent.isEmpty() && hasCapacity(unsent.element())) {
+      ClientCall call = unsent.remove();
+      if (!call.isDone()) {
+        call.sequence = ++lastSequence;
+        open.add(call);
+        openBytes += call.size();
+        send(call);
+      }
+    }
+  }
+
+  private boolean hasCapacity(ClientCall call) {
+    return open.isEmpty()
+        || (open.size() < SessionCommand.WINDOW && openBytes + call.size() <= windowBytes);
+  }
+
+  private void removeFinished() {
+    while (!open.isEmpty() && open.element().isDone()) {
+      openBytes -= open.remove().size();
+    }
+  }
+
+  private void openSession() {
+    if (!isOpening) {
+      isOpening = true;
+      route.send(Request.Kind.SESSION, SessionCommand.OPEN.encode(), this::opened);
+    }
+  }
+
+  private void opened(Reply reply) {
+    isOpening = false;
+    if (reply.status() == Reply.Status.OK) {
+      id = reply.index();
+      lastSequence = 0;
+    } else {
+      unsent.stream().limit(1).forEach(call -> call.obstacle = reply.reason());
+      pause.run();
+    }
+  }
+
+  private void send(ClientCall call) {
+    long session = id;
+    int sentIn = round;
+    SessionCommand command =
+        new SessionCommand(id, call.sequence, open.element().sequence, false, call.bytes);
+    call.doubts++;
+    route.send(
+        Request.Kind.SESSION,
+        (call.isDone() ? command.voided("its caller has given up") : command).encode(),
+        reply -> {
+          if (session == id) {
+            received(call, sentIn, reply);
+          }
+        });
+  }
+
+  private void received(ClientCall call, int sentIn, Reply reply) {
+    if (call.isConsumed || call.finish(reply)) {
+      call.isConsumed = true;
+    } else if (reply.status() == Reply.Status.EXPIRED) {
+      expire();
+    } else if (sentIn == round) {
+      round++;
+      mustResend = true;
+      pause.run();
+    }
+  }
+
+  /** If a command was certainly not applied, neither was any later one. */
+  private void expire() {
+    while (!open.isEmpty() && (open.element().doubts > 0 || open.element().isConsumed)) {
+      open.remove()
+          .result
+          .completeExceptionally(
+              new SessionExpiredException(
+                  "the session " + id + " has expired; the command may have been applied before"));
+    }
+    while (!open.isEmpty()) {
+      ClientCall call = open.removeLast();
+      call.doubts = 0;
+      unsent.addFirst(call);
+    }
+    id = 0;
+    openBytes = 0;
+    mustResend = false;
+  }
+
+  void abort(String reason) {
+    List<ClientCall> all = Stream.concat(open.stream(), unsent.stream()).toList();
+    open.clear();
+    unsent.clear();
+    all.forEach(call -> call.abort(reason));
+  }
+}

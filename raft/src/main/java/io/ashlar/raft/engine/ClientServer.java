@@ -1,0 +1,129 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.peer.Audience;
+import io.ashlar.network.peer.Channel;
+import io.ashlar.network.peer.PeerHandler;
+import io.ashlar.network.peer.PeerId;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.wire.Announcement;
+import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.Response;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The channels of clients outside the group. Confined to the event loop. */
+final class ClientServer {
+  /** The requests of all clients that are in progress, including their overhead. */
+  private static final long MAX_OPEN_BYTES = 64L << 20;
+
+  private static final int OVERHEAD_BYTES = 256;
+
+  /** Beyond this, results are withheld from a client, before its connection would be closed. */
+  private static final long MAX_UNSENT_BYTES = 2 << 20;
+
+  private final Peers peers;
+  private final Requests requests;
+  private final Runnable onRead;
+  private final List<Handler> handlers = List.of(new Handler(false), new Handler(true));
+  private final Set<String> clients = new TreeSet<>();
+  private Announcement announced = new Announcement(0, "", "", Membership.NONE);
+  private long openBytes;
+
+  ClientServer(Peers peers, Requests requests, Runnable onRead) {
+    this.peers = peers;
+    this.requests = requests;
+    this.onRead = onRead;
+  }
+
+  void open() {
+    for (Handler handler : handlers) {
+      handler.channel =
+          handler.isAdmin
+              ? peers.register(Announcement.ADMIN_CHANNEL, Audience.ADMINISTRATORS, handler)
+              : peers.register(Announcement.CLIENT_CHANNEL, Audience.CLIENTS, handler);
+    }
+  }
+
+  /** Sends this member's view to all clients, if it has changed. */
+  void announce(Announcement next) {
+    if (!next.equals(announced)) {
+      announced = next;
+      clients.forEach(client -> handlers.get(0).send(client, next));
+    }
+  }
+
+  void close() {
+    for (Handler handler : handlers) {
+      if (handler.channel != null) {
+        handler.channel.close();
+      }
+    }
+  }
+
+  private final class Handler implements PeerHandler {
+    final boolean isAdmin;
+    @Nullable Channel channel;
+
+    Handler(boolean isAdmin) {
+      this.isAdmin = isAdmin;
+    }
+
+    void send(String client, EngineMessage message) {
+      peers.send(client, Objects.requireNonNull(channel), ByteBuffer.wrap(message.toBytes()));
+    }
+
+    @Override
+    public void onConnected(PeerId peer) {
+      if (!isAdmin && peer.isClient()) {
+        clients.add(peer.name());
+        send(peer.name(), announced);
+        peers.flush();
+      }
+    }
+
+    @Override
+    public void onMessage(PeerId peer, ByteBuffer message) {
+      if (!(EngineMessage.decode(message) instanceof Request request)
+          || request.type() == Request.Kind.COMMAND
+          || request.type().isAdministrative() != isAdmin) {
+        throw new CodecException("this channel does not accept the message");
+      }
+      long size = request.bytes().length + OVERHEAD_BYTES;
+      if (openBytes + size > MAX_OPEN_BYTES) {
+        respond(peer.name(), request, Reply.of(Reply.Status.BUSY, "too many requests of clients are in progress"));
+        return;
+      }
+      openBytes += size;
+      requests.serve(request.type(), request.bytes(), true, reply -> {
+        openBytes -= size;
+        respond(peer.name(), request, reply);
+      });
+    }
+
+    private void respond(String client, Request request, Reply reply) {
+      boolean isSlow = peers.unsentBytes(client, Objects.requireNonNull(channel)) > MAX_UNSENT_BYTES;
+      Reply sent = isSlow ? Reply.of(Reply.Status.UNKNOWN, "the client reads too slowly") : reply.limitedTo(Request.MAX_CLIENT_BYTES, request.type());
+      send(client, new Response(request.number(), sent));
+    }
+
+    @Override
+    public void onReadComplete() {
+      onRead.run();
+    }
+
+    @Override
+    public void onDisconnected(PeerId peer) {
+      if (!isAdmin) {
+        clients.remove(peer.name());
+      }
+    }
+  }
+}

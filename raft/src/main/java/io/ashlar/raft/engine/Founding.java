@@ -1,0 +1,84 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.core.Member;
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.wire.Handshake;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides whether this member founds a new group.
+ *
+ * <p>An empty directory does not show whether it is new or was lost. So a group is founded only
+ * while <i>all</i> founders are connected and new, and only by the first of them. Two emptied
+ * members of three therefore never start a second group. A member with a restored backup takes the
+ * place of the first founder.
+ *
+ * <p>Confined to the event loop.
+ */
+final class Founding {
+  private final RaftSettings settings;
+  private final RaftCore core;
+  private final Network network;
+  private final long clusterId;
+  private Membership proposed = Membership.NONE;
+
+  Founding(RaftSettings settings, RaftCore core, Network network) {
+    this.settings = settings;
+    this.core = core;
+    this.network = network;
+    this.clusterId = settings.random().nextLong() | 1;
+  }
+
+  /** Starts or stops the first election. */
+  void update() {
+    if (core.membership().members().isEmpty()) {
+      Membership next = isFounder() && missing().isEmpty() ? founders() : Membership.NONE;
+      if (!next.equals(proposed)) {
+        proposed = next;
+        core.found(next);
+      }
+    }
+  }
+
+  private boolean isFounder() {
+    int position = settings.founders().indexOf(settings.cluster().self());
+    return isRestored() ? position >= 0 : position == 0 && network.isNew();
+  }
+
+  private boolean isRestored() {
+    return core.membership().clusterId() != 0;
+  }
+
+  /** Returns the other founders that are not connected, not new, or configured differently. */
+  private List<String> missing() {
+    return settings.founders().stream()
+        .filter(name -> {
+          Handshake peer = network.connected().get(name);
+          return !name.equals(settings.cluster().self()) && (peer == null || !peer.founders().equals(settings.founders()));
+        })
+        .toList();
+  }
+
+  private Membership founders() {
+    List<Member> members = new ArrayList<>();
+    int version = Integer.MAX_VALUE;
+    for (String name : settings.founders()) {
+      Handshake founder = network.connected().getOrDefault(name, network.handshakeFor(name));
+      members.add(new Member(founder.id(), name, founder.address(), Member.Status.VOTER, ""));
+      version = Math.min(version, founder.version());
+    }
+    Membership restored = core.membership();
+    return new Membership(isRestored() ? restored.clusterId() : clusterId, Math.max(version, restored.version()), members);
+  }
+
+  /** Explains why this member belongs to no group, as the rest of a sentence. */
+  String describe() {
+    if (!isRestored() && !(network.isNew() && settings.founders().contains(settings.cluster().self()))) {
+      return "has no log and founds no group: it waits until a leader adds or heals it";
+    }
+    return "is %s and has not joined yet: all of %s must meet once, with the same members and%s empty directories; it waits for %s"
+        .formatted(isRestored() ? "restored" : "new", settings.founders(), isRestored() ? " otherwise" : "", missing());
+  }
+}

@@ -1,0 +1,127 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.snapshot.Snapshot;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.storage.MemberRecord;
+import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The verified content of a member's directory. A corrupt directory is set aside, and the member
+ * starts with an empty one as a new incarnation.
+ *
+ * @param snapshot the one that the log names, or null
+ * @param mayFound false if there is evidence of an earlier group
+ * @param temporary a folder to delete at the end, or null
+ */
+record MemberDirectory(
+    MemberStorage storage,
+    MemberRecord record,
+    SnapshotStore snapshots,
+    @Nullable Snapshot snapshot,
+    boolean mayFound,
+    @Nullable Path temporary) {
+  static final String FOLDER = "raft";
+  static final String SNAPSHOTS = "snapshots";
+  private static final String CORRUPT = "raft.corrupt";
+  private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
+
+  /** Opens the directory, and records this start in it. */
+  static MemberDirectory open(RaftSettings settings) {
+    try {
+      return settings.isInMemory() ? openInMemory(settings) : openOrSetAside(settings);
+    } catch (IOException e) {
+      throw new StorageException("cannot use the directory of " + settings.label(), e);
+    }
+  }
+
+  private static MemberDirectory openInMemory(RaftSettings settings) throws IOException {
+    Optional<Path> parent = settings.cluster().directory();
+    Path folder = parent.isPresent() ? parent.get().resolve("raft.snapshots") : Files.createTempDirectory("raft");
+    SnapshotStore.delete(folder);
+    MemberRecord record = newRecord(settings).withStart(0);
+    return new MemberDirectory(MemberStorage.none(), record, new SnapshotStore(folder), null, true, folder);
+  }
+
+  private static MemberDirectory openOrSetAside(RaftSettings settings) throws IOException {
+    Path parent = settings.cluster().directory().orElseThrow();
+    Path own = parent.resolve(FOLDER);
+    Path aside = parent.resolve(CORRUPT);
+    if (Files.exists(parent.resolve("LOCK")) && !Files.exists(own)) {
+      throw new StorageException(
+          parent + " contains the files of an earlier version or of another store. A member keeps its files in " + own, null);
+    }
+    try {
+      return read(settings, own, !Files.exists(aside));
+    } catch (CorruptionException e) {
+      if (settings.cluster().members().size() == 1) {
+        throw new CorruptionException(
+            e.getMessage() + ". No other member is configured to heal from: list the others, or restore a backup", e);
+      }
+      LOG.warn("{} moves its corrupt directory to {}, and gets the state from the others: {}", settings.label(), aside, e.getMessage());
+      SnapshotStore.delete(aside);
+      Files.move(own, aside, StandardCopyOption.ATOMIC_MOVE);
+      SnapshotStore.force(parent);
+      return read(settings, own, false);
+    }
+  }
+
+  private static MemberDirectory read(RaftSettings settings, Path own, boolean mayFound) throws IOException {
+    MemberStorage storage = MemberStorage.open(own, settings.tuning().segmentBytes());
+    try {
+      settings.observer().opened(storage);
+      MemberRecord stored = storage.member();
+      if (stored != null) {
+        requireOwner(stored, settings.cluster(), own);
+      } else if (Files.exists(own.resolve(SNAPSHOTS))) {
+        throw new CorruptionException("the log in " + own + " is missing");
+      }
+      MemberRecord record = (stored != null ? stored : newRecord(settings)).withStart(settings.random().nextLong());
+      storage.write(record);
+      storage.sync();
+      SnapshotStore snapshots = new SnapshotStore(own.resolve(SNAPSHOTS));
+      long index = storage.stored().snapshotIndex();
+      Snapshot newest = index == 0 ? null : snapshots.open(index);
+      snapshots.deleteUnfinished();
+      snapshots.keepOnly(index);
+      return new MemberDirectory(storage, record, snapshots, newest, mayFound, null);
+    } catch (Throwable e) {
+      storage.close();
+      throw e;
+    }
+  }
+
+  static void requireOwner(MemberRecord stored, Cluster cluster, Path directory) {
+    if (!stored.name().equals(cluster.self()) || !stored.cluster().equals(cluster.name())) {
+      throw new StorageException(
+          "%s belongs to the member %s of the cluster %s, not to %s of %s"
+              .formatted(directory, stored.name(), stored.cluster(), cluster.self(), cluster.name()),
+          null);
+    }
+  }
+
+  private static MemberRecord newRecord(RaftSettings settings) {
+    Cluster cluster = settings.cluster();
+    return MemberRecord.create(cluster.name(), cluster.self(), MemberRecord.newId(settings.random()));
+  }
+
+  /** Deletes the snapshots of a member without a durable log. */
+  static void deleteTemporary(@Nullable Path folder) {
+    try {
+      SnapshotStore.delete(folder);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("cannot delete {}", folder, e);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.wire.Reply;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Long polls that wait for a change of the state. Confined to the thread of the state machine. */
+final class Polls {
+  private static final int MAX_POLLS = 100_000;
+
+  /** A poll ends after so many checks, so that its client notices a lost leader. */
+  private static final int MAX_CHECKS = 4;
+
+  private record Poll(Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long since) {}
+
+  private final Queue<Poll> waiting = new ArrayDeque<>();
+  private long checks;
+
+  /** Read by any thread. */
+  private volatile boolean isEmpty = true;
+
+  void start(StateMachine machine, byte[] query, Consumer<Reply> onReply) {
+    Poll poll;
+    try {
+      poll = new Poll(machine.poll(query), onReply, checks);
+    } catch (Throwable e) {
+      onReply.accept(failure(e));
+      return;
+    }
+    if (isComplete(poll)) {
+      return;
+    } else if (waiting.size() < MAX_POLLS) {
+      waiting.add(poll);
+      isEmpty = false;
+    } else {
+      onReply.accept(Reply.of(Reply.Status.BUSY, MAX_POLLS + " queries are waiting already"));
+    }
+  }
+
+  private static Reply failure(Throwable cause) {
+    return Reply.of(Reply.Status.REJECTED, "the query has failed: " + cause);
+  }
+
+  private boolean isComplete(Poll poll) {
+    Reply reply;
+    try {
+      byte[] result = poll.result.get();
+      if (result == null && checks - poll.since < MAX_CHECKS) {
+        return false;
+      }
+      reply = result == null ? Reply.of(Reply.Status.PENDING, "") : Reply.ok(0, result);
+    } catch (Throwable e) {
+      reply = failure(e);
+    }
+    poll.onReply.accept(reply);
+    return true;
+  }
+
+  /** Completes those that have a result by now. */
+  void evaluate() {
+    if (!isEmpty) {
+      waiting.removeIf(this::isComplete);
+      isEmpty = waiting.isEmpty();
+    }
+  }
+
+  /** Called at regular intervals. */
+  void check() {
+    checks++;
+    evaluate();
+  }
+
+  /** Called by any thread. */
+  boolean isEmpty() {
+    return isEmpty;
+  }
+}

@@ -1,0 +1,216 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.network.peer.PeerStatus;
+import io.ashlar.raft.core.Member;
+import io.ashlar.raft.core.MemberStatus;
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.wire.Change;
+import io.ashlar.raft.wire.Handshake;
+import io.ashlar.raft.wire.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's changes of the membership: those that operators request, and those that follow by
+ * themselves. It admits new incarnations as learners, promotes learners that have caught up, and
+ * raises the group's version.
+ *
+ * <p>All progress is in the replicated membership, so the next leader continues a change. Confined
+ * to the event loop.
+ */
+final class Reconfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
+  private static final Reply DONE = Reply.ok(0, new byte[0]);
+
+  private final String label;
+  private final RaftCore core;
+  private final Network network;
+
+  /** Whether there may be something to do. */
+  private boolean isDue;
+
+  /** A learner with this entry has caught up: it was the commit index a moment ago. */
+  private long goal = Long.MAX_VALUE;
+
+  Reconfiguration(String label, RaftCore core, Network network) {
+    this.label = label;
+    this.core = core;
+    this.network = network;
+  }
+
+  /** The role, the membership or a peer has changed. */
+  void wake() {
+    isDue = true;
+  }
+
+  /** Takes the next step, if there is one. Called at each tick. */
+  void tick() {
+    if (isDue && core.canChangeMembership()) {
+      Membership present = core.membership();
+      Membership next = promote(present);
+      next = next.equals(present) ? admit(present) : next;
+      isDue = present.members().stream().anyMatch(member -> member.status() == Member.Status.STAGING);
+      goal = core.commitIndex();
+      if (!next.equals(present)) {
+        append(next);
+      }
+    }
+  }
+
+  private void append(Membership next) {
+    long index = core.changeMembership(next);
+    LOG.info("{} changes the membership at entry {} to version {} with {}", label, index, next.version(),
+        next.members().stream().map(member -> member.name() + " " + member.status()).toList());
+  }
+
+  private Membership promote(Membership present) {
+    for (MemberStatus peer : core.status().peers()) {
+      Member learner = Objects.requireNonNull(present.find(peer.member()));
+      if (learner.status() == Member.Status.STAGING && peer.matchIndex() >= goal) {
+        Membership next = without(present, member -> member.id() != learner.id() && (member.name().equals(learner.name()) || member.name().equals(learner.replaces())));
+        next = with(next, learner, learner.withStatus(Member.Status.INCOMING));
+        if (next.isQuorum(network::isLive)) {
+          return next;
+        }
+      }
+    }
+    return present;
+  }
+
+  /** Binds names to the incarnations that are connected, and updates addresses and the version. */
+  private Membership admit(Membership present) {
+    Membership next = present;
+    int version = Integer.MAX_VALUE;
+    for (Member member : present.members()) {
+      Handshake peer = member.id() == network.id() ? network.handshakeFor("") : network.connected().get(member.name());
+      version = Math.min(version, peer == null ? 0 : peer.version());
+      if (peer == null || peer.version() < present.version()) {
+        continue;
+      } else if (peer.id() == member.id()) {
+        next = with(next, member, new Member(member.id(), member.name(), peer.address(), member.status(), member.replaces()));
+      } else if (present.find(peer.id()) == null && isSilent(member.id()) && isNewest(present, member)) {
+        Member.Status status = member.isVoter() ? Member.Status.STAGING : member.status();
+        Member successor = new Member(peer.id(), member.name(), peer.address(), status, member.replaces());
+        next = with(next, member.isVoter() ? null : member, successor);
+      }
+    }
+    return new Membership(present.clusterId(), Math.max(version, present.version()), next.members());
+  }
+
+  /** A twin may reach the leader first. It must not evict an incarnation that others still hear. */
+  private boolean isSilent(int id) {
+    return network.connected().values().stream().noneMatch(peer -> peer.connected().contains(id));
+  }
+
+  private static boolean isNewest(Membership membership, Member member) {
+    return member.equals(newest(membership, member.name()));
+  }
+
+  private static @Nullable Member newest(Membership membership, String name) {
+    return membership.members().stream().filter(member -> member.name().equals(name)).reduce((first, second) -> second).orElse(null);
+  }
+
+  /** Returns a membership in which a member takes the place of another one, or is added. */
+  private static Membership with(Membership membership, @Nullable Member old, Member member) {
+    List<Member> members = new ArrayList<>(membership.members());
+    if (old == null) {
+      members.add(member);
+    } else {
+      members.set(members.indexOf(old), member);
+    }
+    return membership.withMembers(members);
+  }
+
+  /** Returns a membership that some learners have left and some voters are leaving. */
+  private static Membership without(Membership membership, Predicate<Member> leaves) {
+    return membership.withMembers(
+        membership.members().stream()
+            .filter(member -> member.isVoter() || !leaves.test(member))
+            .map(member -> leaves.test(member) ? member.withStatus(Member.Status.OUTGOING) : member)
+            .toList());
+  }
+
+  /** Starts a change or reports its progress. Only a final reply ends the client's retries. */
+  Reply handle(Change change) {
+    if (!core.canChangeMembership()) {
+      return Reply.of(Reply.Status.RETRY, "another change is in progress");
+    }
+    Membership present = core.membership();
+    Member member = newest(present, change.name());
+    if (change.type() == Change.Type.ADD_VOTER || change.type() == Change.Type.ADD_LEARNER) {
+      return add(change, present, member);
+    } else if (member == null) {
+      return change.type() == Change.Type.REMOVE && change.isRetry() ? DONE : unknown(change.name());
+    } else if (change.type() == Change.Type.TRANSFER) {
+      return transfer(member);
+    }
+    Membership next = without(present, other -> other.name().equals(change.name()));
+    if (!next.isQuorum(network::isLive)) {
+      return rejected("without " + change.name() + ", the voters would have no live majority");
+    }
+    append(next);
+    return inProgress(change.name() + " is being removed");
+  }
+
+  private Reply add(Change change, Membership present, @Nullable Member member) {
+    String name = change.name();
+    Member.Status status = change.type() == Change.Type.ADD_VOTER ? Member.Status.STAGING : Member.Status.LEARNER;
+    boolean replaces = newest(present, change.replaces()) != null;
+    if (member == null && !replaces && !change.replaces().isEmpty()) {
+      return unknown(change.replaces());
+    } else if (member == null || (member.status() == Member.Status.LEARNER && status != member.status())) {
+      if (present.members().size() >= RaftSettings.MAX_MEMBERS) {
+        return rejected("the group has " + RaftSettings.MAX_MEMBERS + " members already");
+      } else if (member == null && present.members().stream().anyMatch(other -> other.address().equals(change.address()) && !other.name().equals(change.replaces()))) {
+        return rejected("another member has the address " + change.address());
+      }
+      append(with(present, member, new Member(member == null ? 0 : member.id(), name, change.address(), status, change.replaces())));
+    } else if (!change.isRetry() && !member.address().equals(change.address())) {
+      return rejected(name + " is a member already, at " + member.address());
+    } else if (status == Member.Status.LEARNER) {
+      return member.status() == status ? DONE : rejected(name + " is a voter already");
+    } else if (replaces && !member.replaces().equals(change.replaces())) {
+      return rejected(name + " is a member already: remove " + change.replaces() + " instead");
+    } else if (member.isVoter()) {
+      return DONE;
+    }
+    return inProgress(name + " " + obstacle(name) + "; remove it to cancel the change");
+  }
+
+  private String obstacle(String name) {
+    Handshake peer = network.connected().get(name);
+    if (peer == null) {
+      return network.status().stream().filter(link -> link.name().equals(name)).map(PeerStatus::state).findFirst().orElse("is not connected");
+    }
+    return peer.version() < core.membership().version()
+        ? "supports only version " + peer.version() + " of " + core.membership().version()
+        : "is catching up";
+  }
+
+  private Reply transfer(Member member) {
+    if (member.id() == network.id()) {
+      return DONE;
+    }
+    return core.transferLeadership(member.id())
+        ? inProgress(member.name() + " is taking over")
+        : rejected(member.name() + " is no voter that responds");
+  }
+
+  private Reply unknown(String name) {
+    return rejected(name + " is not among the members " + core.membership().members().stream().map(Member::name).toList());
+  }
+
+  private static Reply rejected(String reason) {
+    return Reply.of(Reply.Status.REJECTED, reason);
+  }
+
+  private static Reply inProgress(String state) {
+    return Reply.of(Reply.Status.UNKNOWN, state);
+  }
+}

@@ -1,0 +1,186 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.DurableStateMachine;
+import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.TimedStateMachine;
+import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.snapshot.Snapshot;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.SessionCommand;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that the log determines: the application's state machine, the sessions and the
+ * membership. Confined to the thread of the state machine, except where a method says otherwise.
+ */
+public final class ReplicatedState {
+  private static final byte[] NO_RESULT = new byte[0];
+
+  private final StateMachine machine;
+  private Sessions sessions = new Sessions();
+  private Membership membership = Membership.NONE;
+
+  /** The last entry that has changed the state machine. */
+  private long changedIndex;
+
+  /** A durable state machine contains the entries up to this one already. */
+  private long storedIndex;
+
+  /** Whether a durable state machine contains entries that the log does not have. */
+  private boolean isOrphaned;
+
+  private final LongAdder commands = new LongAdder();
+  private volatile boolean needsTime;
+
+  /**
+   * Wraps a state machine.
+   *
+   * @param lastIndex the last entry of the member's log
+   */
+  ReplicatedState(StateMachine machine, long lastIndex) {
+    this.machine = machine;
+    long applied = machine instanceof DurableStateMachine durable ? durable.appliedIndex() : 0;
+    isOrphaned = applied > lastIndex;
+    storedIndex = isOrphaned ? 0 : applied;
+  }
+
+  StateMachine machine() {
+    return machine;
+  }
+
+  Membership membership() {
+    return membership;
+  }
+
+  boolean isOrphaned() {
+    return isOrphaned;
+  }
+
+  /** Returns whether the state machine is ahead of an entry, so that a snapshot would be wrong. */
+  boolean isAheadOf(long index) {
+    return storedIndex > index;
+  }
+
+  /** Returns whether sessions or timers are running. Called by any thread. */
+  boolean needsTime() {
+    return needsTime;
+  }
+
+  /** Updates {@link #needsTime}, after a batch of entries. */
+  void publish() {
+    needsTime = !sessions.isEmpty() || (machine instanceof TimedStateMachine timed && timed.hasTimers());
+  }
+
+  /** Returns how many commands were applied. Called by any thread. */
+  long commands() {
+    return commands.sum();
+  }
+
+  Reply apply(Entry entry) throws IOException {
+    if (isOrphaned && machine instanceof DurableStateMachine durable) {
+      durable.clear();
+      isOrphaned = false;
+    }
+    long index = entry.index();
+    if (entry.hasCommand()) {
+      return execute(index, entry.command());
+    } else if (entry.type() == Entry.Type.SESSION) {
+      return sessions.apply(index, SessionCommand.decode(entry.command()), command -> execute(index, command));
+    } else if (entry.type() == Entry.Type.MEMBERSHIP) {
+      setMembership(Membership.decode(entry.command()));
+    } else if (entry.type() == Entry.Type.TIME) {
+      elapse(index, ByteBuffer.wrap(entry.command()).getInt());
+    }
+    return Reply.ok(index, NO_RESULT);
+  }
+
+  private Reply execute(long index, byte[] command) {
+    changedIndex = index;
+    if (index <= storedIndex) {
+      return Sessions.LOST;
+    }
+    byte[] result = machine.apply(index, command);
+    commands.increment();
+    return Reply.ok(index, result == null ? NO_RESULT : result);
+  }
+
+  private void elapse(long index, long millis) {
+    sessions.elapse(millis);
+    if (machine instanceof TimedStateMachine timed && (index <= storedIndex || timed.hasTimers())) {
+      changedIndex = index;
+      if (index > storedIndex) {
+        timed.elapse(index, millis);
+      }
+    }
+  }
+
+  private void setMembership(Membership next) {
+    if (next.version() > machine.version()) {
+      throw new IllegalStateException(
+          "the group has version %d, and this release of %s supports only %d: upgrade it"
+              .formatted(next.version(), machine.getClass().getName(), machine.version()));
+    }
+    membership = next;
+  }
+
+  /** Begins a snapshot. Returns null if the state machine has none. */
+  @Nullable SnapshotTask snapshot(Path folder) throws IOException {
+    SnapshotTask task = machine.snapshot(folder);
+    if (task == null) {
+      return null;
+    }
+    byte[] group = encode(membership, changedIndex, false, sessions);
+    return () -> {
+      task.write();
+      Files.write(SnapshotStore.groupBeside(folder), group);
+    };
+  }
+
+  /** Completes the first snapshot of an epoch, which has no sessions. */
+  public static void writeEpoch(Path folder, Membership membership, long index) throws IOException {
+    Files.write(SnapshotStore.groupBeside(folder), encode(membership, index, true, new Sessions()));
+  }
+
+  private static byte[] encode(Membership membership, long changedIndex, boolean beginsEpoch, Sessions sessions) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    byte[] members = membership.encode();
+    out.writeInt(members.length);
+    out.write(members);
+    out.writeLong(changedIndex);
+    out.writeBoolean(beginsEpoch);
+    sessions.write(out);
+    return bytes.toByteArray();
+  }
+
+  /** Replaces the state. A durable state machine that contains the snapshot is left alone. */
+  void restore(Snapshot snapshot) throws IOException {
+    boolean beginsEpoch;
+    try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(snapshot.group())))) {
+      setMembership(Membership.decode(in.readNBytes(in.readInt())));
+      changedIndex = in.readLong();
+      beginsEpoch = in.readBoolean();
+      sessions = Sessions.read(in);
+    }
+    if (storedIndex == 0 || storedIndex < changedIndex) {
+      storedIndex = 0;
+      isOrphaned = false;
+      machine.restore(snapshot.state());
+      if (beginsEpoch) {
+        machine.beginEpoch(snapshot.mark().index());
+      }
+    }
+  }
+}

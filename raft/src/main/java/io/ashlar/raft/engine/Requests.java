@@ -1,0 +1,116 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.Role;
+import io.ashlar.raft.wire.Change;
+import io.ashlar.raft.wire.MemberReport;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.SnapshotFetch;
+import java.nio.ByteBuffer;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Serves the requests of this member's client, of outside clients and of followers. Confined to the
+ * event loop, except for the queue of replies.
+ */
+final class Requests {
+  /** The client retries a query that no leader has confirmed by then. */
+  private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The parts of the engine that do the work. */
+  record Parts(
+      RaftCore core, Proposals proposals, Queries queries, Applier applier, Forwarding forwarding,
+      Reconfiguration reconfiguration, Snapshots snapshots, Description description) {}
+
+  private final Parts parts;
+  private final Runnable wake;
+
+  /** Replies on their way to the event loop. */
+  private final Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
+
+  Requests(Parts parts, Runnable wake) {
+    this.parts = parts;
+    this.wake = wake;
+  }
+
+  /**
+   * Makes one attempt.
+   *
+   * @param mayForward false for a request that a follower has forwarded already
+   * @param onReply is called in a later iteration of the event loop
+   */
+  void serve(Request.Kind kind, byte[] bytes, boolean mayForward, Consumer<Reply> onReply) {
+    Consumer<Reply> later =
+        reply -> {
+          replies.add(() -> onReply.accept(reply));
+          wake.run();
+        };
+    try {
+      switch (kind) {
+        case COMMAND, SESSION -> parts.proposals.submit(new Proposal.Attempt(kind, bytes, mayForward, later));
+        case QUERY -> afterReadIndex(() -> parts.applier.poll(bytes, later), later);
+        case BACKUP -> backup(SnapshotFetch.decode(ByteBuffer.wrap(bytes)), later);
+        default -> onLeader(kind, bytes, mayForward, later);
+      }
+    } catch (CodecException e) {
+      later.accept(Reply.of(Reply.Status.REJECTED, "the request is malformed: " + e.getMessage()));
+    }
+  }
+
+  private void onLeader(Request.Kind kind, byte[] bytes, boolean mayForward, Consumer<Reply> onReply) {
+    if (parts.core.role() != Role.LEADER && mayForward) {
+      parts.forwarding.forward(kind, bytes, onReply);
+    } else if (parts.core.role() != Role.LEADER) {
+      onReply.accept(Forwarding.NO_LEADER);
+    } else if (kind == Request.Kind.MEMBERS) {
+      onReply.accept(Reply.ok(0, MemberReport.encode(parts.description.members())));
+    } else {
+      onReply.accept(parts.reconfiguration.handle(Change.decode(bytes)));
+    }
+  }
+
+  /** Runs an action in the thread of the state machine, once that is up to date. */
+  private void afterReadIndex(Runnable action, Consumer<Reply> onReply) {
+    AtomicBoolean isDecided = new AtomicBoolean();
+    Supplier<Boolean> query =
+        () -> {
+          if (!isDecided.getAndSet(true)) {
+            action.run();
+          }
+          return true;
+        };
+    Object unused =
+        parts.queries.add(query, READ_NANOS).whenComplete((done, failure) -> {
+          if (!isDecided.getAndSet(true)) {
+            onReply.accept(Forwarding.NO_LEADER);
+          }
+        });
+  }
+
+  private void backup(SnapshotFetch fetch, Consumer<Reply> onReply) {
+    if (fetch.id() != 0) {
+      parts.snapshots.readForBackup(fetch, onReply);
+    } else {
+      afterReadIndex(
+          () -> {
+            replies.add(() -> parts.snapshots.beginBackup(parts.core.commitIndex(), onReply));
+            wake.run();
+          },
+          onReply);
+    }
+  }
+
+  /** Delivers the replies that have arrived. */
+  void deliverReplies() {
+    for (Runnable next = replies.poll(); next != null; next = replies.poll()) {
+      next.run();
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.core.Persist;
+import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.snapshot.Snapshot;
+import io.ashlar.raft.snapshot.SnapshotReceiver;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.storage.MemberRecord;
+import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.raft.wire.EncodedEntries;
+import io.ashlar.storage.log.StorageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Writes the directory of the member that founds a restored group: a snapshot at the first index of
+ * a new epoch, with a new cluster id and no members. It is built beside the real directory and then
+ * renamed, so an interrupted run can be repeated.
+ */
+public final class Restoration {
+  /** Epochs count seconds. No group commits 2^22 entries in each second of its life. */
+  private static final int EPOCH_SHIFT = 22;
+
+  private static final long FIRST_SECOND = Instant.parse("2025-01-01T00:00:00Z").getEpochSecond();
+
+  private final Cluster cluster;
+  private final InstantSource clock;
+  private final Path own;
+  private final Path draft;
+  private final RandomGenerator random = new SecureRandom();
+
+  /** Prepares the restoration of a member. */
+  public Restoration(Cluster cluster, InstantSource clock) {
+    this.cluster = cluster;
+    this.clock = clock;
+    own = cluster.directory().orElseThrow(() -> new IllegalArgumentException(cluster + " must have a directory")).resolve(MemberDirectory.FOLDER);
+    draft = own.resolveSibling("raft.new");
+  }
+
+  /** Creates the directory from a backup. */
+  public void restore(Path backup) {
+    if (Files.exists(own)) {
+      throw new StorageException(own + " exists: stop the member, and move this directory away", null);
+    }
+    try (InputStream in = Files.newInputStream(backup)) {
+      SnapshotStore store = newStore();
+      SnapshotReceiver receiver = store.receive();
+      for (byte[] piece; (piece = in.readNBytes(1 << 20)).length > 0; ) {
+        receiver.write(ByteBuffer.wrap(piece));
+      }
+      Snapshot old = receiver.complete();
+      Path state = store.begin();
+      Files.delete(state);
+      Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
+      finish(store, state, old.membership(), Math.max(old.mark().index(), old.mark().term()));
+      install();
+    } catch (IOException e) {
+      throw new StorageException("cannot restore " + backup + " to " + own, e);
+    }
+  }
+
+  /** Rewrites the directory of a survivor. */
+  public void recover(StateMachine machine) {
+    try {
+      try (MemberStorage storage = MemberStorage.open(own, Tuning.DEFAULTS.segmentBytes())) {
+        MemberRecord record = storage.member();
+        StoredState stored = storage.stored();
+        long last = stored.snapshotIndex() + stored.entries().size();
+        if (record == null || last == 0) {
+          throw new StorageException(own + " has no log: recover a member that has kept its disk", null);
+        }
+        MemberDirectory.requireOwner(record, cluster, own);
+        ReplicatedState replayed = new ReplicatedState(machine, last);
+        if (stored.snapshotIndex() > 0) {
+          replayed.restore(new SnapshotStore(own.resolve(MemberDirectory.SNAPSHOTS)).open(stored.snapshotIndex()));
+        }
+        for (Entry entry : stored.entries()) {
+          replayed.apply(entry);
+        }
+        SnapshotStore store = newStore();
+        Path state = store.begin();
+        SnapshotTask task = machine.snapshot(state);
+        if (task == null) {
+          throw new IllegalArgumentException(machine.getClass().getName() + " has no snapshots");
+        }
+        task.write();
+        finish(store, state, replayed.membership(), Math.max(last, stored.term()));
+      }
+      Path old = own.resolveSibling("raft.old");
+      SnapshotStore.delete(old);
+      Files.move(own, old, StandardCopyOption.ATOMIC_MOVE);
+      install();
+    } catch (IOException e) {
+      throw new StorageException("cannot recover " + own, e);
+    }
+  }
+
+  private SnapshotStore newStore() throws IOException {
+    SnapshotStore.delete(draft);
+    return new SnapshotStore(draft.resolve(MemberDirectory.SNAPSHOTS));
+  }
+
+  private void finish(SnapshotStore store, Path state, Membership old, long highest) throws IOException {
+    long epoch = Math.max((highest >>> EPOCH_SHIFT) + 1, clock.instant().getEpochSecond() - FIRST_SECOND + 1);
+    long start = epoch << EPOCH_SHIFT;
+    Membership empty = new Membership(random.nextLong() | 1, old.version(), List.of());
+    ReplicatedState.writeEpoch(state, empty, start);
+    SnapshotMark mark = store.complete(state, random.nextLong(), start, start).mark();
+    store.keepOnly(start);
+    try (MemberStorage storage = MemberStorage.open(draft, Tuning.DEFAULTS.segmentBytes())) {
+      storage.write(MemberRecord.create(cluster.name(), cluster.self(), MemberRecord.newId(random)));
+      storage.write(new Persist(1, start, 0, mark, List.of()), EncodedEntries.of(List.of()));
+      storage.sync();
+    }
+  }
+
+  private void install() throws IOException {
+    Files.move(draft, own, StandardCopyOption.ATOMIC_MOVE);
+    SnapshotStore.force(own.toAbsolutePath().getParent());
+  }
+}

@@ -1,0 +1,87 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.core.AppendResponse;
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.storage.MemberRecord;
+import io.ashlar.raft.wire.Progress;
+import io.ashlar.raft.wire.Witness;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Detects directories that were rolled back. A member with an old copy of its directory has lost
+ * votes and entries on which the others rely. Each member therefore stores how far it has seen the
+ * others, and both sides compare that in the handshake.
+ *
+ * <p>Confined to the event loop.
+ */
+final class Witnesses {
+  private final RaftCore core;
+  private final DiskWriter disk;
+  private final SortedMap<String, Witness> seen;
+  private MemberRecord record;
+
+  Witnesses(RaftCore core, DiskWriter disk, MemberRecord record) {
+    this.core = core;
+    this.disk = disk;
+    this.record = record;
+    this.seen = new TreeMap<>(record.witnesses());
+  }
+
+  int id() {
+    return record.id();
+  }
+
+  Progress own() {
+    return new Progress(record.id(), record.run(), record.nonces(), core.term(), core.lastIndex());
+  }
+
+  Witness of(String name) {
+    return seen.getOrDefault(name, Witness.NONE);
+  }
+
+  /** Records the start of another member, and calls back when that is durable. */
+  void admit(String name, Progress other, Runnable durable) {
+    Witness known = of(name).id() == other.id() ? of(name) : Witness.NONE;
+    if (known.run() == other.run()) {
+      disk.afterEarlier(durable);
+    } else {
+      seen.put(name, new Witness(other.id(), other.run(), other.nonces().get(0), known.term(), known.acknowledged(), known.committed()));
+      store(durable);
+    }
+  }
+
+  /** Notes an acknowledgement, which the sender's disk backs. */
+  void note(String name, AppendResponse response) {
+    Witness known = of(name);
+    if (response.accepted() && response.term() >= known.term()) {
+      long acknowledged = Math.max(response.index(), response.term() == known.term() ? known.acknowledged() : 0);
+      long committed = response.term() == core.term() ? Math.min(acknowledged, core.commitIndex()) : 0;
+      seen.put(name, new Witness(known.id(), known.run(), known.nonce(), response.term(), acknowledged, Math.max(committed, known.committed())));
+    }
+  }
+
+  /** Stores what was noted since the last write, if anything. */
+  void save() {
+    if (!seen.equals(record.witnesses())) {
+      store(() -> {});
+    }
+  }
+
+  void forget(String name) {
+    seen.remove(name);
+  }
+
+  /** Gives this member a new id, and calls back when that is durable. */
+  void reincarnate(int id, Runnable durable) {
+    record = record.withId(id);
+    core.reincarnate(id);
+    store(durable);
+  }
+
+  private void store(Runnable durable) {
+    MemberRecord next = record.withWitnesses(seen);
+    record = next;
+    disk.add(storage -> storage.write(next), durable);
+  }
+}

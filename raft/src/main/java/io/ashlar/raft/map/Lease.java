@@ -1,0 +1,146 @@
+package io.ashlar.raft.map;
+
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.Request;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps keys and locks alive for as long as this client reaches the group. It is renewed in the
+ * background, three times in each time to live. The holder gives it up before the group does.
+ * Thread-safe.
+ */
+public final class Lease implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+
+  private final Caller caller;
+  private final long id;
+  private final Duration timeToLive;
+
+  /** Completed with true if the lease is lost, and with false if it is closed. */
+  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+  /** When the last acknowledged renewal was sent. Written by the event loop. */
+  private volatile long renewedAt;
+
+  private Lease(Caller caller, long id, Duration timeToLive, long requestedAt) {
+    this.caller = caller;
+    this.id = id;
+    this.timeToLive = timeToLive;
+    this.renewedAt = requestedAt;
+  }
+
+  static Duration requireTimeToLive(Duration time) {
+    if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofDays(366)) > 0) {
+      throw new IllegalArgumentException("timeToLive=" + time + ", must be from 1 second to 366 days");
+    }
+    return time;
+  }
+
+  /** Requests a lease. One that was granted too late to be of use is left to expire. */
+  static CompletableFuture<Lease> grant(Caller caller, Duration timeToLive, long timeoutNanos) {
+    LongSupplier ticker = caller.settings().ticker();
+    long begin = ticker.getAsLong();
+    byte[] command = MapFormat.encode(MapFormat.Command.GRANT, "", timeToLive.toMillis(), 0);
+    return caller.call(Request.Kind.SESSION, command, timeoutNanos).thenCompose(result -> {
+      long elapsed = ticker.getAsLong() - begin;
+      if (elapsed > timeToLive.toNanos() / 2) {
+        return grant(caller, timeToLive, timeoutNanos - elapsed);
+      }
+      Lease lease = new Lease(caller, MapFormat.number(result), timeToLive, begin);
+      lease.scheduleRenewal();
+      Object unused = caller.closed().acceptEither(lease.end, lost -> lease.finish(true));
+      return CompletableFuture.completedFuture(lease);
+    });
+  }
+
+  private long leftNanos() {
+    return renewedAt + timeToLive.toNanos() - caller.settings().ticker().getAsLong();
+  }
+
+  private void scheduleRenewal() {
+    caller.schedule(this::renew, Math.max(1, leftNanos() - 2 * timeToLive.toNanos() / 3));
+  }
+
+  private void renew() {
+    long begin = caller.settings().ticker().getAsLong();
+    if (!isAlive()) {
+      finish(true);
+      return;
+    }
+    Object unused =
+        caller.call(Request.Kind.SESSION, MapFormat.encode(MapFormat.Command.RENEW, "", id, 0), leftNanos())
+            .whenComplete((result, failure) -> {
+              if (failure != null) {
+                caller.schedule(this::renew, TimeUnit.MILLISECONDS.toNanos(10));
+              } else if (MapFormat.number(result) == MapFormat.NO_REQUEST || !isAlive()) {
+                finish(true);
+              } else {
+                renewedAt = begin;
+                scheduleRenewal();
+              }
+            });
+  }
+
+  private void finish(boolean isLost) {
+    if (end.complete(isLost)) {
+      Object unused = caller.call(Request.Kind.SESSION, MapFormat.encode(MapFormat.Command.REVOKE, "", id, 0), caller.settings().timeoutNanos());
+    }
+  }
+
+  CompletableFuture<Boolean> end() {
+    return end;
+  }
+
+  /** {@return the id, which is greater than those of all earlier leases} */
+  public long id() {
+    return id;
+  }
+
+  /** {@return whether the lease certainly still exists} Once false, it stays false. */
+  public boolean isAlive() {
+    return !end.isDone() && leftNanos() > 0;
+  }
+
+  /**
+   * Adds a listener that is called if the lease is lost rather than closed.
+   *
+   * @param listener is called once, also if the lease is lost already
+   * @return this lease
+   */
+  public Lease onLost(Runnable listener) {
+    notifyIfLost(caller, end, listener);
+    return this;
+  }
+
+  static void notifyIfLost(Caller caller, CompletableFuture<Boolean> isLost, Runnable listener) {
+    Objects.requireNonNull(listener, "listener");
+    Object unused =
+        isLost
+            .thenAcceptAsync(lost -> {
+              if (lost) {
+                listener.run();
+              }
+            }, caller.settings().callbacks())
+            .exceptionally(failure -> {
+              LOG.error("a listener of a lease has failed", failure);
+              return null;
+            });
+  }
+
+  /** Ends the lease, which deletes its keys. Does not wait for that. Idempotent. */
+  @Override
+  public void close() {
+    finish(false);
+  }
+
+  @Override
+  public String toString() {
+    return "Lease[" + id + ", " + timeToLive + "]";
+  }
+}

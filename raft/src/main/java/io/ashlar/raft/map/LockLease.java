@@ -1,0 +1,55 @@
+package io.ashlar.raft.map;
+
+import io.ashlar.raft.client.Caller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lease that all locks of a client with one time to live share. It is granted on demand, and
+ * again after it was lost. Confined to the event loop.
+ */
+final class LockLease {
+  private final Caller caller;
+  private final Supplier<CompletableFuture<Lease>> grants;
+
+  /** A list, because the stages of a future would run in reverse order. */
+  private final List<BiConsumer<@Nullable Lease, @Nullable Throwable>> waiting = new ArrayList<>();
+
+  private @Nullable Lease lease;
+  private long lastRequest;
+
+  LockLease(Caller caller, Supplier<CompletableFuture<Lease>> grants) {
+    this.caller = caller;
+    this.grants = grants;
+  }
+
+  Caller caller() {
+    return caller;
+  }
+
+  long nextRequest() {
+    return ++lastRequest;
+  }
+
+  /** Calls back with the lease or a failure, in the order of the calls. */
+  void use(BiConsumer<@Nullable Lease, @Nullable Throwable> user) {
+    if (lease != null && lease.isAlive()) {
+      user.accept(lease, null);
+      return;
+    }
+    waiting.add(user);
+    if (waiting.size() == 1) {
+      Object unused =
+          grants.get().whenComplete((granted, failure) -> {
+            lease = granted;
+            var users = List.copyOf(waiting);
+            waiting.clear();
+            users.forEach(next -> next.accept(granted, failure));
+          });
+    }
+  }
+}

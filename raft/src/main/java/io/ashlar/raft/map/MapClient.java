@@ -1,0 +1,218 @@
+package io.ashlar.raft.map;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.raft.RaftClient;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.Fields;
+import io.ashlar.raft.wire.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the operations of a map as commands and queries of a {@link Caller}. Thread-safe. */
+final class MapClient implements ReplicatedMap {
+  private final Caller caller;
+  private final Runnable onClose;
+  private final Map<Duration, LockLease> lockLeases = new ConcurrentHashMap<>();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+  MapClient(RaftClient client, Runnable onClose) {
+    this.caller = Caller.of(Objects.requireNonNull(client, "client"));
+    this.onClose = onClose;
+  }
+
+  private IllegalStateException closedException() {
+    return new IllegalStateException("the map of " + caller.settings().name() + " is closed");
+  }
+
+  private CompletableFuture<byte[]> call(Request.Kind kind, Supplier<byte[]> request, long nanos) {
+    try {
+      return closed.isDone() ? CompletableFuture.failedFuture(closedException()) : caller.call(kind, request.get(), nanos);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private CompletableFuture<@Nullable KeyValue> read(String key) {
+    return call(Request.Kind.QUERY, () -> MapFormat.encode(MapFormat.Query.GET, MapFormat.requireUnicode(key, "key"), 0, 0), caller.timeLeftNanos())
+        .thenApply(reply -> entries(reply, 1).entries().stream().findFirst().orElse(null));
+  }
+
+  private static Listing entries(byte[] reply, int offset) {
+    ByteInput in = new ByteInput(reply, offset, reply.length - offset);
+    return new Listing(in.readVarint(), List.copyOf(Fields.readAll(in, () -> KeyValue.read(in))));
+  }
+
+  @Override
+  public @Nullable KeyValue entry(String key) {
+    return caller.await(() -> read(key));
+  }
+
+  @Override
+  public byte @Nullable [] get(String key) {
+    return valueOf(entry(key));
+  }
+
+  @Override
+  public CompletableFuture<byte @Nullable []> getAsync(String key) {
+    return caller.deliver(read(key).<byte @Nullable []>thenApply(MapClient::valueOf));
+  }
+
+  private static byte @Nullable [] valueOf(@Nullable KeyValue entry) {
+    return entry == null ? null : entry.value();
+  }
+
+  @Override
+  public Listing list(String prefix) {
+    return caller.await(() -> list(prefix, null, new ArrayList<>(), caller.timeLeftNanos()));
+  }
+
+  @Override
+  public CompletableFuture<Listing> listAsync(String prefix) {
+    return caller.deliver(list(prefix, null, new ArrayList<>(), caller.timeLeftNanos()));
+  }
+
+  private CompletableFuture<Listing> list(String prefix, @Nullable Listing first, List<KeyValue> all, long nanos) {
+    String after = first == null ? "" : all.get(all.size() - 1).key();
+    long begin = caller.settings().ticker().getAsLong();
+    return call(Request.Kind.QUERY,
+            () -> new MapFormat.Arguments(MapFormat.requireUnicode(prefix, "prefix"), after, all.size(), caller.settings().maxBytes() - 64).encode(MapFormat.Query.LIST),
+            nanos)
+        .thenCompose(reply -> {
+          Listing page = entries(reply, 1);
+          Listing start = first == null ? page : first;
+          all.addAll(page.entries());
+          return reply[0] == 0
+              ? CompletableFuture.completedFuture(new Listing(start.revision(), List.copyOf(all)))
+              : list(prefix, start, all, nanos - (caller.settings().ticker().getAsLong() - begin));
+        });
+  }
+
+  /** Returns the result of a transaction that was applied. */
+  private CompletableFuture<byte[]> apply(Supplier<Transaction> transaction) {
+    return call(Request.Kind.SESSION, () -> transaction.get().encode(), caller.timeLeftNanos())
+        .thenApply(reply -> {
+          if (reply[0] == MapFormat.Verdict.NO_LEASE.ordinal()) {
+            throw new LeaseExpiredException("the lease of a key has ended; nothing was changed");
+          } else if (reply[0] == MapFormat.Verdict.TOO_LONG.ordinal()) {
+            throw new IllegalArgumentException("a value would exceed " + Request.MAX_BYTES + " bytes");
+          }
+          return reply;
+        });
+  }
+
+  /** Applies one operation, and returns whether its key existed. */
+  private CompletableFuture<Boolean> change(Supplier<Operation> operation) {
+    return apply(() -> Transaction.when().then(operation.get())).thenApply(reply -> reply[1] != 0);
+  }
+
+  private CompletableFuture<Boolean> swap(String key, byte @Nullable [] expected, byte @Nullable [] value) {
+    return apply(() -> Transaction.when(Condition.valueIs(key, expected)).then(value == null ? Operation.delete(key) : Operation.put(key, value)))
+        .thenApply(reply -> resultOf(reply).succeeded());
+  }
+
+  private static TransactionResult resultOf(byte[] reply) {
+    Listing read = entries(reply, 2);
+    return new TransactionResult(reply[0] == MapFormat.Verdict.SUCCEEDED.ordinal(), read.revision(), read.entries());
+  }
+
+  @Override
+  public TransactionResult transact(Transaction transaction) {
+    return resultOf(caller.await(() -> apply(() -> transaction)));
+  }
+
+  @Override
+  public CompletableFuture<TransactionResult> transactAsync(Transaction transaction) {
+    return caller.deliver(apply(() -> transaction).thenApply(MapClient::resultOf));
+  }
+
+  @Override
+  public boolean put(String key, byte[] value) {
+    return caller.await(() -> change(() -> Operation.put(key, value)));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> putAsync(String key, byte[] value) {
+    return caller.deliver(change(() -> Operation.put(key, value)));
+  }
+
+  @Override
+  public boolean delete(String key) {
+    return caller.await(() -> change(() -> Operation.delete(key)));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> deleteAsync(String key) {
+    return caller.deliver(change(() -> Operation.delete(key)));
+  }
+
+  @Override
+  public boolean append(String key, byte[] value) {
+    return caller.await(() -> change(() -> new Operation(Operation.Kind.APPEND, key, value, 0)));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> appendAsync(String key, byte[] value) {
+    return caller.deliver(change(() -> new Operation(Operation.Kind.APPEND, key, value, 0)));
+  }
+
+  @Override
+  public boolean compareAndSet(String key, byte @Nullable [] expected, byte @Nullable [] value) {
+    return caller.await(() -> swap(key, expected, value));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> compareAndSetAsync(String key, byte @Nullable [] expected, byte @Nullable [] value) {
+    return caller.deliver(swap(key, expected, value));
+  }
+
+  private CompletableFuture<Lease> grant(Duration timeToLive, long nanos) {
+    if (closed.isDone()) {
+      return CompletableFuture.failedFuture(closedException());
+    }
+    return Lease.grant(caller, timeToLive, nanos).thenApply(lease -> {
+      Object unused = closed.acceptEither(lease.end(), done -> lease.close());
+      return lease;
+    });
+  }
+
+  @Override
+  public Lease lease(Duration timeToLive) {
+    return caller.await(() -> grant(Lease.requireTimeToLive(timeToLive), caller.timeLeftNanos()));
+  }
+
+  @Override
+  public FencedLock lock(String name, Duration timeToLive) {
+    LockLease shared =
+        lockLeases.computeIfAbsent(Lease.requireTimeToLive(timeToLive), time -> new LockLease(caller, () -> grant(time, caller.settings().timeoutNanos())));
+    return new FencedLock(MapFormat.requireUnicode(name, "name"), shared);
+  }
+
+  @Override
+  public Watch watch(String prefix, long afterRevision) {
+    if (afterRevision < 0) {
+      throw new IllegalArgumentException("afterRevision=" + afterRevision + ", must be >= 0");
+    }
+    Watch watch = new Watch(caller, MapFormat.requireUnicode(prefix, "prefix"), afterRevision);
+    Object unused = closed.acceptEither(watch.closed(), done -> watch.close());
+    watch.poll();
+    return watch;
+  }
+
+  @Override
+  public void close() {
+    closed.complete(true);
+    onClose.run();
+  }
+
+  @Override
+  public String toString() {
+    return "ReplicatedMap[" + caller.settings().name() + "]";
+  }
+}

@@ -1,0 +1,70 @@
+package io.ashlar.raft.map;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.raft.wire.Fields;
+import java.util.List;
+
+/**
+ * Comparisons and two branches, applied atomically under one revision. Immutable.
+ *
+ * <pre>{@code
+ * Transaction.when(Condition.revisionIs("stock", seen))
+ *     .then(Operation.put("stock", less), Operation.put("order/7", order))
+ *     .otherwise(Operation.get("stock"));
+ * }</pre>
+ */
+public final class Transaction {
+  final List<Condition> conditions;
+  final List<Operation> success;
+  final List<Operation> failure;
+
+  private Transaction(List<Condition> conditions, List<Operation> success, List<Operation> failure) {
+    this.conditions = conditions;
+    this.success = success;
+    this.failure = failure;
+  }
+
+  /**
+   * {@return a transaction with empty branches}
+   *
+   * @param conditions all must hold; none for an unconditional transaction
+   */
+  public static Transaction when(Condition... conditions) {
+    return new Transaction(List.of(conditions), List.of(), List.of());
+  }
+
+  /**
+   * {@return this transaction with the branch for conditions that hold}
+   *
+   * @param operations applied in order
+   */
+  public Transaction then(Operation... operations) {
+    return new Transaction(conditions, List.of(operations), failure);
+  }
+
+  /**
+   * {@return this transaction with the branch for a condition that fails}
+   *
+   * @param operations applied in order
+   */
+  public Transaction otherwise(Operation... operations) {
+    return new Transaction(conditions, success, List.of(operations));
+  }
+
+  byte[] encode() {
+    ByteOutput out = new ByteOutput(64 + (success.isEmpty() ? 0 : success.get(0).value.length));
+    out.writeByte(MapFormat.Command.TRANSACT.ordinal());
+    Fields.writeAll(out, conditions, condition -> condition.write(out));
+    Fields.writeAll(out, success, operation -> operation.write(out));
+    Fields.writeAll(out, failure, operation -> operation.write(out));
+    return out.toByteArray();
+  }
+
+  static Transaction read(ByteInput in) {
+    return new Transaction(
+        Fields.readAll(in, () -> Condition.read(in)),
+        Fields.readAll(in, () -> Operation.read(in)),
+        Fields.readAll(in, () -> Operation.read(in)));
+  }
+}

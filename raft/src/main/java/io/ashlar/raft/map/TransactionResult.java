@@ -1,0 +1,12 @@
+package io.ashlar.raft.map;
+
+import java.util.List;
+
+/**
+ * The outcome of a {@link Transaction}.
+ *
+ * @param succeeded whether all conditions held
+ * @param revision the map's revision afterwards, which the changed keys have
+ * @param entries those that the branch has read and found, in its order
+ */
+public record TransactionResult(boolean succeeded, long revision, List<KeyValue> entries) {}

@@ -1,0 +1,169 @@
+package io.ashlar.raft.map;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.Fields;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of the keys with a prefix, in order and without gaps, also across elections and lost
+ * connections.
+ *
+ * <p>A watch buffers about 1 MiB, and members keep the last 16 MiB of all changes. A watch that
+ * falls behind both ends with a {@link WatchLaggedException}. Thread-safe.
+ */
+public final class Watch implements AutoCloseable {
+  private static final int MAX_QUEUED_BYTES = 1 << 20;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Caller caller;
+  private final String prefix;
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+  // The following are guarded by this object.
+  private final List<WatchEvent> queue = new ArrayList<>();
+  private long queuedBytes;
+  private long cursor;
+  private boolean isPolling;
+  private @Nullable RuntimeException end;
+
+  /** Completed when there is something to take. */
+  private CompletableFuture<Boolean> signal = new CompletableFuture<>();
+
+  Watch(Caller caller, String prefix, long afterRevision) {
+    this.caller = caller;
+    this.prefix = prefix;
+    this.cursor = afterRevision;
+  }
+
+  CompletableFuture<Boolean> closed() {
+    return closed;
+  }
+
+  /** Requests further changes while the queue has capacity. */
+  void poll() {
+    byte[] query;
+    synchronized (this) {
+      if (isPolling || end != null || queuedBytes >= MAX_QUEUED_BYTES) {
+        return;
+      }
+      isPolling = true;
+      query = MapFormat.encode(MapFormat.Query.WATCH, prefix, cursor, caller.settings().maxBytes());
+    }
+    Object unused = caller.poll(query).whenComplete(this::received);
+  }
+
+  private void received(byte @Nullable [] reply, @Nullable Throwable failure) {
+    CompletableFuture<Boolean> ready;
+    synchronized (this) {
+      isPolling = false;
+      if (reply != null && end == null) {
+        decode(Fields.input(reply));
+      } else if (failure instanceof IllegalArgumentException || failure instanceof IllegalStateException) {
+        end = (RuntimeException) failure;
+      }
+      ready = queue.isEmpty() && end == null ? null : signal;
+    }
+    if (ready != null) {
+      ready.complete(true);
+    }
+    caller.schedule(this::poll, failure == null ? 0 : RETRY_NANOS);
+  }
+
+  private void decode(ByteInput in) {
+    if (in.readByte() == 0) {
+      end = new WatchLaggedException("the changes of \"" + prefix + "\" after revision " + cursor + " are no longer known: list it again");
+      return;
+    }
+    cursor = in.readVarint();
+    for (WatchEvent event : Fields.readAll(in, () -> new WatchEvent(KeyValue.read(in), in.readByte() != 0))) {
+      queue.add(event);
+      queuedBytes += event.entry().size();
+    }
+  }
+
+  private synchronized CompletableFuture<Boolean> signal() {
+    return signal;
+  }
+
+  private List<WatchEvent> take() {
+    List<WatchEvent> events;
+    synchronized (this) {
+      if (queue.isEmpty() && end != null) {
+        throw end;
+      }
+      events = List.copyOf(queue);
+      queue.clear();
+      queuedBytes = 0;
+      if (end == null && signal.isDone()) {
+        signal = new CompletableFuture<>();
+      }
+    }
+    poll();
+    return events;
+  }
+
+  /**
+   * Waits for changes. The changes of one transaction are never split.
+   *
+   * @param maxWait the longest wait; a shorter {@link Deadline} takes precedence
+   * @return all queued changes, oldest first; empty after the wait
+   * @throws WatchLaggedException if changes were missed
+   * @throws IllegalStateException if this watch or its client is closed
+   */
+  public List<WatchEvent> next(Duration maxWait) {
+    Deadline deadline = Deadline.current();
+    long nanos = Math.min(TimeUnit.NANOSECONDS.convert(maxWait), deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
+    Object unused = caller.await(() -> {
+      CompletableFuture<Boolean> timer = new CompletableFuture<Boolean>().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
+      return signal().acceptEither(timer, ready -> timer.complete(true));
+    });
+    return take();
+  }
+
+  /** {@return a future of the next changes, at least one} It fails as {@link #next} does. */
+  public CompletableFuture<List<WatchEvent>> nextAsync() {
+    CompletableFuture<List<WatchEvent>> result = new CompletableFuture<>();
+    deliverTo(result);
+    return result;
+  }
+
+  private void deliverTo(CompletableFuture<List<WatchEvent>> result) {
+    Object unused =
+        caller.deliver(signal()).thenRun(() -> {
+          try {
+            // A caller that has given up leaves the changes to the next call.
+            List<WatchEvent> events = result.isDone() ? List.of() : take();
+            if (!events.isEmpty()) {
+              result.complete(events);
+            } else if (!result.isDone()) {
+              deliverTo(result);
+            }
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
+  }
+
+  /** Ends the watch. Idempotent. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      end = new IllegalStateException(this + " is closed");
+      queue.clear();
+    }
+    signal().complete(true);
+    closed.complete(true);
+  }
+
+  @Override
+  public String toString() {
+    return "Watch[" + prefix + "]";
+  }
+}

@@ -1,0 +1,47 @@
+package io.ashlar.raft.wire;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+
+/**
+ * An operator's request to the leader. It is idempotent: the client repeats it until the committed
+ * membership has the requested state.
+ *
+ * @param type the operation
+ * @param name the member that is added, removed or made the leader
+ * @param address the address of a member that is added, otherwise empty
+ * @param replaces the member that leaves in exchange, or empty
+ * @param isRetry whether an earlier attempt may have had an effect
+ */
+public record Change(Type type, String name, String address, String replaces, boolean isRetry) {
+  /** The order of the constants is part of the format. */
+  public enum Type {
+    ADD_VOTER,
+    ADD_LEARNER,
+    REMOVE,
+    TRANSFER
+  }
+
+  /** Returns the bytes of a request. */
+  public byte[] encode() {
+    ByteOutput out = new ByteOutput(64);
+    out.writeByte(type.ordinal());
+    out.writeText(name);
+    out.writeText(address);
+    out.writeText(replaces);
+    out.writeByte(isRetry ? 1 : 0);
+    return out.toByteArray();
+  }
+
+  /** Returns this change for a further attempt. */
+  public Change retried() {
+    return new Change(type, name, address, replaces, true);
+  }
+
+  /** Decodes a request, or throws a {@link CodecException}. */
+  public static Change decode(byte[] bytes) {
+    ByteInput in = Fields.input(bytes);
+    Type type = Fields.constant(Type.values(), in.readByte());
+    return new Change(type, Fields.text(in), Fields.text(in), Fields.text(in), in.readByte() != 0);
+  }
+}

@@ -1,0 +1,57 @@
+package io.ashlar.raft.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The outcome of one attempt at a {@link Request}.
+ *
+ * @param status what has happened
+ * @param index the index of a committed entry, otherwise 0
+ * @param bytes the result, or the reason in UTF-8
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Reply(Status status, long index, byte[] bytes) {
+  /** The order of the constants is part of the format. */
+  public enum Status {
+    /** The bytes are the result. */
+    OK,
+    /** This attempt had no effect, and another one may succeed. */
+    RETRY,
+    /** As {@link #RETRY}, because a limit was reached. */
+    BUSY,
+    /** This attempt may have had its effect. */
+    UNKNOWN,
+    /** The request is invalid and had no effect. */
+    REJECTED,
+    /** The session is not known. This attempt had no effect. */
+    EXPIRED,
+    /** The command was applied, but its result is not available. */
+    LOST,
+    /** A long poll has ended without a result. */
+    PENDING
+  }
+
+  /** Returns a successful reply. */
+  public static Reply ok(long index, byte[] result) {
+    return new Reply(Status.OK, index, result);
+  }
+
+  /** Returns a reply without a result. */
+  public static Reply of(Status status, String reason) {
+    return new Reply(status, 0, reason.getBytes(UTF_8));
+  }
+
+  /** Returns the bytes as a string. */
+  public String reason() {
+    return new String(bytes, UTF_8);
+  }
+
+  /** Returns this reply, or an explanation if its result does not fit into a message. */
+  public Reply limitedTo(int maxBytes, Request.Kind kind) {
+    if (bytes.length <= maxBytes) {
+      return this;
+    }
+    String reason = "result size " + bytes.length + " exceeds the maximum of " + maxBytes;
+    return of(kind == Request.Kind.QUERY ? Status.REJECTED : Status.LOST, reason);
+  }
+}
