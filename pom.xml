@@ -38,6 +38,7 @@
     <module>sharding</module>
     <module>rpc</module>
     <module>raft</module>
+    <module>raft/tool</module>
     <module>distributed-kv</module>
     <module>capacity</module>
     <module>spring-boot</module>

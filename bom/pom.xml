@@ -74,6 +74,11 @@
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
+        <artifactId>ashlar-raft-tool</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
         <artifactId>ashlar-resilience</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -35,9 +35,11 @@ import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.event.VersionConflictException;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.SessionExpiredException;
 import io.ashlar.raft.StaleTokenException;
-import io.ashlar.raft.map.SessionExpiredException;
-import io.ashlar.raft.map.UnknownOutcomeException;
+import io.ashlar.raft.UnknownOutcomeException;
+import io.ashlar.raft.map.LeaseExpiredException;
+import io.ashlar.raft.map.WatchLaggedException;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -106,6 +108,7 @@ class FailureTableTest {
           LoadShedException.class,
           LoadTimeoutException.class,
           NoEndpointException.class,
+          LeaseExpiredException.class,
           NoLeaderException.class,
           NotEnoughReplicasException.class,
           OverloadedException.class,
@@ -122,6 +125,7 @@ class FailureTableTest {
           UnknownOutcomeException.class,
           UnknownWriteOutcomeException.class,
           UnwrittenChangesException.class,
+          WatchLaggedException.class,
           WriteStallException.class);
 
   public interface Service {

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The Java types of the commands and results of a {@link TypedStateMachine}.
  *
- * <p>Each command and result carries the description of its type, so another release matches
- * fields and enum constants by name. That costs roughly the length of all their names. Thread-safe.
+ * <p>Each command and result carries the description of its type, so another release matches fields
+ * and enum constants by name. That costs roughly the length of all their names. Thread-safe.
  *
  * @param <C> the type of commands, usually a sealed interface of records
  * @param <R> the type of results
@@ -106,7 +106,9 @@ public final class CommandTypes<C, R> {
       } else if (decoders.size() > MAX_DECODERS) {
         decoders.clear();
       }
-      return decoders.computeIfAbsent(ByteBuffer.wrap(written), key -> format.decoderOf(written)).read(in);
+      return decoders
+          .computeIfAbsent(ByteBuffer.wrap(written), key -> format.decoderOf(written))
+          .read(in);
     }
   }
 }

@@ -14,7 +14,8 @@ import java.util.List;
  * @param isConnected whether the observing member can send to it
  * @param lag the number of the leader's entries that it lacks; 0 unless the leader is the observer
  */
-public record GroupMember(String name, String address, int id, Role role, boolean isConnected, long lag) {
+public record GroupMember(
+    String name, String address, int id, Role role, boolean isConnected, long lag) {
   /** The part of a member in its group. */
   public enum Role {
     /** The voter that leads. */
@@ -39,7 +40,8 @@ public record GroupMember(String name, String address, int id, Role role, boolea
           case STAGING -> Role.JOINING;
           default -> report.isLeader() ? Role.LEADER : Role.FOLLOWER;
         };
-    return new GroupMember(member.name(), member.address(), member.id(), role, report.isConnected(), report.lag());
+    return new GroupMember(
+        member.name(), member.address(), member.id(), role, report.isConnected(), report.lag());
   }
 
   /** {@return whether this member votes} */

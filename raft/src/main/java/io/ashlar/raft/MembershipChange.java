@@ -50,7 +50,8 @@ public final class MembershipChange {
       throw new IllegalArgumentException("member=" + member + ", must be one member");
     } else if (name.equals(replaces)) {
       throw new IllegalArgumentException(
-          name + " cannot replace itself: start it with an empty directory, and it heals by itself");
+          name
+              + " cannot replace itself: start it with an empty directory, and it heals by itself");
     }
     String address = Addresses.format(Objects.requireNonNull(parsed.get(name)));
     return new MembershipChange(new Change(type, name, address, replaces, false));

@@ -20,4 +20,6 @@ public record NodeStatus(
     Optional<String> leader,
     long lastIndex,
     long commitIndex,
-    long appliedIndex, boolean isVoter, long clusterId) {}
+    long appliedIndex,
+    boolean isVoter,
+    long clusterId) {}

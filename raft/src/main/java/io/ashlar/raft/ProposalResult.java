@@ -44,12 +44,12 @@ public sealed interface ProposalResult {
    */
   record Dropped(String reason) implements ProposalResult {}
 
-/**
- * The leader has not stored the command, because it is malformed or above the group's version.
- *
- * @param reason from {@link StateMachine#versionOf}
- */
-record Rejected(String reason) implements ProposalResult {}
+  /**
+   * The leader has not stored the command, because it is malformed or above the group's version.
+   *
+   * @param reason from {@link StateMachine#versionOf}
+   */
+  record Rejected(String reason) implements ProposalResult {}
 
   /**
    * The command may or may not be applied, now or later. This happens if the leader steps down or

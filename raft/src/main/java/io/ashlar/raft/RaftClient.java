@@ -5,6 +5,10 @@ import io.ashlar.raft.client.Backup;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.wire.MemberReport;
 import io.ashlar.raft.wire.Request;
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.Deadline;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -136,7 +140,8 @@ public final class RaftClient implements AutoCloseable {
 
   /** {@return the members as the leader sees them} */
   public List<GroupMember> members() {
-    return GroupMember.of(MemberReport.decode(caller.await(() -> call(Request.Kind.MEMBERS, new byte[1]))));
+    return GroupMember.of(
+        MemberReport.decode(caller.await(() -> call(Request.Kind.MEMBERS, new byte[1]))));
   }
 
   /**

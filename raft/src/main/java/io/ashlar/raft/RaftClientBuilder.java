@@ -5,6 +5,7 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.raft.client.RemoteRoute;
+import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -21,13 +22,15 @@ public final class RaftClientBuilder {
 
   RaftClientBuilder(Cluster cluster) {
     if (!cluster.isClient()) {
-      throw new IllegalArgumentException(cluster + " must describe a client: Cluster.ofClient(...)");
+      throw new IllegalArgumentException(
+          cluster + " must describe a client: Cluster.ofClient(...)");
     }
     peers = Peers.builder(cluster);
   }
 
   /**
-   * Sets how long a call may take. A shorter {@link Deadline} takes precedence. Default: 10 seconds.
+   * Sets how long a call may take. A shorter {@link Deadline} takes precedence. Default: 10
+   * seconds.
    *
    * @param timeout from 1 millisecond to 366 days
    * @return this builder
@@ -38,7 +41,8 @@ public final class RaftClientBuilder {
   }
 
   static Duration requireTimeout(Duration timeout) {
-    if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(Duration.ofDays(366)) > 0) {
+    if (timeout.compareTo(Duration.ofMillis(1)) < 0
+        || timeout.compareTo(Duration.ofDays(366)) > 0) {
       throw new IllegalArgumentException("timeout=" + timeout + ", must be from 1 ms to 366 days");
     }
     return timeout;

@@ -1,11 +1,7 @@
 package io.ashlar.raft;
 
-import io.ashlar.raft.wire.MemberReport;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-
 import io.ashlar.raft.engine.NodeRuntime;
+import io.ashlar.raft.wire.MemberReport;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -13,8 +9,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * The state of a member as Micrometer meters.
@@ -70,8 +69,8 @@ public final class RaftMetrics implements MeterBinder {
             gauge(registry, "leader.known", tags, n -> n.status().leader().isPresent() ? 1 : 0),
             gauge(registry, "members.reached", tags, NodeRuntime::membersReached),
             gauge(registry, "voter", tags, n -> n.status().isVoter() ? 1 : 0),
-gauge(registry, "failed", tags, n -> n.failure() == null ? 0 : 1),
-gauge(registry, "term", tags, n -> n.status().term()),
+            gauge(registry, "failed", tags, n -> n.failure() == null ? 0 : 1),
+            gauge(registry, "term", tags, n -> n.status().term()),
             gauge(registry, "index", tags.and("of", "last"), n -> n.status().lastIndex()),
             gauge(registry, "index", tags.and("of", "committed"), n -> n.status().commitIndex()),
             gauge(registry, "index", tags.and("of", "applied"), n -> n.status().appliedIndex()),
@@ -85,12 +84,17 @@ gauge(registry, "term", tags, n -> n.status().term()),
                 .register(registry));
     Map<String, Meter> lags = new ConcurrentHashMap<>();
     runtime.onMembers(names -> {
-      lags.entrySet().removeIf(lag -> !names.contains(lag.getKey()) && remove(registry, lag.getValue()));
+      lags.entrySet()
+          .removeIf(lag -> !names.contains(lag.getKey()) && remove(registry, lag.getValue()));
       for (String name : names) {
-        lags.computeIfAbsent(name, member -> gauge(registry, "follower.lag", tags.and("member", member), n -> lag(n, member)));
+        lags.computeIfAbsent(
+            name,
+            member ->
+                gauge(registry, "follower.lag", tags.and("member", member), n -> lag(n, member)));
       }
     });
-    runtime.onClose(() -> Stream.concat(meters.stream(), lags.values().stream()).forEach(registry::remove));
+    runtime.onClose(
+        () -> Stream.concat(meters.stream(), lags.values().stream()).forEach(registry::remove));
   }
 
   private static boolean remove(MeterRegistry registry, Meter meter) {

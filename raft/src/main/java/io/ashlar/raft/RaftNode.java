@@ -1,8 +1,5 @@
 package io.ashlar.raft;
 
-import java.util.List;
-import java.util.function.Consumer;
-
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.engine.EngineObserver;
@@ -11,9 +8,11 @@ import io.ashlar.raft.engine.NodeRuntime;
 import io.ashlar.raft.engine.RaftSettings;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.resilience.Deadline;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -27,8 +26,8 @@ import java.util.function.Supplier;
  * node.leadership().lead(token -> job.run(token));
  * }</pre>
  *
- * <p>The cluster works while more than half of the members run and reach each other. All members of a
- * new cluster must meet once before the first election. A member that returns with an empty or
+ * <p>The cluster works while more than half of the members run and reach each other. All members of
+ * a new cluster must meet once before the first election. A member that returns with an empty or
  * corrupt directory heals by itself.
  *
  * <p>Thread-safe.
@@ -50,11 +49,11 @@ public final class RaftNode implements AutoCloseable {
   }
 
   private final NodeRuntime runtime;
-private final RaftClient client;
+  private final RaftClient client;
 
   RaftNode(RaftSettings settings) {
     this.runtime = NodeRuntime.open(settings);
-this.client = new RaftClient(runtime.caller(), () -> {});
+    this.client = new RaftClient(runtime.caller(), () -> {});
   }
 
   /**
@@ -105,7 +104,8 @@ this.client = new RaftClient(runtime.caller(), () -> {});
   }
 
   /**
-   * Waits until a majority has confirmed a leader, and this member has applied all earlier commands.
+   * Waits until a majority has confirmed a leader, and this member has applied all earlier
+   * commands.
    *
    * @return the name of the leader
    * @throws NoLeaderException after the {@linkplain RaftNodeBuilder#timeout timeout} or the current

@@ -1,9 +1,5 @@
 package io.ashlar.raft;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
-
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
@@ -11,14 +7,17 @@ import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.RaftSettings;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.resilience.Deadline;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The options of a {@link RaftNode}. All have defaults. Not thread-safe. */
@@ -32,10 +31,10 @@ public final class RaftNodeBuilder {
   private final Cluster cluster;
   private final @Nullable Peers peers;
   private StateMachine stateMachine = new NoState();
-private @Nullable List<String> founders;
-private boolean isInMemory;
-private boolean servesClients;
-private List<String> administrators = List.of();
+  private @Nullable List<String> founders;
+  private boolean isInMemory;
+  private boolean servesClients;
+  private List<String> administrators = List.of();
   private long maxLogBytes = DEFAULT_LOG_BYTES;
   private Duration electionTimeout = Duration.ofSeconds(1);
   private @Nullable Transport transport;
@@ -80,10 +79,9 @@ private List<String> administrators = List.of();
 
   /**
    * Sets how long the members wait for a silent leader before they elect another one. Each waits
-   * between one and two times as long. Default: 1 second, which outlasts a slow fsync or a
-   * garbage collection. The death of a leader's process is noticed immediately. Use
-   * at least ten times the round-trip time, and more than the longest command is on its way: a
-   * leader is silent meanwhile.
+   * between one and two times as long. Default: 1 second, which outlasts a slow fsync or a garbage
+   * collection. The death of a leader's process is noticed immediately. Use at least ten times the
+   * round-trip time, and more than the longest command is on its way: a leader is silent meanwhile.
    *
    * @param timeout from 15 milliseconds to a minute, the same for all members
    * @return this builder
@@ -120,7 +118,8 @@ private List<String> administrators = List.of();
   public RaftNodeBuilder founders(String... names) {
     List<String> sorted = Stream.of(names).distinct().sorted().toList();
     if (!cluster.members().keySet().containsAll(sorted)) {
-      throw new IllegalArgumentException("founders=" + sorted + ", must be among " + cluster.members().keySet());
+      throw new IllegalArgumentException(
+          "founders=" + sorted + ", must be among " + cluster.members().keySet());
     }
     this.founders = sorted;
     return this;
@@ -156,7 +155,8 @@ private List<String> administrators = List.of();
    *
    * @param names their common names or DNS names
    * @return this builder
-   * @throws IllegalStateException if the member shares its connections, whose builder has this option
+   * @throws IllegalStateException if the member shares its connections, whose builder has this
+   *     option
    */
   public RaftNodeBuilder administrators(String... names) {
     if (peers != null) {
@@ -228,8 +228,8 @@ private List<String> administrators = List.of();
    * @return a new node
    * @throws IllegalArgumentException if the cluster has no directory or more than 99 members, or
    *     the transport has several threads
-   * @throws io.ashlar.storage.log.StorageException if the directory is in use or belongs to
-   *     another member, or if it is corrupt and there is no other member to heal from
+   * @throws io.ashlar.storage.log.StorageException if the directory is in use or belongs to another
+   *     member, or if it is corrupt and there is no other member to heal from
    * @throws java.io.UncheckedIOException if the port is in use
    */
   public RaftNode build() {
@@ -244,7 +244,10 @@ private List<String> administrators = List.of();
         new RaftSettings(
             cluster,
             founders != null ? founders : List.copyOf(cluster.members().keySet()),
-isInMemory, servesClients, administrators, peers,
+            isInMemory,
+            servesClients,
+            administrators,
+            peers,
             transport,
             stateMachine,
             maxLogBytes,
@@ -257,19 +260,19 @@ isInMemory, servesClients, administrators, peers,
             observer));
   }
 
-/** The state of a group that only elects a leader. Its empty snapshots keep the log short. */
-private static final class NoState implements StateMachine {
-@Override
-public byte[] apply(long index, byte[] command) {
-return new byte[0];
-}
+  /** The state of a group that only elects a leader. Its empty snapshots keep the log short. */
+  private static final class NoState implements StateMachine {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return new byte[0];
+    }
 
-@Override
-public SnapshotTask snapshot(Path folder) {
-return () -> {};
-}
+    @Override
+    public SnapshotTask snapshot(Path folder) {
+      return () -> {};
+    }
 
-@Override
-public void restore(Path folder) {}
-}
+    @Override
+    public void restore(Path folder) {}
+  }
 }

@@ -1,8 +1,8 @@
 package io.ashlar.raft;
 
-import io.ashlar.raft.engine.Restoration;
-
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.engine.Restoration;
+import io.ashlar.storage.log.StorageException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 

@@ -1,10 +1,9 @@
 package io.ashlar.raft;
 
-import java.util.Objects;
-import java.util.function.Supplier;
-
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * fact: if it is not valid, for example because an account has too little money, the result says
  * so, and all members return the same result.
  *
- * <p>Unless it is a {@link DurableStateMachine}, a state begins empty with each start. The member restores the newest snapshot
- * and applies the commands after it again. Without {@link #snapshot}, it applies all commands that
- * there ever were, and the log grows.
+ * <p>Unless it is a {@link DurableStateMachine}, a state begins empty with each start. The member
+ * restores the newest snapshot and applies the commands after it again. Without {@link #snapshot},
+ * it applies all commands that there ever were, and the log grows.
  *
  * <p>A state machine can be slower than those of the other members. About 64 MiB of commands can
  * wait for it. Its member takes further ones only as fast as it applies them.
  *
- * <p>Called by one thread at a time, except for {@link #versionOf}. A leader whose state machine makes no
- * progress for five seconds steps down.
+ * <p>Called by one thread at a time, except for {@link #versionOf}. A leader whose state machine
+ * makes no progress for five seconds steps down.
  */
 @FunctionalInterface
 public interface StateMachine {
@@ -65,7 +64,7 @@ public interface StateMachine {
         getClass().getName() + " cannot restore the snapshot " + folder);
   }
 
-/**
+  /**
    * Responds to {@link RaftClient#query}, without changing the state.
    *
    * @param query the client's bytes
@@ -87,9 +86,9 @@ public interface StateMachine {
   }
 
   /**
-   * {@return the newest version of commands that this release understands; 1 by default} The group's
-   * version is the smallest one of its members, and never falls. A member whose release is older
-   * than the group's version stops.
+   * {@return the newest version of commands that this release understands; 1 by default} The
+   * group's version is the smallest one of its members, and never falls. A member whose release is
+   * older than the group's version stops.
    */
   default int version() {
     return 1;

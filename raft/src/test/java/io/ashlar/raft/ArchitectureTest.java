@@ -16,6 +16,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.micrometer.core..",
         "io.ashlar.network",
         "io.ashlar.network.bytes",
+        "io.ashlar.network.codec",
         "io.ashlar.network.peer",
         "io.ashlar.network.simulation",
         "io.ashlar.storage.log",
@@ -44,10 +45,10 @@ class ArchitectureTest extends ModuleArchitecture {
         .check(mainClasses());
   }
 
-  /** The engine uses the API's interfaces and values, such as the state machine. */
+  /** They use the API's interfaces and exceptions, such as the state machine. */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("engine");
+    return Set.of("engine", "client");
   }
 
   @Test

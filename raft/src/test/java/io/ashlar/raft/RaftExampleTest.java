@@ -2,21 +2,32 @@ package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.network.Cluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A first replicated state. */
+/** Three members replicate a bank account. Everything that they need is in this file. */
 class RaftExampleTest {
   // snippet: state machine
-  static final class Sum implements StateMachine {
-    private long sum;
+  public record Withdraw(long cents) {}
+
+  static final CommandTypes<Withdraw, Boolean> TYPES =
+      CommandTypes.of(Withdraw.class, Boolean.class);
+
+  static final class Account extends TypedStateMachine<Withdraw, Boolean> {
+    long balance = 100;
+
+    Account() {
+      super(TYPES);
+    }
 
     @Override
-    public byte[] apply(long index, byte[] command) {
-      sum += ByteBuffer.wrap(command).getLong();
-      return ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
+    protected Boolean execute(long index, Withdraw command) {
+      boolean isCovered = command.cents() <= balance;
+      balance -= isCovered ? command.cents() : 0;
+      return isCovered;
     }
   }
 
@@ -24,25 +35,48 @@ class RaftExampleTest {
 
   @TempDir Path directory;
 
+  private final String members =
+      "alpha=localhost:%d,beta=localhost:%d,gamma=localhost:%d"
+          .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());
+
+  private RaftNode start(String name, Account account) {
+    Cluster cluster = Cluster.of(name, members).withDirectory(directory.resolve(name));
+    return RaftNode.builder(cluster).stateMachine(account).build();
+  }
+
   @Test
-  void leaderRespondsWithTheNewState() {
-    try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
-      cluster.start("alpha", options -> options.stateMachine(new Sum()));
-      cluster.start("beta", options -> options.stateMachine(new Sum()));
-      cluster.start("gamma", options -> options.stateMachine(new Sum()));
-      cluster.write("12345678"); // eight bytes, so a number, too
-      RaftNode node = cluster.awaitLeader();
-      byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(5).array();
+  void accountSurvivesTheLossOfItsLeader() {
+    Account account = new Account();
+    RaftNode alpha = start("alpha", new Account());
+    try (RaftNode beta = start("beta", new Account());
+        RaftNode node = start("gamma", account)) {
+      assertThat(node.awaitLeader()).isNotEmpty();
+      assertThat(beta.client().executeAsync(TYPES, new Withdraw(70)).join()).isTrue();
 
-      long sum = 0;
-      // snippet: propose
-      ProposalResult result = node.propose(command).join();
-      if (result instanceof ProposalResult.Committed committed) {
-        sum = ByteBuffer.wrap(committed.result()).getLong();
-      }
+      alpha.close();
+
+      // snippet: execute
+      boolean paid = node.client().execute(TYPES, new Withdraw(70)); // exactly once
+      long balance = node.read(() -> account.balance).join(); // linearizable
       // end
-
-      assertThat(sum).isEqualTo(0x3132333435363738L + 5);
+      assertThat(paid).isFalse();
+      assertThat(balance).isEqualTo(30);
+    } finally {
+      alpha.close();
     }
+  }
+
+  /** A later release has put a field in front. */
+  public record Annotated(String reason, long cents) {}
+
+  @Test
+  void commandOfAnotherReleaseIsDecodedByName() {
+    Account account = new Account();
+
+    account.apply(
+        1,
+        CommandTypes.of(Annotated.class, Boolean.class).encodeCommand(new Annotated("rent", 40)));
+
+    assertThat(account.balance).isEqualTo(60);
   }
 }

@@ -1,7 +1,5 @@
 package io.ashlar.raft;
 
-import java.time.Duration;
-
 import static io.ashlar.raft.TestCluster.result;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,8 +11,8 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -316,15 +313,14 @@ class RaftNodeTest {
               cluster.node("alpha").describe().contains("beta (localhost")
                   && cluster.node("alpha").describe().contains("is connected"));
       assertThat(cluster.node("alpha").describe())
-          .startsWith("alpha is new and has not joined yet: all of [alpha, beta, gamma] must meet once");
+          .startsWith(
+              "alpha is new and has not joined yet: all of [alpha, beta, gamma] must meet once");
 
       cluster.start("gamma");
 
       cluster.awaitLeader();
     }
   }
-
-  
 
   @Test
   void rejectsMembersOfOtherClusters() {

@@ -1,9 +1,5 @@
 package io.ashlar.raft;
 
-import io.ashlar.raft.core.Membership;
-import io.ashlar.raft.wire.Progress;
-import io.ashlar.raft.wire.Witness;
-
 import static io.ashlar.raft.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,10 +13,13 @@ import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.MessageKind;
 import io.ashlar.raft.wire.MessageWriter;
+import io.ashlar.raft.wire.Progress;
 import io.ashlar.raft.wire.SnapshotFetch;
+import io.ashlar.raft.wire.Witness;
 import io.ashlar.resilience.Deadline;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -54,7 +53,7 @@ class ScriptedLeaderTest {
   private RaftNode alpha;
   private Peers beta;
   private Channel channel;
-private volatile int alphaId;
+  private volatile int alphaId;
 
   /** The messages of alpha, without the commands that they carry. */
   private final BlockingQueue<ByteBuffer> received = new LinkedBlockingQueue<>();
@@ -76,8 +75,11 @@ private volatile int alphaId;
                 threads.computeIfAbsent(purpose, name -> Executors.newSingleThreadExecutor()))
             .build();
     Progress progress = new Progress(2, 1, List.of(1L), 0, 0);
-connect(new Handshake(progress, Witness.NONE, "beta:1", 1, List.of(), 0, Membership.NONE, List.of()).encode(), "is connected");
-await().until(() -> alpha.describe().contains("is connected"));
+    connect(
+        new Handshake(progress, Witness.NONE, "beta:1", 1, List.of(), 0, Membership.NONE, List.of())
+            .encode(),
+        "is connected");
+    await().until(() -> alpha.describe().contains("is connected"));
     Entry entry = new Entry(1, 1, new byte[] {1});
     send(writer.message(new AppendRequest(2, alphaId, 1, 0, 0, List.of(entry), 1, 1)));
     await().until(() -> alpha.status().appliedIndex() == 1);
@@ -103,12 +105,12 @@ await().until(() -> alpha.describe().contains("is connected"));
               }
 
               @Override
-public void admit(PeerId peer, byte[] bytes, Admission admission) {
-alphaId = Handshake.decode(bytes).id();
-admission.accept();
-}
+              public void admit(PeerId peer, byte[] bytes, Admission admission) {
+                alphaId = Handshake.decode(bytes).id();
+                admission.accept();
+              }
 
-@Override
+              @Override
               public void onMessage(PeerId peer, ByteBuffer message) {
                 message.limit(Math.min(message.limit(), 64));
                 received.add(ByteBuffer.allocate(64).put(message));
@@ -156,7 +158,7 @@ admission.accept();
     CompletableFuture<ProposalResult> waiting = alpha.propose(new byte[] {2});
 
     await().until(() -> alpha.status().leader().isEmpty());
-assertThat(waiting.getNow(null) instanceof ProposalResult.Committed).isFalse();
+    assertThat(waiting.getNow(null) instanceof ProposalResult.Committed).isFalse();
     assertThat(alpha.failure()).isEmpty();
   }
 

@@ -19,9 +19,14 @@ public final class VirtualNodes {
 
   /** Returns the options of the member that a simulated node starts in its present incarnation. */
   public static RaftNodeBuilder member(SimulatedNode node) {
+    return member(node, node.name());
+  }
+
+  /** Returns the options of a member that runs on a node of another name. */
+  public static RaftNodeBuilder member(SimulatedNode node, String self) {
     return RaftNode.builder(
             Cluster.of(
-                    node.name(),
+                    self,
                     NAMES.stream()
                         .map(name -> name + "=" + name + ":" + PORT)
                         .toArray(String[]::new))

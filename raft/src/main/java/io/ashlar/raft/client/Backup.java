@@ -3,7 +3,7 @@ package io.ashlar.raft.client;
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.snapshot.Manifest;
 import io.ashlar.raft.snapshot.SnapshotStore;
-import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.SnapshotFetch;
 import io.ashlar.raft.wire.SnapshotPiece;
@@ -31,7 +31,10 @@ public final class Backup {
       try {
         for (int attempt = 1; !download(caller, partial); attempt++) {
           if (attempt == MAX_ATTEMPTS) {
-            throw new NoLeaderException("the leader or its snapshot has changed during each of " + MAX_ATTEMPTS + " downloads");
+            throw new NoLeaderException(
+                "the leader or its snapshot has changed during each of "
+                    + MAX_ATTEMPTS
+                    + " downloads");
           }
         }
         long index = verify(partial);
@@ -50,7 +53,9 @@ public final class Backup {
     try (OutputStream out = Files.newOutputStream(file)) {
       SnapshotPiece piece = fetch(caller, new SnapshotFetch(0, 0));
       long id = piece.id();
-      for (long offset = 0; piece.id() == id; piece = fetch(caller, new SnapshotFetch(id, offset))) {
+      for (long offset = 0;
+          piece.id() == id;
+          piece = fetch(caller, new SnapshotFetch(id, offset))) {
         out.write(piece.bytes());
         offset += piece.bytes().length;
         if (offset == piece.total()) {
@@ -63,9 +68,11 @@ public final class Backup {
   }
 
   private static SnapshotPiece fetch(Caller caller, SnapshotFetch fetch) {
-    byte[] request = ByteBuffer.allocate(2 * Long.BYTES).putLong(fetch.id()).putLong(fetch.offset()).array();
-byte[] reply = caller.await(() -> caller.call(Request.Kind.BACKUP, request, caller.adminNanos()));
-    return (SnapshotPiece) EngineMessage.decode(ByteBuffer.wrap(reply));
+    byte[] request =
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(fetch.id()).putLong(fetch.offset()).array();
+    byte[] reply =
+        caller.await(() -> caller.call(Request.Kind.BACKUP, request, caller.adminNanos()));
+    return (SnapshotPiece) MessageFormat.decodeOther(ByteBuffer.wrap(reply));
   }
 
   private static long verify(Path file) throws IOException {

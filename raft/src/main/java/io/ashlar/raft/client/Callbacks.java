@@ -41,7 +41,11 @@ public final class Callbacks implements Executor {
         given != null
             ? given
             : new ThreadPoolExecutor(
-                0, MAX_THREADS, 1, TimeUnit.SECONDS, new SynchronousQueue<>(),
+                0,
+                MAX_THREADS,
+                1,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
                 work -> daemon(work, name + "-callbacks"));
   }
 

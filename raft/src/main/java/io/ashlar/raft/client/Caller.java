@@ -69,7 +69,7 @@ public final class Caller {
   private final Queue<ClientCall> added = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private volatile @Nullable String end;
-private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   // The following are confined to the event loop.
   private final Timeouts timeouts;
@@ -118,7 +118,8 @@ private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   /** Returns how long a call that begins now may take. */
   public long timeLeftNanos() {
     Deadline deadline = Deadline.current();
-    return Math.min(settings.timeoutNanos, deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
+    return Math.min(
+        settings.timeoutNanos, deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
   }
 
   /** Returns how long an operation may take that transfers the whole state. */
@@ -156,9 +157,11 @@ private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
       return CompletableFuture.failedFuture(new DeadlineExceededException(settings.name));
     } else if (queuedBytes.addAndGet(size) > MAX_QUEUED_BYTES) {
       queuedBytes.addAndGet(-size);
-      String reason = settings.name + " has more than " + MAX_QUEUED_BYTES + " bytes of open requests";
+      String reason =
+          settings.name + " has more than " + MAX_QUEUED_BYTES + " bytes of open requests";
       return CompletableFuture.failedFuture(
-          new CallRejectedException(settings.name, reason, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)));
+          new CallRejectedException(
+              settings.name, reason, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)));
     }
     Object unused = call.result.whenComplete((value, failure) -> queuedBytes.addAndGet(-size));
     added.add(call);
@@ -240,9 +243,9 @@ private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
           route.wake();
         };
     if (end != null) {
-return;
-}
-try {
+      return;
+    }
+    try {
       if (nanos == 0) {
         settings.loop.execute(withPump);
       } else {
@@ -276,7 +279,7 @@ try {
     waiting.clear();
     all.forEach(call -> call.abort(reason));
     abortAdded();
-closed.complete(true);
+    closed.complete(true);
   }
 
   /** Returns a future whose stages run outside the event loop, with an unwrapped exception. */
@@ -304,7 +307,9 @@ closed.complete(true);
   public <T extends @Nullable Object> T await(Supplier<CompletableFuture<T>> call) {
     if (route.mustNotBlock()) {
       throw new IllegalStateException(
-          "a blocking call in a thread that " + settings.name + " needs: use the asynchronous method");
+          "a blocking call in a thread that "
+              + settings.name
+              + " needs: use the asynchronous method");
     }
     CompletableFuture<T> result = call.get();
     try {

@@ -10,6 +10,7 @@ import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.core.Member;
 import io.ashlar.raft.wire.Announcement;
 import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
@@ -72,18 +73,24 @@ public final class RemoteRoute implements Route {
   private String target = "";
 
   /** Connects to the members, over peers that this route owns. */
-  public RemoteRoute(Peers peers, LongSupplier ticker, @Nullable Executor executor, long timeoutNanos) {
+  public RemoteRoute(
+      Peers peers, LongSupplier ticker, @Nullable Executor executor, long timeoutNanos) {
     String name = "the client of " + peers.cluster().name();
     this.peers = peers;
     this.callbacks = new Callbacks(peers.cluster().name() + "-client", executor);
     this.caller =
         new Caller(
-            new Caller.Settings(name, peers.executor(), ticker, callbacks, timeoutNanos, Request.MAX_CLIENT_BYTES),
+            new Caller.Settings(
+                name, peers.executor(), ticker, callbacks, timeoutNanos, Request.MAX_CLIENT_BYTES),
             this,
             this::describe);
-    this.channel = peers.register(Announcement.CLIENT_CHANNEL, Audience.CLIENTS, new Handler(false));
+    this.channel =
+        peers.register(Announcement.CLIENT_CHANNEL, Audience.CLIENTS, new Handler(false));
     this.checks =
-        peers.executor().scheduleWithFixedDelay(this::check, Callbacks.CHECK_MILLIS, Callbacks.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        peers
+            .executor()
+            .scheduleWithFixedDelay(
+                this::check, Callbacks.CHECK_MILLIS, Callbacks.CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the caller that uses this route. */
@@ -124,7 +131,8 @@ public final class RemoteRoute implements Route {
 
   private boolean isDenied() {
     if (adminChannel == null) {
-      adminChannel = peers.register(Announcement.ADMIN_CHANNEL, Audience.CLIENTS, new Handler(true));
+      adminChannel =
+          peers.register(Announcement.ADMIN_CHANNEL, Audience.CLIENTS, new Handler(true));
     }
     return peers.status(adminChannel).stream()
         .anyMatch(link -> link.name().equals(target) && link.state().contains("administration"));
@@ -134,10 +142,12 @@ public final class RemoteRoute implements Route {
   public void send(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
     Channel used = kind.isAdministrative() ? Objects.requireNonNull(adminChannel) : channel;
     if (kind.isAdministrative() && !adminConnections.contains(target)) {
-      String reason = target + " permits administration only over loopback or with a listed certificate";
+      String reason =
+          target + " permits administration only over loopback or with a listed certificate";
       caller.schedule(() -> onReply.accept(Reply.of(Reply.Status.REJECTED, reason)), 0);
     } else {
-      peers.send(target, used, ByteBuffer.wrap(outstanding.add(target, kind, bytes, onReply).toBytes()));
+      peers.send(
+          target, used, ByteBuffer.wrap(outstanding.add(target, kind, bytes, onReply).toBytes()));
     }
   }
 
@@ -209,7 +219,8 @@ public final class RemoteRoute implements Route {
   public void close() {
     if (!closing.getAndSet(true)) {
       wake();
-      if (mustNotBlock() || !drained.completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS).join()) {
+      if (mustNotBlock()
+          || !drained.completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS).join()) {
         caller.schedule(this::end, 0);
       }
       peers.close();
@@ -233,7 +244,7 @@ public final class RemoteRoute implements Route {
 
     @Override
     public void onMessage(PeerId peer, ByteBuffer bytes) {
-      EngineMessage message = EngineMessage.decode(bytes);
+      EngineMessage message = MessageFormat.decodeOther(bytes);
       if (message instanceof Response response) {
         outstanding.complete(peer.name(), response);
       } else if (message instanceof Announcement view && !closing.get()) {

@@ -1,8 +1,5 @@
 package io.ashlar.raft.client;
 
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -10,6 +7,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +50,7 @@ public final class Timeouts {
   private final Executor callbacks;
 
   private final Supplier<String> situation;
-private final List<Timed> calls = new ArrayList<>();
+  private final List<Timed> calls = new ArrayList<>();
   private int sweepSize = MIN_SWEEP_SIZE;
   private @Nullable Future<?> timer;
   private long timerDeadline;
@@ -62,8 +61,12 @@ private final List<Timed> calls = new ArrayList<>();
   private boolean hasTime;
 
   /** Creates an empty list. */
-public Timeouts(ScheduledExecutorService loop, LongSupplier ticker, Executor callbacks, Supplier<String> situation) {
-this.situation = situation;
+  public Timeouts(
+      ScheduledExecutorService loop,
+      LongSupplier ticker,
+      Executor callbacks,
+      Supplier<String> situation) {
+    this.situation = situation;
     this.loop = loop;
     this.ticker = ticker;
     this.callbacks = callbacks;
@@ -75,7 +78,7 @@ this.situation = situation;
   }
 
   /** Starts the timeout of a call. */
-public void add(Call call) {
+  public void add(Call call) {
     if (!hasTime) {
       hasTime = true;
       now = ticker.getAsLong();
@@ -89,12 +92,12 @@ public void add(Call call) {
   }
 
   /** Returns the number of calls that are not complete and match a condition. */
-public long countOpen(Predicate<Call> condition) {
-removeDone();
-return calls.stream().map(Timed::call).filter(condition).count();
-}
+  public long countOpen(Predicate<Call> condition) {
+    removeDone();
+    return calls.stream().map(Timed::call).filter(condition).count();
+  }
 
-/** Releases completed calls and their results. */
+  /** Releases completed calls and their results. */
   public void removeDone() {
     calls.removeIf(timed -> timed.call.isDone());
     sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * calls.size());
@@ -121,7 +124,7 @@ return calls.stream().map(Timed::call).filter(condition).count();
         .ifPresent(left -> wakeAt(now + left));
     if (!expired.isEmpty()) {
       String text = situation.get();
-expired.forEach(timed -> callbacks.execute(timed.call.expire(text)));
+      expired.forEach(timed -> callbacks.execute(timed.call.expire(text)));
     }
   }
 

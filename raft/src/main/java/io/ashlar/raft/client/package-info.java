@@ -1,4 +1,6 @@
-/** The client side of sessions, queries and administration, inside a member or outside the group. */
+/**
+ * The client side of sessions, queries and administration, inside a member or outside the group.
+ */
 @NullMarked
 package io.ashlar.raft.client;
 

@@ -20,7 +20,6 @@ package io.ashlar.raft.core;
  */
 public record CoreOptions(
     int self,
-    
     int minElectionTicks,
     int maxElectionTicks,
     int heartbeatTicks,
@@ -217,8 +216,6 @@ public record CoreOptions(
         maxInflightBytes,
         bytes);
   }
-
-  
 
   private static void requireAtLeast(long least, String name, long value) {
     if (value < least) {

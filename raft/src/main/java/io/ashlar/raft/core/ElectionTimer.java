@@ -19,16 +19,16 @@ import java.util.random.RandomGenerator;
 final class ElectionTimer {
   private static final int MAX_DOUBLINGS = 2;
 
-/** The time that each member leaves the one before it, after a lost connection. */
-private static final int STAGGER_TICKS = 2;
+  /** The time that each member leaves the one before it, after a lost connection. */
+  private static final int STAGGER_TICKS = 2;
 
-private final CoreOptions options;
+  private final CoreOptions options;
   private final RandomGenerator random;
   private int elapsed;
   private int timeout;
 
-/** The terms that this member has entered since it last knew a leader. */
-private int leaderlessTerms;
+  /** The terms that this member has entered since it last knew a leader. */
+  private int leaderlessTerms;
 
   ElectionTimer(CoreOptions options, RandomGenerator random) {
     this.options = options;
@@ -63,8 +63,8 @@ private int leaderlessTerms;
 
   /**
    * Shortens the timeout: the connection to the leader was lost. All members notice that at the
-   * same time, so they campaign in the order of the membership. Otherwise they would often
-   * divide the votes among them, and wait for a whole timeout.
+   * same time, so they campaign in the order of the membership. Otherwise they would often divide
+   * the votes among them, and wait for a whole timeout.
    */
   void hurry(int membersBefore) {
     timeout = elapsed + 1 + membersBefore * STAGGER_TICKS;

@@ -17,16 +17,16 @@ final class Elections {
   private final MemberState state;
   private final Ballot ballot = new Ballot();
   private final Runnable onElected;
-private boolean isEligible = true;
+  private boolean isEligible = true;
 
   Elections(MemberState state, Runnable onElected) {
     this.state = state;
     this.onElected = onElected;
-    }
+  }
 
-void setEligible(boolean eligible) {
-isEligible = eligible;
-}
+  void setEligible(boolean eligible) {
+    isEligible = eligible;
+  }
 
   /** Returns how a member answered the last candidacy, null if it did not. */
   @Nullable VoteDecision decision(int member) {
@@ -69,7 +69,8 @@ isEligible = eligible;
     for (Member member : state.membership().members()) {
       if (member.isVoter() && member.id() != state.self()) {
         Message request =
-            new VoteRequest(state.self(), member.id(), term, lastIndex, lastTerm, preVote, isTransfer);
+            new VoteRequest(
+                state.self(), member.id(), term, lastIndex, lastTerm, preVote, isTransfer);
         state.send(request);
       }
     }
@@ -142,11 +143,11 @@ isEligible = eligible;
   }
 
   /** Keeps members that were removed or cut off from deposing a leader (thesis, section 4.2.3). */
-private boolean protectsLeader(VoteRequest request) {
-return state.hearsLeader() && !request.isTransfer();
-}
+  private boolean protectsLeader(VoteRequest request) {
+    return state.hearsLeader() && !request.isTransfer();
+  }
 
-private VoteDecision decide(VoteRequest request) {
+  private VoteDecision decide(VoteRequest request) {
     if (request.term() < state.term()) {
       return VoteDecision.OLD_TERM;
     } else if (protectsLeader(request)) {

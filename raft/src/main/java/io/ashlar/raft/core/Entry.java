@@ -44,6 +44,7 @@ public record Entry(long index, long term, Type type, byte[] command) {
   public Entry(long index, long term, byte[] command) {
     this(index, term, Type.COMMAND, command);
   }
+
   /** The size of an entry without a command, for every limit in bytes. */
   public static final int OVERHEAD_BYTES = 24;
 
@@ -69,7 +70,8 @@ public record Entry(long index, long term, Type type, byte[] command) {
   public boolean equals(Object other) {
     return other instanceof Entry entry
         && index == entry.index
-        && term == entry.term && type == entry.type
+        && term == entry.term
+        && type == entry.type
         && Arrays.equals(command, entry.command);
   }
 

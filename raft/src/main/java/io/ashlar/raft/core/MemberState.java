@@ -1,9 +1,8 @@
 package io.ashlar.raft.core;
 
 import java.util.HashMap;
-import java.util.Map;
-
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,15 +21,15 @@ final class MemberState {
   final Outbox outbox = new Outbox();
 
   private final Map<Integer, Long> heardAt = new HashMap<>();
-private int self;
+  private int self;
 
-/** The members of a group that this member is founding. They count until the log has any. */
-private Membership founders = Membership.NONE;
+  /** The members of a group that this member is founding. They count until the log has any. */
+  private Membership founders = Membership.NONE;
 
-/** The membership for which {@link #quorum} was computed. */
-private Membership counted = Membership.NONE;
+  /** The membership for which {@link #quorum} was computed. */
+  private Membership counted = Membership.NONE;
 
-private Quorum quorum = new Quorum(Membership.NONE);
+  private Quorum quorum = new Quorum(Membership.NONE);
   private long now;
   private long term;
   private int vote;
@@ -52,7 +51,7 @@ private Quorum quorum = new Quorum(Membership.NONE);
     stored.entries().forEach(log::append);
     this.disk = new DiskProgress(log.lastIndex());
     this.timer = new ElectionTimer(options, random);
-    
+
     this.term = stored.term();
     this.vote = stored.vote();
     this.commitIndex = stored.snapshotIndex();
@@ -113,8 +112,8 @@ private Quorum quorum = new Quorum(Membership.NONE);
 
   void hear(int member) {
     if (heardAt.put(member, now) == null) {
-heardAt.keySet().removeIf(other -> other != member && membership().find(other) == null);
-}
+      heardAt.keySet().removeIf(other -> other != member && membership().find(other) == null);
+    }
   }
 
   /** Returns how many ticks ago a member was heard, -1 if never. */
@@ -166,7 +165,7 @@ heardAt.keySet().removeIf(other -> other != member && membership().find(other) =
       timer.restart();
     }
     change(Role.FOLLOWER, newLeader, reason);
-timer.draw();
+    timer.draw();
   }
 
   /** Gives this member's vote of the present term, at most once (paper, section 5.2). */
@@ -205,17 +204,17 @@ timer.draw();
   private void enter(long newTerm, int newVote) {
     term = newTerm;
     vote = newVote;
-timer.onNewTerm();
+    timer.onNewTerm();
     disk.onStateChange();
   }
 
   private void change(Role newRole, int newLeader, String reason) {
     role = newRole;
     leader = newLeader;
-if (newLeader != 0) {
-timer.onLeader();
-}
-outbox.report(new RoleChange(role, term, leader, reason));
+    if (newLeader != 0) {
+      timer.onLeader();
+    }
+    outbox.report(new RoleChange(role, term, leader, reason));
   }
 
   /** Sends a message that relies on nothing but this member's term and vote. */

@@ -3,16 +3,17 @@ package io.ashlar.raft.core;
 /**
  * A message between two members. It may be lost, late, doubled or overtaken by another.
  *
- * <p>Members are identified by their {@linkplain Member#id ids}. Every message carries
- * the term of its sender, because terms are Raft's logical clock (paper, section 5.1): a member
- * that sees a newer term adopts it, and a member that receives an older one rejects.
+ * <p>Members are identified by their {@linkplain Member#id ids}. Every message carries the term of
+ * its sender, because terms are Raft's logical clock (paper, section 5.1): a member that sees a
+ * newer term adopts it, and a member that receives an older one rejects.
  */
 public sealed interface Message
     permits VoteRequest,
         VoteResponse,
         AppendRequest,
         AppendResponse,
-        SnapshotRequest, TimeoutNow,
+        SnapshotRequest,
+        TimeoutNow,
         ReadIndexRequest,
         ReadIndexResponse {
   /**

@@ -43,7 +43,7 @@ final class PeerProgress {
   private boolean waiting;
 
   private boolean isReachable = true;
-private long answeredAt;
+  private long answeredAt;
   private long sentCommit;
   private long sentRound;
   private long sentSnapshotAt = Long.MIN_VALUE;
@@ -72,13 +72,13 @@ private long answeredAt;
 
   void onResponse(long now) {
     answeredAt = now;
-isReachable = true;
-}
+    isReachable = true;
+  }
 
-/** Returns false from a lost connection until the next response. */
-boolean isReachable() {
-return isReachable;
-}
+  /** Returns false from a lost connection until the next response. */
+  boolean isReachable() {
+    return isReachable;
+  }
 
   /** Returns whether the log no longer has the entries that the follower needs next. */
   boolean needsSnapshot() {
@@ -162,7 +162,7 @@ return isReachable;
 
   /** Starts again after the last confirmed entry: what was on its way may be lost. */
   void onUnreachable() {
-isReachable = false;
+    isReachable = false;
     probe(phase == Phase.PIPELINE ? match + 1 : next);
     waiting = true;
   }

@@ -53,7 +53,8 @@ public final class RaftCore {
    * @param stored the content of the member's disk
    * @param random the source of election timeouts
    */
-  public RaftCore(CoreOptions options, Membership membership, StoredState stored, RandomGenerator random) {
+  public RaftCore(
+      CoreOptions options, Membership membership, StoredState stored, RandomGenerator random) {
     state = new MemberState(options, membership, stored, random);
     acceptance = new Acceptance(state);
     replication = new Replication(state);
@@ -65,9 +66,9 @@ public final class RaftCore {
               replication.begin();
               reads.begin();
             });
-if (state.membership().isQuorum(id -> id == state.self())) {
-state.timer.expireSoon(); // There is no other leader to wait for.
-}
+    if (state.membership().isQuorum(id -> id == state.self())) {
+      state.timer.expireSoon(); // There is no other leader to wait for.
+    }
   }
 
   /** Counts a tick: the time that passes between two calls is the unit of all timeouts. */
@@ -122,8 +123,8 @@ state.timer.expireSoon(); // There is no other leader to wait for.
       reads.onResponse(response);
     } else if (message instanceof ReadIndexRequest request) {
       reads.onRequest(request);
-} else if (message instanceof TimeoutNow) {
-elections.onTimeoutNow();
+    } else if (message instanceof TimeoutNow) {
+      elections.onTimeoutNow();
     } else if (message instanceof AppendResponse response && state.isLeader()) {
       replication.onResponse(response);
       reads.onConfirmed(response.from(), response.round());
@@ -182,8 +183,8 @@ elections.onTimeoutNow();
   }
 
   /**
-   * Appends a membership (paper, section 6). If it is joint, the leader appends its new half as soon
-   * as it is committed. A leader that is not in the new half then hands over.
+   * Appends a membership (paper, section 6). If it is joint, the leader appends its new half as
+   * soon as it is committed. A leader that is not in the new half then hands over.
    *
    * @param next has the present voters as its old half, and at least one new voter
    * @return the index of the entry
@@ -192,7 +193,8 @@ elections.onTimeoutNow();
    */
   public long changeMembership(Membership next) {
     if (!canChangeMembership()) {
-      throw new IllegalStateException("member " + state.self() + " cannot change the membership now");
+      throw new IllegalStateException(
+          "member " + state.self() + " cannot change the membership now");
     } else if (!oldVoters(next).equals(oldVoters(state.membership()))
         || next.members().stream().noneMatch(Member::isNewVoter)) {
       throw new IllegalArgumentException(next + " cannot follow " + state.membership());
@@ -201,7 +203,11 @@ elections.onTimeoutNow();
   }
 
   private static List<Integer> oldVoters(Membership membership) {
-    return membership.members().stream().filter(Member::isOldVoter).map(Member::id).sorted().toList();
+    return membership.members().stream()
+        .filter(Member::isOldVoter)
+        .map(Member::id)
+        .sorted()
+        .toList();
   }
 
   /**

@@ -13,7 +13,7 @@ import java.util.RandomAccess;
  */
 final class RaftLog {
   final Memberships memberships = new Memberships();
-private final TermRuns terms = new TermRuns();
+  private final TermRuns terms = new TermRuns();
   private Entry[] ring = new Entry[64];
   private long startIndex;
   private long startTerm;
@@ -68,9 +68,9 @@ private final TermRuns terms = new TermRuns();
     lastIndex++;
     ring[slot(lastIndex)] = entry;
     terms.append(lastIndex, entry.term());
-if (entry.type() == Entry.Type.MEMBERSHIP) {
-memberships.append(lastIndex, Membership.decode(entry.command()));
-}
+    if (entry.type() == Entry.Type.MEMBERSHIP) {
+      memberships.append(lastIndex, Membership.decode(entry.command()));
+    }
   }
 
   private void grow() {
@@ -83,11 +83,11 @@ memberships.append(lastIndex, Membership.decode(entry.command()));
 
   /** Removes the entries from an index on. */
   void truncate(long firstRemoved) {
-memberships.truncate(firstRemoved);
-removeFrom(firstRemoved);
-}
+    memberships.truncate(firstRemoved);
+    removeFrom(firstRemoved);
+  }
 
-private void removeFrom(long firstRemoved) {
+  private void removeFrom(long firstRemoved) {
     for (; lastIndex >= firstRemoved; lastIndex--) {
       ring[slot(lastIndex)] = null;
     }
@@ -103,7 +103,7 @@ private void removeFrom(long firstRemoved) {
       ring[slot(startIndex)] = null;
     }
     terms.forget(index);
-memberships.forget(index);
+    memberships.forget(index);
   }
 
   /** Begins again after a snapshot, without entries. */

@@ -1,11 +1,10 @@
 package io.ashlar.raft.core;
 
-import java.util.HashMap;
-import java.util.Map;
-
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,8 +17,9 @@ import java.util.random.RandomGenerator;
  */
 final class Reads {
   private final MemberState state;
+
   /** The newest round that each follower has acknowledged. */
-private final Map<Integer, Long> confirmed = new HashMap<>();
+  private final Map<Integer, Long> confirmed = new HashMap<>();
 
   /** The reads of this turn. */
   private long[] tickets = new long[16];
@@ -61,7 +61,7 @@ private final Map<Integer, Long> confirmed = new HashMap<>();
 
   Reads(MemberState state, RandomGenerator random) {
     this.state = state;
-    
+
     this.lastBatch = random.nextLong();
   }
 
@@ -103,7 +103,9 @@ private final Map<Integer, Long> confirmed = new HashMap<>();
 
   private void answerConfirmed() {
     long agreed =
-state.quorum().agreed(id -> id == state.self() ? state.round() : confirmed.getOrDefault(id, 0L));
+        state
+            .quorum()
+            .agreed(id -> id == state.self() ? state.round() : confirmed.getOrDefault(id, 0L));
     while (!waiting.isEmpty() && waiting.element().round <= agreed) {
       Batch batch = waiting.remove();
       respond(batch, batch.index);

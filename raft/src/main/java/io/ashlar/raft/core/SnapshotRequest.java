@@ -16,5 +16,6 @@ package io.ashlar.raft.core;
  * @param indexTerm the term of that entry
  * @param membership the membership in effect at that entry
  */
-public record SnapshotRequest(int from, int to, long term, long index, long indexTerm, Membership membership)
+public record SnapshotRequest(
+    int from, int to, long term, long index, long indexTerm, Membership membership)
     implements Message {}

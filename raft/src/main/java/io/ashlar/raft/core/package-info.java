@@ -87,13 +87,14 @@
  *
  * <h2>Membership changes</h2>
  *
- * <p>The {@link io.ashlar.raft.core.Membership} is an entry of the log, so members learn of a change
- * at different times. A direct switch from voters A, B, C to C, D, E would allow two leaders: one
- * elected by A and B, one by D and E. A change therefore passes through a <i>joint</i> membership,
- * in which each election and each commit needs a majority of the old voters and a majority of the
- * new ones (section 6). Once that is committed, the leader appends the new half alone. One change
- * is in progress at a time. A new member begins as a <i>learner</i>, which receives the log without
- * counting in any quorum, so commits do not wait while it catches up (thesis, section 4.2.1).
+ * <p>The {@link io.ashlar.raft.core.Membership} is an entry of the log, so members learn of a
+ * change at different times. A direct switch from voters A, B, C to C, D, E would allow two
+ * leaders: one elected by A and B, one by D and E. A change therefore passes through a <i>joint</i>
+ * membership, in which each election and each commit needs a majority of the old voters and a
+ * majority of the new ones (section 6). Once that is committed, the leader appends the new half
+ * alone. One change is in progress at a time. A new member begins as a <i>learner</i>, which
+ * receives the log without counting in any quorum, so commits do not wait while it catches up
+ * (thesis, section 4.2.1).
  *
  * <p>An id stands for one disk. A member that has lost its disk has forgotten its votes, so it
  * returns under a new id, and replaces its old id by an ordinary membership change.

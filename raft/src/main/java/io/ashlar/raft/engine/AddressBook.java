@@ -40,7 +40,9 @@ final class AddressBook {
     core.membership().members().forEach(member -> wanted.put(member.name(), member.address()));
     for (Handshake peer : network.connected().values()) {
       if (peer.membershipIndex() > Math.min(core.membershipIndex(), core.commitIndex())) {
-        peer.membership().members().forEach(member -> wanted.putIfAbsent(member.name(), member.address()));
+        peer.membership()
+            .members()
+            .forEach(member -> wanted.putIfAbsent(member.name(), member.address()));
       }
     }
     wanted.remove(peers.cluster().self());
@@ -49,11 +51,12 @@ final class AddressBook {
 
   /** Connects to new members. */
   void update() {
-    wanted().forEach((name, address) -> {
-      if (!address.equals(known.put(name, address))) {
-        peers.add(name, peers.cluster().members().getOrDefault(name, Addresses.parse(address)));
-      }
-    });
+    wanted()
+        .forEach((name, address) -> {
+          if (!address.equals(known.put(name, address))) {
+            peers.add(name, peers.cluster().members().getOrDefault(name, Addresses.parse(address)));
+          }
+        });
   }
 
   /** Disconnects former members. Called at regular intervals. */

@@ -1,22 +1,17 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.wire.Reply;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
-import io.ashlar.raft.ProposalResult;
-import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.snapshot.Snapshot;
-import java.nio.file.Path;
+import io.ashlar.raft.wire.Reply;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Applier {
   private final ReplicatedState state;
-private final Polls polls = new Polls();
+  private final Polls polls = new Polls();
   private final Executor stateThread;
   private final Executor loop;
   private final Consumer<SnapshotMark> onApplied;
@@ -54,7 +49,7 @@ private final Polls polls = new Polls();
   private boolean hasCalls;
 
   /** Counts finished tasks. Written by the thread of the state machine. */
-private volatile long finishedTasks;
+  private volatile long finishedTasks;
 
   /** The last entry that was applied. Confined to the thread of the state machine. */
   private SnapshotMark applied = new SnapshotMark(0, 0);
@@ -94,7 +89,8 @@ private volatile long finishedTasks;
    * @param onFailure is called in the event loop if the state machine fails
    * @param onCalls is called in the thread of the state machine after calls that were gathered
    */
-  Applier(ReplicatedState state,
+  Applier(
+      ReplicatedState state,
       Executor stateThread,
       Executor loop,
       Consumer<SnapshotMark> onApplied,
@@ -136,7 +132,7 @@ private volatile long finishedTasks;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
-private void run(Task task) {
+  private void run(Task task) {
     answering = Thread.currentThread();
     try {
       String reason = end;
@@ -147,7 +143,7 @@ private void run(Task task) {
       }
     } finally {
       answering = null;
-finishedTasks++;
+      finishedTasks++;
       open.remove(task);
     }
     if (hasCalls) {
@@ -194,7 +190,11 @@ finishedTasks++;
   /** Returns the stack of the thread of the state machine. Called by any thread. */
   String stack() {
     Thread thread = answering;
-    return thread == null ? "" : Stream.of(thread.getStackTrace()).map(frame -> "\n\tat " + frame).collect(Collectors.joining());
+    return thread == null
+        ? ""
+        : Stream.of(thread.getStackTrace())
+            .map(frame -> "\n\tat " + frame)
+            .collect(Collectors.joining());
   }
 
   /** Starts a query of a client. Called in the thread of the state machine. */
@@ -259,7 +259,9 @@ finishedTasks++;
 
   private static void respond(Proposal caller, Entry entry, Reply result) {
     caller.complete(
-        caller.term == entry.term() ? result : Reply.of(Reply.Status.BUSY, "another leader has replaced the command"));
+        caller.term == entry.term()
+            ? result
+            : Reply.of(Reply.Status.BUSY, "another leader has replaced the command"));
   }
 
   private void reach(SnapshotMark last) {

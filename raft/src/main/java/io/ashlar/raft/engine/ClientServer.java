@@ -9,6 +9,7 @@ import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.wire.Announcement;
 import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
@@ -91,26 +92,37 @@ final class ClientServer {
 
     @Override
     public void onMessage(PeerId peer, ByteBuffer message) {
-      if (!(EngineMessage.decode(message) instanceof Request request)
+      if (!(MessageFormat.decodeOther(message) instanceof Request request)
           || request.type() == Request.Kind.COMMAND
           || request.type().isAdministrative() != isAdmin) {
         throw new CodecException("this channel does not accept the message");
       }
       long size = request.bytes().length + OVERHEAD_BYTES;
       if (openBytes + size > MAX_OPEN_BYTES) {
-        respond(peer.name(), request, Reply.of(Reply.Status.BUSY, "too many requests of clients are in progress"));
+        respond(
+            peer.name(),
+            request,
+            Reply.of(Reply.Status.BUSY, "too many requests of clients are in progress"));
         return;
       }
       openBytes += size;
-      requests.serve(request.type(), request.bytes(), true, reply -> {
-        openBytes -= size;
-        respond(peer.name(), request, reply);
-      });
+      requests.serve(
+          request.type(),
+          request.bytes(),
+          true,
+          reply -> {
+            openBytes -= size;
+            respond(peer.name(), request, reply);
+          });
     }
 
     private void respond(String client, Request request, Reply reply) {
-      boolean isSlow = peers.unsentBytes(client, Objects.requireNonNull(channel)) > MAX_UNSENT_BYTES;
-      Reply sent = isSlow ? Reply.of(Reply.Status.UNKNOWN, "the client reads too slowly") : reply.limitedTo(Request.MAX_CLIENT_BYTES, request.type());
+      boolean isSlow =
+          peers.unsentBytes(client, Objects.requireNonNull(channel)) > MAX_UNSENT_BYTES;
+      Reply sent =
+          isSlow
+              ? Reply.of(Reply.Status.UNKNOWN, "the client reads too slowly")
+              : reply.limitedTo(Request.MAX_CLIENT_BYTES, request.type());
       send(client, new Response(request.number(), sent));
     }
 

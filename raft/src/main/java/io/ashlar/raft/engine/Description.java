@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Explains the state of a member: who leads or why there is no leader, and a line for each peer. */
+/**
+ * Explains the state of a member: who leads or why there is no leader, and a line for each peer.
+ */
 record Description(String self, RaftCore core, Network network, Founding founding) {
   String text() {
     CoreStatus status = core.status();
@@ -37,7 +39,9 @@ record Description(String self, RaftCore core, Network network, Founding foundin
     } else if (core.role() == Role.LEADER) {
       return role + ", lag " + (core.lastIndex() - status.matchIndex());
     }
-    return core.leader() == 0 && status.lastDecision() != null ? role + ", " + status.lastDecision() : role;
+    return core.leader() == 0 && status.lastDecision() != null
+        ? role + ", " + status.lastDecision()
+        : role;
   }
 
   /** Returns the first line. */
@@ -46,39 +50,65 @@ record Description(String self, RaftCore core, Network network, Founding foundin
     String term = " in term " + core.term();
     if (core.role() == Role.LEADER) {
       return self + " leads" + term;
-    } else if (core.leader() != 0) {
-      return self + " follows " + network.nameOf(core.leader()) + term + (membership.isVoter(network.id()) ? "" : " without a vote");
-    } else if (membership.members().isEmpty()) {
-      return self + " " + founding.describe()
-          + network.connected().values().stream().map(peer -> advice(peer.membership())).max(Comparator.naturalOrder()).orElse("");
-    } else if (membership.members().stream().noneMatch(member -> member.name().equals(self))) {
+    } else if (!membership.members().isEmpty()
+        && membership.members().stream().noneMatch(member -> member.name().equals(self))) {
       return self + " is no member of its group: it was removed, or is not added yet";
+    } else if (core.leader() != 0) {
+      return self
+          + " follows "
+          + network.nameOf(core.leader())
+          + term
+          + (membership.isVoter(network.id()) ? "" : " without a vote");
+    } else if (membership.members().isEmpty()) {
+      return self
+          + " "
+          + founding.describe()
+          + network.connected().values().stream()
+              .map(peer -> advice(peer.membership()))
+              .max(Comparator.naturalOrder())
+              .orElse("");
     }
     List<Member> voters = membership.members().stream().filter(Member::isOldVoter).toList();
     return "%s knows no leader%s: it reaches %d of %d members including itself, and a leader needs %d%s"
-        .formatted(self, term, voters.stream().filter(voter -> network.isLive(voter.id())).count(), voters.size(), voters.size() / 2 + 1, advice(membership));
+        .formatted(
+            self,
+            term,
+            voters.stream().filter(voter -> network.isLive(voter.id())).count(),
+            voters.size(),
+            voters.size() / 2 + 1,
+            advice(membership));
   }
 
   /** Returns whether another incarnation runs under the name of a member. */
   private boolean isReplaced(Member member) {
-    return !network.isLive(member.id()) && (member.name().equals(self) || network.connected().containsKey(member.name()));
+    return !network.isLive(member.id())
+        && (member.name().equals(self) || network.connected().containsKey(member.name()));
   }
 
   private String advice(Membership membership) {
-    List<Member> lost = membership.members().stream().filter(Member::isVoter).filter(this::isReplaced).toList();
+    List<Member> lost =
+        membership.members().stream().filter(Member::isVoter).filter(this::isReplaced).toList();
     return lost.isEmpty() || membership.isQuorum(id -> !lost.contains(membership.find(id)))
         ? ""
-        : ". The directories of " + lost.stream().map(Member::name).toList()
+        : ". The directories of "
+            + lost.stream().map(Member::name).toList()
             + " are lost, and with them the majority. Stop all members, and use RaftRecovery: recover a survivor, or restore a backup";
   }
 
   List<MemberReport> members() {
     Map<Integer, Long> lags = new HashMap<>();
     if (core.role() == Role.LEADER) {
-      core.status().peers().forEach(peer -> lags.put(peer.member(), core.lastIndex() - peer.matchIndex()));
+      core.status()
+          .peers()
+          .forEach(peer -> lags.put(peer.member(), core.lastIndex() - peer.matchIndex()));
     }
     return core.membership().members().stream()
-        .map(member -> new MemberReport(member, member.id() != 0 && member.id() == core.leader(), network.isLive(member.id()), lags.getOrDefault(member.id(), 0L)))
+        .map(member ->
+            new MemberReport(
+                member,
+                member.id() != 0 && member.id() == core.leader(),
+                network.isLive(member.id()),
+                lags.getOrDefault(member.id(), 0L)))
         .toList();
   }
 

@@ -23,8 +23,8 @@ public interface EngineObserver {
   /** The algorithm starts with what the disk holds. */
   default void joined(int id, StoredState stored) {}
 
-/** The member continues under a new id, because its directory was rolled back. */
-default void reincarnated(int id) {}
+  /** The member continues under a new id, because its directory was rolled back. */
+  default void reincarnated(int id) {}
 
   /** The algorithm has produced an output, which is carried out next. */
   default void drained(RaftCore core, Output output) {}

@@ -56,7 +56,8 @@ final class Founding {
     return settings.founders().stream()
         .filter(name -> {
           Handshake peer = network.connected().get(name);
-          return !name.equals(settings.cluster().self()) && (peer == null || !peer.founders().equals(settings.founders()));
+          return !name.equals(settings.cluster().self())
+              && (peer == null || !peer.founders().equals(settings.founders()));
         })
         .toList();
   }
@@ -70,15 +71,23 @@ final class Founding {
       version = Math.min(version, founder.version());
     }
     Membership restored = core.membership();
-    return new Membership(isRestored() ? restored.clusterId() : clusterId, Math.max(version, restored.version()), members);
+    return new Membership(
+        isRestored() ? restored.clusterId() : clusterId,
+        Math.max(version, restored.version()),
+        members);
   }
 
   /** Explains why this member belongs to no group, as the rest of a sentence. */
   String describe() {
-    if (!isRestored() && !(network.isNew() && settings.founders().contains(settings.cluster().self()))) {
+    if (!isRestored()
+        && !(network.isNew() && settings.founders().contains(settings.cluster().self()))) {
       return "has no log and founds no group: it waits until a leader adds or heals it";
     }
     return "is %s and has not joined yet: all of %s must meet once, with the same members and%s empty directories; it waits for %s"
-        .formatted(isRestored() ? "restored" : "new", settings.founders(), isRestored() ? " otherwise" : "", missing());
+        .formatted(
+            isRestored() ? "restored" : "new",
+            settings.founders(),
+            isRestored() ? " otherwise" : "",
+            missing());
   }
 }

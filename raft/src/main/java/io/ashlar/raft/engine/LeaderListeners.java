@@ -33,7 +33,7 @@ final class LeaderListeners implements Leadership {
   private volatile @Nullable String leader;
 
   /** Guards changes of the token, too. */
-private final List<LeaderThread> tasks = new CopyOnWriteArrayList<>();
+  private final List<LeaderThread> tasks = new CopyOnWriteArrayList<>();
 
   // The following are confined to the executor of the listeners.
   private final List<Listener> listeners = new ArrayList<>();
@@ -112,21 +112,22 @@ private final List<LeaderThread> tasks = new CopyOnWriteArrayList<>();
       try {
         listening.execute(change);
       } catch (RejectedExecutionException e) {
-        // The application has ended the thread that it gave, and the listeners must still learn of it.
+        // The application has ended the thread that it gave, and the listeners must still learn of
+        // it.
         change.run();
       }
     }
   }
 
   /** Starts and interrupts the tasks directly, because a listener may be blocked. */
-private void setToken(long next) {
-synchronized (tasks) {
-token = next;
-tasks.forEach(task -> task.setToken(next));
-}
-}
+  private void setToken(long next) {
+    synchronized (tasks) {
+      token = next;
+      tasks.forEach(task -> task.setToken(next));
+    }
+  }
 
-/** Called by the event loop. */
+  /** Called by the event loop. */
   void setLeader(@Nullable String newLeader) {
     leader = newLeader;
   }

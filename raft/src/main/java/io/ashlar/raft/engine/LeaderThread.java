@@ -1,12 +1,10 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.client.Callbacks;
-
 import io.ashlar.raft.LeaderTask;
+import io.ashlar.raft.client.Callbacks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

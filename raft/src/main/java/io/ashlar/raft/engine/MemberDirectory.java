@@ -48,10 +48,14 @@ record MemberDirectory(
 
   private static MemberDirectory openInMemory(RaftSettings settings) throws IOException {
     Optional<Path> parent = settings.cluster().directory();
-    Path folder = parent.isPresent() ? parent.get().resolve("raft.snapshots") : Files.createTempDirectory("raft");
+    Path folder =
+        parent.isPresent()
+            ? parent.get().resolve("raft.snapshots")
+            : Files.createTempDirectory("raft");
     SnapshotStore.delete(folder);
     MemberRecord record = newRecord(settings).withStart(0);
-    return new MemberDirectory(MemberStorage.none(), record, new SnapshotStore(folder), null, true, folder);
+    return new MemberDirectory(
+        MemberStorage.none(), record, new SnapshotStore(folder), null, true, folder);
   }
 
   private static MemberDirectory openOrSetAside(RaftSettings settings) throws IOException {
@@ -60,16 +64,25 @@ record MemberDirectory(
     Path aside = parent.resolve(CORRUPT);
     if (Files.exists(parent.resolve("LOCK")) && !Files.exists(own)) {
       throw new StorageException(
-          parent + " contains the files of an earlier version or of another store. A member keeps its files in " + own, null);
+          parent
+              + " contains the files of an earlier version or of another store. A member keeps its files in "
+              + own,
+          null);
     }
     try {
       return read(settings, own, !Files.exists(aside));
     } catch (CorruptionException e) {
       if (settings.cluster().members().size() == 1) {
         throw new CorruptionException(
-            e.getMessage() + ". No other member is configured to heal from: list the others, or restore a backup", e);
+            e.getMessage()
+                + ". No other member is configured to heal from: list the others, or restore a backup",
+            e);
       }
-      LOG.warn("{} moves its corrupt directory to {}, and gets the state from the others: {}", settings.label(), aside, e.getMessage());
+      LOG.warn(
+          "{} moves its corrupt directory to {}, and gets the state from the others: {}",
+          settings.label(),
+          aside,
+          e.getMessage());
       SnapshotStore.delete(aside);
       Files.move(own, aside, StandardCopyOption.ATOMIC_MOVE);
       SnapshotStore.force(parent);
@@ -77,7 +90,8 @@ record MemberDirectory(
     }
   }
 
-  private static MemberDirectory read(RaftSettings settings, Path own, boolean mayFound) throws IOException {
+  private static MemberDirectory read(RaftSettings settings, Path own, boolean mayFound)
+      throws IOException {
     MemberStorage storage = MemberStorage.open(own, settings.tuning().segmentBytes());
     try {
       settings.observer().opened(storage);
@@ -87,7 +101,8 @@ record MemberDirectory(
       } else if (Files.exists(own.resolve(SNAPSHOTS))) {
         throw new CorruptionException("the log in " + own + " is missing");
       }
-      MemberRecord record = (stored != null ? stored : newRecord(settings)).withStart(settings.random().nextLong());
+      MemberRecord record =
+          (stored != null ? stored : newRecord(settings)).withStart(settings.random().nextLong());
       storage.write(record);
       storage.sync();
       SnapshotStore snapshots = new SnapshotStore(own.resolve(SNAPSHOTS));
@@ -106,14 +121,16 @@ record MemberDirectory(
     if (!stored.name().equals(cluster.self()) || !stored.cluster().equals(cluster.name())) {
       throw new StorageException(
           "%s belongs to the member %s of the cluster %s, not to %s of %s"
-              .formatted(directory, stored.name(), stored.cluster(), cluster.self(), cluster.name()),
+              .formatted(
+                  directory, stored.name(), stored.cluster(), cluster.self(), cluster.name()),
           null);
     }
   }
 
   private static MemberRecord newRecord(RaftSettings settings) {
     Cluster cluster = settings.cluster();
-    return MemberRecord.create(cluster.name(), cluster.self(), MemberRecord.newId(settings.random()));
+    return MemberRecord.create(
+        cluster.name(), cluster.self(), MemberRecord.newId(settings.random()));
   }
 
   /** Deletes the snapshots of a member without a durable log. */

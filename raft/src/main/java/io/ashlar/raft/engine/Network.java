@@ -83,7 +83,13 @@ final class Network implements PeerHandler {
     void closed();
   }
 
-  Network(RaftSettings settings, Peers peers, RaftCore core, Witnesses witnesses, boolean mayFound, Inputs inputs) {
+  Network(
+      RaftSettings settings,
+      Peers peers,
+      RaftCore core,
+      Witnesses witnesses,
+      boolean mayFound,
+      Inputs inputs) {
     this.settings = settings;
     this.peers = peers;
     this.core = core;
@@ -126,7 +132,9 @@ final class Network implements PeerHandler {
   /** Returns the name of an incarnation, or its id if that is unknown. */
   String nameOf(int id) {
     Member member = core.membership().find(id);
-    return id == id() ? settings.cluster().self() : names.getOrDefault(id, member == null ? "#" + id : member.name());
+    return id == id()
+        ? settings.cluster().self()
+        : names.getOrDefault(id, member == null ? "#" + id : member.name());
   }
 
   /** Sends a message with the next {@link #flush}. */
@@ -208,11 +216,16 @@ final class Network implements PeerHandler {
     if (isOfOtherGroup(handshake)) {
       admission.reject(
           "%s has the cluster id %016x, %s has %016x. One of them has the directory of another or an earlier group: empty it"
-              .formatted(name, handshake.membership().clusterId(), settings.cluster().self(), core.membership().clusterId()));
+              .formatted(
+                  name,
+                  handshake.membership().clusterId(),
+                  settings.cluster().self(),
+                  core.membership().clusterId()));
     } else if (witnesses.own().isBehind(handshake.witness())) {
       reincarnate(name);
     } else if (handshake.progress().isBehind(witnesses.of(name))) {
-      admission.reject("the directory of " + name + " was rolled back; it returns as a new incarnation");
+      admission.reject(
+          "the directory of " + name + " was rolled back; it returns as a new incarnation");
     } else {
       admitted.put(name, handshake);
       witnesses.admit(name, handshake.progress(), admission::accept);
@@ -229,7 +242,8 @@ final class Network implements PeerHandler {
   private void reincarnate(String witness) {
     LOG.warn(
         "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
-        settings.label(), witness);
+        settings.label(),
+        witness);
     Objects.requireNonNull(channel).close();
     channel = null;
     int id = MemberRecord.newId(settings.random());
@@ -269,9 +283,9 @@ final class Network implements PeerHandler {
         witnesses.note(peer.name(), response);
       }
     } else if (kind == MessageKind.HANDSHAKE) {
-      update(peer.name(), (Handshake) EngineMessage.decode(kind, message));
+      update(peer.name(), (Handshake) MessageFormat.decodeOther(kind, message));
     } else {
-      inputs.received(peer.name(), EngineMessage.decode(kind, message));
+      inputs.received(peer.name(), MessageFormat.decodeOther(kind, message));
     }
   }
 

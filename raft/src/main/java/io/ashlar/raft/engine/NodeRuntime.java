@@ -1,41 +1,26 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.client.Callbacks;
-import io.ashlar.raft.client.Caller;
-import io.ashlar.raft.wire.MemberReport;
-import io.ashlar.raft.wire.Request;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
-
-import io.ashlar.network.Addresses;
-import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.raft.Leadership;
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.ProposalResult;
-import io.ashlar.raft.RaftNode;
-import io.ashlar.raft.snapshot.Snapshot;
-import io.ashlar.raft.snapshot.SnapshotStore;
-import io.ashlar.raft.storage.MemberRecord;
-import io.ashlar.raft.storage.MemberStorage;
-import io.ashlar.resilience.Deadline;
+import io.ashlar.raft.client.Callbacks;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.MemberReport;
+import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.DeadlineExceededException;
-import io.ashlar.storage.log.StorageException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.SortedMap;
+import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,8 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeRuntime {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-/** The time for a handover and for open commands. */
-private static final long DRAIN_MILLIS = 3_000;
+  /** The time for a handover and for open commands. */
+  private static final long DRAIN_MILLIS = 3_000;
 
   private static final long PATIENCE_MILLIS = 3_000;
 
@@ -64,7 +49,8 @@ private static final long DRAIN_MILLIS = 3_000;
   private volatile @Nullable Thread loopThread;
 
   private NodeRuntime(
-      RaftSettings settings, @Nullable Path temporary,
+      RaftSettings settings,
+      @Nullable Path temporary,
       Peers peers,
       NodeThreads threads,
       LeaderListeners leadership,
@@ -85,9 +71,11 @@ private static final long DRAIN_MILLIS = 3_000;
     Peers peers = null;
     try {
       peers = connect(settings);
-      LeaderListeners leadership = new LeaderListeners(settings.label(), threads.executor("listeners"));
+      LeaderListeners leadership =
+          new LeaderListeners(settings.label(), threads.executor("listeners"));
       RaftEngine engine = new RaftEngine(settings, directory, peers, threads, leadership);
-      NodeRuntime runtime = new NodeRuntime(settings, directory.temporary(), peers, threads, leadership, engine);
+      NodeRuntime runtime =
+          new NodeRuntime(settings, directory.temporary(), peers, threads, leadership, engine);
       peers.executor().execute(runtime::begin);
       return runtime;
     } catch (Throwable e) {
@@ -121,13 +109,16 @@ private static final long DRAIN_MILLIS = 3_000;
   }
 
   /** With an emptied directory, such a member would found a second group. */
-private void warnIfAlone(List<String> members) {
-if (members.size() > 1 && settings.founders().equals(List.of(name))) {
-LOG.warn("{} is configured as the only founder, but its group has {}: list them all", settings.label(), members);
-}
-}
+  private void warnIfAlone(List<String> members) {
+    if (members.size() > 1 && settings.founders().equals(List.of(name))) {
+      LOG.warn(
+          "{} is configured as the only founder, but its group has {}: list them all",
+          settings.label(),
+          members);
+    }
+  }
 
-/** Returns the name of this member. */
+  /** Returns the name of this member. */
   public String name() {
     return name;
   }
@@ -168,16 +159,22 @@ LOG.warn("{} is configured as the only founder, but its group has {}: list them 
 
   /** Reports the names of the members in the event loop, now and after each change. */
   public void onMembers(Consumer<List<String>> listener) {
-    boolean unused = inLoop(() -> {
-      engine.roles().onMembers(listener);
-      return true;
-    }, false);
+    boolean unused =
+        inLoop(
+            () -> {
+              engine.roles().onMembers(listener);
+              return true;
+            },
+            false);
   }
 
   /** Adds a listener for the failure of this member. */
   public void onFailure(Consumer<? super Throwable> listener) {
     Object unused =
-        engine.failure().thenAcceptAsync(listener, task -> Callbacks.daemon(task, settings.label() + "-failure").start())
+        engine
+            .failure()
+            .thenAcceptAsync(
+                listener, task -> Callbacks.daemon(task, settings.label() + "-failure").start())
             .exceptionally(e -> {
               LOG.error("{}: a listener of the failure has failed", settings.label(), e);
               return null;
@@ -189,7 +186,10 @@ LOG.warn("{} is configured as the only founder, but its group has {}: list them 
     if (command.length < 1 || command.length > Request.MAX_BYTES) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
-              "a command has " + command.length + " bytes, must be from 1 to " + Request.MAX_BYTES));
+              "a command has "
+                  + command.length
+                  + " bytes, must be from 1 to "
+                  + Request.MAX_BYTES));
     } else if (closed.get()) {
       return failedAsClosed();
     }
@@ -290,7 +290,10 @@ LOG.warn("{} is configured as the only founder, but its group has {}: list them 
     if (!isInLoop() && !engine.applier().isCurrent()) {
       CompletableFuture<Boolean> drained = new CompletableFuture<>();
       caller().schedule(() -> engine.drain(drained), 0);
-      drained.completeOnTimeout(false, peers.executor().isShutdown() ? 0 : DRAIN_MILLIS, TimeUnit.MILLISECONDS).join();
+      drained
+          .completeOnTimeout(
+              false, peers.executor().isShutdown() ? 0 : DRAIN_MILLIS, TimeUnit.MILLISECONDS)
+          .join();
     }
     boolean unused =
         inLoop(
@@ -307,7 +310,7 @@ LOG.warn("{} is configured as the only founder, but its group has {}: list them 
             .completeOnTimeout(false, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
             .join();
     engine.applier().close(name + " is closed");
-MemberDirectory.deleteTemporary(temporary);
+    MemberDirectory.deleteTemporary(temporary);
     leadership.awaitTasks(PATIENCE_MILLIS);
     if (settings.sharedPeers() == null) {
       peers.close();

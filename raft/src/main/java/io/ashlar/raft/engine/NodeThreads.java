@@ -1,7 +1,6 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.client.Callbacks;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,18 +21,18 @@ final class NodeThreads {
   private final String name;
   private final @Nullable Function<String, Executor> given;
   private final Callbacks callbacks;
-private final List<OwnThread> own = new ArrayList<>();
+  private final List<OwnThread> own = new ArrayList<>();
 
   NodeThreads(String name, @Nullable Function<String, Executor> given) {
     this.name = name;
     this.given = given;
-this.callbacks = new Callbacks(name, given == null ? null : given.apply("callbacks"));
-}
+    this.callbacks = new Callbacks(name, given == null ? null : given.apply("callbacks"));
+  }
 
-/** Returns the executor for timeouts and for the futures of the member's client. */
-Callbacks callbacks() {
-return callbacks;
-}
+  /** Returns the executor for timeouts and for the futures of the member's client. */
+  Callbacks callbacks() {
+    return callbacks;
+  }
 
   /** Returns the thread for a purpose: the given one, or a new daemon. */
   Executor executor(String purpose) {

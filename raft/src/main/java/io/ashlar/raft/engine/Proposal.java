@@ -90,7 +90,8 @@ abstract class Proposal {
       ProposalResult outcome =
           isWaiting
               ? new ProposalResult.NotLeader(Optional.empty())
-              : new ProposalResult.Unknown("no result within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
+              : new ProposalResult.Unknown(
+                  "no result within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
       return () -> result.complete(outcome);
     }
   }

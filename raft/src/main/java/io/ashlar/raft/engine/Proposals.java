@@ -51,7 +51,12 @@ final class Proposals {
   /** In the order of the log. */
   private final Deque<Proposal> appended = new ArrayDeque<>();
 
-  Proposals(RaftCore core, StateMachine machine, Executor responses, Forwarding forwarding, Timeouts timeouts) {
+  Proposals(
+      RaftCore core,
+      StateMachine machine,
+      Executor responses,
+      Forwarding forwarding,
+      Timeouts timeouts) {
     this.core = core;
     this.machine = machine;
     this.timeouts = timeouts;
@@ -120,7 +125,8 @@ final class Proposals {
       // A rejected command still consumes its number, or the session would wait for it.
       SessionCommand command = SessionCommand.decode(next.command);
       String fault = command.isVoid() ? null : faultOf(command.bytes());
-      append(next, Entry.Type.SESSION, fault == null ? next.command : command.voided(fault).encode());
+      append(
+          next, Entry.Type.SESSION, fault == null ? next.command : command.voided(fault).encode());
     } else {
       String fault = faultOf(next.command);
       if (fault == null) {
@@ -137,7 +143,11 @@ final class Proposals {
       int version = core.membership().version();
       return needed <= version && command.length > 0
           ? null
-          : "the command needs version " + needed + ", and the group has version " + version + " until all members are upgraded";
+          : "the command needs version "
+              + needed
+              + ", and the group has version "
+              + version
+              + " until all members are upgraded";
     } catch (Throwable e) {
       return "the command is malformed: " + e;
     }

@@ -57,7 +57,8 @@ final class Queries {
     }
   }
 
-  private record Query<T>(Supplier<T> query, long timeoutNanos, CompletableFuture<T> result) implements Timeouts.Call {
+  private record Query<T>(Supplier<T> query, long timeoutNanos, CompletableFuture<T> result)
+      implements Timeouts.Call {
     @Override
     public boolean isDone() {
       return result.isDone();
@@ -144,7 +145,8 @@ final class Queries {
     } else if (waiting.size() < MAX_WAITING) {
       queries.stream().filter(query -> !query.isDone()).forEach(waiting::add);
     } else {
-      applier.respond(() -> queries.forEach(query -> query.reject("too many reads wait for a leader")));
+      applier.respond(
+          () -> queries.forEach(query -> query.reject("too many reads wait for a leader")));
     }
   }
 

@@ -121,7 +121,12 @@ final class RaftEngine implements Network.Inputs {
   private final AtomicBoolean ending = new AtomicBoolean();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
-  RaftEngine(RaftSettings settings, MemberDirectory directory, Peers peers, NodeThreads threads, LeaderListeners leadership) {
+  RaftEngine(
+      RaftSettings settings,
+      MemberDirectory directory,
+      Peers peers,
+      NodeThreads threads,
+      LeaderListeners leadership) {
     this.settings = settings;
     name = settings.cluster().self();
     loop = peers.executor();
@@ -131,17 +136,38 @@ final class RaftEngine implements Network.Inputs {
     Snapshot first = directory.snapshot();
     int id = directory.record().id();
     observer.joined(id, stored);
-    core = new RaftCore(settings.coreOptions(id), first == null ? Membership.NONE : first.membership(), stored, settings.random());
+    core =
+        new RaftCore(
+            settings.coreOptions(id),
+            first == null ? Membership.NONE : first.membership(),
+            stored,
+            settings.random());
     handedOut = stored.snapshotIndex();
     backlog = new Backlog(MAX_BACKLOG, core.lastIndex());
     state = new ReplicatedState(settings.stateMachine(), core.lastIndex());
     if (state.isOrphaned() && core.lastIndex() == 0 && settings.cluster().members().size() == 1) {
-      throw new StorageException("the state machine of " + name + " has a state, but its log is empty: restore a backup, or delete the state", null);
+      throw new StorageException(
+          "the state machine of "
+              + name
+              + " has a state, but its log is empty: restore a backup, or delete the state",
+          null);
     }
-    applier = new Applier(state, threads.executor("state"), loop, this::applied, this::fail, this::turnSoon, observer);
-    disk = new DiskWriter(directory.storage(), threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
+    applier =
+        new Applier(
+            state,
+            threads.executor("state"),
+            loop,
+            this::applied,
+            this::fail,
+            this::turnSoon,
+            observer);
+    disk =
+        new DiskWriter(
+            directory.storage(), threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
     witnesses = new Witnesses(core, disk, directory.record());
-    network = new Network(settings, peers, core, witnesses, directory.mayFound() && !state.isOrphaned(), this);
+    network =
+        new Network(
+            settings, peers, core, witnesses, directory.mayFound() && !state.isOrphaned(), this);
     addresses = new AddressBook(peers, settings.sharedPeers() == null, core, network, witnesses);
     founding = new Founding(settings, core, network);
     reconfiguration = new Reconfiguration(settings.label(), core, network);
@@ -149,16 +175,46 @@ final class RaftEngine implements Network.Inputs {
     roles = new Roles(settings.label(), network::nameOf, leadership);
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(core, network, settings.random().nextLong());
-    proposals = new Proposals(core, settings.stateMachine(), applier::respond, forwarding, timeouts);
+    proposals =
+        new Proposals(core, settings.stateMachine(), applier::respond, forwarding, timeouts);
     queries = new Queries(core, applier, timeouts);
     clock = new ReplicatedClock(core, settings.ticker());
-    snapshots = new Snapshots(settings, directory, core, applier, disk, network, loop, threads.executor("snapshots"), this::arrived, () -> clock.advance(0));
-    requests = new Requests(new Requests.Parts(core, proposals, queries, applier, forwarding, reconfiguration, snapshots, description), this::turnSoon);
+    snapshots =
+        new Snapshots(
+            settings,
+            directory,
+            core,
+            applier,
+            disk,
+            network,
+            loop,
+            threads.executor("snapshots"),
+            this::arrived,
+            () -> clock.advance(0));
+    requests =
+        new Requests(
+            new Requests.Parts(
+                core,
+                proposals,
+                queries,
+                applier,
+                forwarding,
+                reconfiguration,
+                snapshots,
+                description),
+            this::turnSoon);
     clients = new ClientServer(peers, requests, this::turn);
-    caller = new Caller(
-        new Caller.Settings(name, loop, settings.ticker(), callbacks, settings.timeout().toNanos(), Request.MAX_BYTES),
-        new LocalRoute(peers.transport()),
-        description::text);
+    caller =
+        new Caller(
+            new Caller.Settings(
+                name,
+                loop,
+                settings.ticker(),
+                callbacks,
+                settings.timeout().toNanos(),
+                Request.MAX_BYTES),
+            new LocalRoute(peers.transport()),
+            description::text);
   }
 
   /** Starts the algorithm, and begins to look for the other members. */
@@ -181,7 +237,8 @@ final class RaftEngine implements Network.Inputs {
   }
 
   private void repeat(Runnable task, long nanos) {
-    timers.add(loop.scheduleWithFixedDelay(() -> guarded(task), nanos, nanos, TimeUnit.NANOSECONDS));
+    timers.add(
+        loop.scheduleWithFixedDelay(() -> guarded(task), nanos, nanos, TimeUnit.NANOSECONDS));
   }
 
   private void tick() {
@@ -218,7 +275,11 @@ final class RaftEngine implements Network.Inputs {
     lastProgress = progress;
     core.setEligible(stuckChecks < STUCK_CHECKS && drained == null);
     if (stuckChecks == STUCK_CHECKS) {
-      LOG.warn("{}: the state machine or a callback in its thread has made no progress for {} ms{}", settings.label(), STUCK_CHECKS * CHECK_MILLIS, applier.stack());
+      LOG.warn(
+          "{}: the state machine or a callback in its thread has made no progress for {} ms{}",
+          settings.label(),
+          STUCK_CHECKS * CHECK_MILLIS,
+          applier.stack());
     }
     if (stuckChecks >= STUCK_CHECKS) {
       core.stepDown("its state machine makes no progress");
@@ -228,7 +289,12 @@ final class RaftEngine implements Network.Inputs {
   private void publishMembers() {
     roles.publish(description.members());
     if (settings.servesClients()) {
-      clients.announce(new Announcement(core.term(), description.reachableLeader(), description.summary(), core.membership()));
+      clients.announce(
+          new Announcement(
+              core.term(),
+              description.reachableLeader(),
+              description.summary(),
+              core.membership()));
     }
   }
 
@@ -374,8 +440,15 @@ final class RaftEngine implements Network.Inputs {
     } else if (message instanceof Response response) {
       forwarding.outstanding().complete(from, response);
     } else if (message instanceof Request request) {
-      requests.serve(request.type(), request.bytes(), false,
-          reply -> network.send(from, new Response(request.number(), reply.limitedTo(Request.MAX_BYTES, request.type()))));
+      requests.serve(
+          request.type(),
+          request.bytes(),
+          false,
+          reply ->
+              network.send(
+                  from,
+                  new Response(
+                      request.number(), reply.limitedTo(Request.MAX_BYTES, request.type()))));
     } else {
       snapshots.received(from, message);
     }
@@ -410,7 +483,8 @@ final class RaftEngine implements Network.Inputs {
   @Override
   public void closed() {
     if (end == null) {
-      LOG.warn("{} {}. Close a member before its Peers and their transport", settings.label(), NO_LOOP);
+      LOG.warn(
+          "{} {}. Close a member before its Peers and their transport", settings.label(), NO_LOOP);
       end(NO_LOOP, new IllegalStateException(name + " " + NO_LOOP));
     }
   }
@@ -430,7 +504,6 @@ final class RaftEngine implements Network.Inputs {
       return true; // Nothing can be committed.
     }
     return !core.transferLeadership(0)
-        
         && !caller.hasOpenCommands()
         && timeouts.countOpen(call -> true) == 0;
   }
@@ -487,7 +560,8 @@ final class RaftEngine implements Network.Inputs {
     if (end != null) {
       return name + " " + end;
     }
-    return description.text() + (stuckChecks >= STUCK_CHECKS ? "\n  its state machine makes no progress" : "");
+    return description.text()
+        + (stuckChecks >= STUCK_CHECKS ? "\n  its state machine makes no progress" : "");
   }
 
   // The following return objects for any thread.

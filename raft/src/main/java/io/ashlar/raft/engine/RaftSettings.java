@@ -45,7 +45,9 @@ public record RaftSettings(
 
   /** Returns the name in threads and log lines, which keeps two groups of a process apart. */
   String label() {
-    return cluster.name().equals("default") ? cluster.self() : cluster.name() + "/" + cluster.self();
+    return cluster.name().equals("default")
+        ? cluster.self()
+        : cluster.name() + "/" + cluster.self();
   }
 
   long tickNanos() {
@@ -55,11 +57,13 @@ public record RaftSettings(
   CoreOptions coreOptions(int self) {
     int ticks = (int) (electionTimeout.toNanos() / tickNanos());
     CoreOptions usual = CoreOptions.of(self);
-    return tuning.core().apply(
-        usual
-            .withMaxElectionTicks(2 * ticks)
-            .withMinElectionTicks(ticks)
-            .withHeartbeatTicks(Math.max(usual.heartbeatTicks(), ticks / 10))
-            .withMaxDiskTicks(Math.max(usual.maxDiskTicks(), 3 * ticks)));
+    return tuning
+        .core()
+        .apply(
+            usual
+                .withMaxElectionTicks(2 * ticks)
+                .withMinElectionTicks(ticks)
+                .withHeartbeatTicks(Math.max(usual.heartbeatTicks(), ticks / 10))
+                .withMaxDiskTicks(Math.max(usual.maxDiskTicks(), 3 * ticks)));
   }
 }

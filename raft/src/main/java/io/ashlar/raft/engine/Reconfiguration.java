@@ -55,7 +55,8 @@ final class Reconfiguration {
       Membership present = core.membership();
       Membership next = promote(present);
       next = next.equals(present) ? admit(present) : next;
-      isDue = present.members().stream().anyMatch(member -> member.status() == Member.Status.STAGING);
+      isDue =
+          present.members().stream().anyMatch(member -> member.status() == Member.Status.STAGING);
       goal = core.commitIndex();
       if (!next.equals(present)) {
         append(next);
@@ -65,7 +66,11 @@ final class Reconfiguration {
 
   private void append(Membership next) {
     long index = core.changeMembership(next);
-    LOG.info("{} changes the membership at entry {} to version {} with {}", label, index, next.version(),
+    LOG.info(
+        "{} changes the membership at entry {} to version {} with {}",
+        label,
+        index,
+        next.version(),
         next.members().stream().map(member -> member.name() + " " + member.status()).toList());
   }
 
@@ -73,7 +78,13 @@ final class Reconfiguration {
     for (MemberStatus peer : core.status().peers()) {
       Member learner = Objects.requireNonNull(present.find(peer.member()));
       if (learner.status() == Member.Status.STAGING && peer.matchIndex() >= goal) {
-        Membership next = without(present, member -> member.id() != learner.id() && (member.name().equals(learner.name()) || member.name().equals(learner.replaces())));
+        Membership next =
+            without(
+                present,
+                member ->
+                    member.id() != learner.id()
+                        && (member.name().equals(learner.name())
+                            || member.name().equals(learner.replaces())));
         next = with(next, learner, learner.withStatus(Member.Status.INCOMING));
         if (next.isQuorum(network::isLive)) {
           return next;
@@ -88,19 +99,35 @@ final class Reconfiguration {
     Membership next = present;
     int version = Integer.MAX_VALUE;
     for (Member member : present.members()) {
-      Handshake peer = member.id() == network.id() ? network.handshakeFor("") : network.connected().get(member.name());
+      Handshake peer =
+          member.id() == network.id()
+              ? network.handshakeFor("")
+              : network.connected().get(member.name());
       version = Math.min(version, peer == null ? 0 : peer.version());
       if (peer == null || peer.version() < present.version()) {
         continue;
       } else if (peer.id() == member.id()) {
-        next = with(next, member, new Member(member.id(), member.name(), peer.address(), member.status(), member.replaces()));
-      } else if (present.find(peer.id()) == null && isSilent(member.id()) && isNewest(present, member)) {
+        next =
+            with(
+                next,
+                member,
+                new Member(
+                    member.id(),
+                    member.name(),
+                    peer.address(),
+                    member.status(),
+                    member.replaces()));
+      } else if (present.find(peer.id()) == null
+          && isSilent(member.id())
+          && isNewest(present, member)) {
         Member.Status status = member.isVoter() ? Member.Status.STAGING : member.status();
-        Member successor = new Member(peer.id(), member.name(), peer.address(), status, member.replaces());
+        Member successor =
+            new Member(peer.id(), member.name(), peer.address(), status, member.replaces());
         next = with(next, member.isVoter() ? null : member, successor);
       }
     }
-    return new Membership(present.clusterId(), Math.max(version, present.version()), next.members());
+    return new Membership(
+        present.clusterId(), Math.max(version, present.version()), next.members());
   }
 
   /** A twin may reach the leader first. It must not evict an incarnation that others still hear. */
@@ -113,7 +140,10 @@ final class Reconfiguration {
   }
 
   private static @Nullable Member newest(Membership membership, String name) {
-    return membership.members().stream().filter(member -> member.name().equals(name)).reduce((first, second) -> second).orElse(null);
+    return membership.members().stream()
+        .filter(member -> member.name().equals(name))
+        .reduce((first, second) -> second)
+        .orElse(null);
   }
 
   /** Returns a membership in which a member takes the place of another one, or is added. */
@@ -146,7 +176,9 @@ final class Reconfiguration {
     if (change.type() == Change.Type.ADD_VOTER || change.type() == Change.Type.ADD_LEARNER) {
       return add(change, present, member);
     } else if (member == null) {
-      return change.type() == Change.Type.REMOVE && change.isRetry() ? DONE : unknown(change.name());
+      return change.type() == Change.Type.REMOVE && change.isRetry()
+          ? DONE
+          : unknown(change.name());
     } else if (change.type() == Change.Type.TRANSFER) {
       return transfer(member);
     }
@@ -160,17 +192,32 @@ final class Reconfiguration {
 
   private Reply add(Change change, Membership present, @Nullable Member member) {
     String name = change.name();
-    Member.Status status = change.type() == Change.Type.ADD_VOTER ? Member.Status.STAGING : Member.Status.LEARNER;
+    Member.Status status =
+        change.type() == Change.Type.ADD_VOTER ? Member.Status.STAGING : Member.Status.LEARNER;
     boolean replaces = newest(present, change.replaces()) != null;
     if (member == null && !replaces && !change.replaces().isEmpty()) {
       return unknown(change.replaces());
-    } else if (member == null || (member.status() == Member.Status.LEARNER && status != member.status())) {
+    } else if (member == null
+        || (member.status() == Member.Status.LEARNER && status != member.status())) {
       if (present.members().size() >= RaftSettings.MAX_MEMBERS) {
         return rejected("the group has " + RaftSettings.MAX_MEMBERS + " members already");
-      } else if (member == null && present.members().stream().anyMatch(other -> other.address().equals(change.address()) && !other.name().equals(change.replaces()))) {
+      } else if (member == null
+          && present.members().stream()
+              .anyMatch(other ->
+                  other.address().equals(change.address())
+                      && !other.name().equals(change.replaces()))) {
         return rejected("another member has the address " + change.address());
       }
-      append(with(present, member, new Member(member == null ? 0 : member.id(), name, change.address(), status, change.replaces())));
+      append(
+          with(
+              present,
+              member,
+              new Member(
+                  member == null ? 0 : member.id(),
+                  name,
+                  change.address(),
+                  status,
+                  change.replaces())));
     } else if (!change.isRetry() && !member.address().equals(change.address())) {
       return rejected(name + " is a member already, at " + member.address());
     } else if (status == Member.Status.LEARNER) {
@@ -186,7 +233,11 @@ final class Reconfiguration {
   private String obstacle(String name) {
     Handshake peer = network.connected().get(name);
     if (peer == null) {
-      return network.status().stream().filter(link -> link.name().equals(name)).map(PeerStatus::state).findFirst().orElse("is not connected");
+      return network.status().stream()
+          .filter(link -> link.name().equals(name))
+          .map(PeerStatus::state)
+          .findFirst()
+          .orElse("is not connected");
     }
     return peer.version() < core.membership().version()
         ? "supports only version " + peer.version() + " of " + core.membership().version()
@@ -203,7 +254,10 @@ final class Reconfiguration {
   }
 
   private Reply unknown(String name) {
-    return rejected(name + " is not among the members " + core.membership().members().stream().map(Member::name).toList());
+    return rejected(
+        name
+            + " is not among the members "
+            + core.membership().members().stream().map(Member::name).toList());
   }
 
   private static Reply rejected(String reason) {

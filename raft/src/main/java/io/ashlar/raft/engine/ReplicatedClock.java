@@ -47,6 +47,7 @@ final class ReplicatedClock {
 
   /** Appends a step, which may be empty. */
   void advance(int millis) {
-    long unused = core.propose(Entry.Type.TIME, ByteBuffer.allocate(Integer.BYTES).putInt(millis).array());
+    long unused =
+        core.propose(Entry.Type.TIME, ByteBuffer.allocate(Integer.BYTES).putInt(millis).array());
   }
 }

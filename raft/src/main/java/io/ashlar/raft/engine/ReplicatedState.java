@@ -80,7 +80,8 @@ public final class ReplicatedState {
 
   /** Updates {@link #needsTime}, after a batch of entries. */
   void publish() {
-    needsTime = !sessions.isEmpty() || (machine instanceof TimedStateMachine timed && timed.hasTimers());
+    needsTime =
+        !sessions.isEmpty() || (machine instanceof TimedStateMachine timed && timed.hasTimers());
   }
 
   /** Returns how many commands were applied. Called by any thread. */
@@ -97,7 +98,8 @@ public final class ReplicatedState {
     if (entry.hasCommand()) {
       return execute(index, entry.command());
     } else if (entry.type() == Entry.Type.SESSION) {
-      return sessions.apply(index, SessionCommand.decode(entry.command()), command -> execute(index, command));
+      return sessions.apply(
+          index, SessionCommand.decode(entry.command()), command -> execute(index, command));
     } else if (entry.type() == Entry.Type.MEMBERSHIP) {
       setMembership(Membership.decode(entry.command()));
     } else if (entry.type() == Entry.Type.TIME) {
@@ -153,7 +155,9 @@ public final class ReplicatedState {
     Files.write(SnapshotStore.groupBeside(folder), encode(membership, index, true, new Sessions()));
   }
 
-  private static byte[] encode(Membership membership, long changedIndex, boolean beginsEpoch, Sessions sessions) throws IOException {
+  private static byte[] encode(
+      Membership membership, long changedIndex, boolean beginsEpoch, Sessions sessions)
+      throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     byte[] members = membership.encode();
@@ -168,7 +172,8 @@ public final class ReplicatedState {
   /** Replaces the state. A durable state machine that contains the snapshot is left alone. */
   void restore(Snapshot snapshot) throws IOException {
     boolean beginsEpoch;
-    try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(snapshot.group())))) {
+    try (DataInputStream in =
+        new DataInputStream(new BufferedInputStream(Files.newInputStream(snapshot.group())))) {
       setMembership(Membership.decode(in.readNBytes(in.readInt())));
       changedIndex = in.readLong();
       beginsEpoch = in.readBoolean();

@@ -26,8 +26,14 @@ final class Requests {
 
   /** The parts of the engine that do the work. */
   record Parts(
-      RaftCore core, Proposals proposals, Queries queries, Applier applier, Forwarding forwarding,
-      Reconfiguration reconfiguration, Snapshots snapshots, Description description) {}
+      RaftCore core,
+      Proposals proposals,
+      Queries queries,
+      Applier applier,
+      Forwarding forwarding,
+      Reconfiguration reconfiguration,
+      Snapshots snapshots,
+      Description description) {}
 
   private final Parts parts;
   private final Runnable wake;
@@ -54,7 +60,8 @@ final class Requests {
         };
     try {
       switch (kind) {
-        case COMMAND, SESSION -> parts.proposals.submit(new Proposal.Attempt(kind, bytes, mayForward, later));
+        case COMMAND, SESSION ->
+            parts.proposals.submit(new Proposal.Attempt(kind, bytes, mayForward, later));
         case QUERY -> afterReadIndex(() -> parts.applier.poll(bytes, later), later);
         case BACKUP -> backup(SnapshotFetch.decode(ByteBuffer.wrap(bytes)), later);
         default -> onLeader(kind, bytes, mayForward, later);
@@ -64,7 +71,8 @@ final class Requests {
     }
   }
 
-  private void onLeader(Request.Kind kind, byte[] bytes, boolean mayForward, Consumer<Reply> onReply) {
+  private void onLeader(
+      Request.Kind kind, byte[] bytes, boolean mayForward, Consumer<Reply> onReply) {
     if (parts.core.role() != Role.LEADER && mayForward) {
       parts.forwarding.forward(kind, bytes, onReply);
     } else if (parts.core.role() != Role.LEADER) {
@@ -87,11 +95,14 @@ final class Requests {
           return true;
         };
     Object unused =
-        parts.queries.add(query, READ_NANOS).whenComplete((done, failure) -> {
-          if (!isDecided.getAndSet(true)) {
-            onReply.accept(Forwarding.NO_LEADER);
-          }
-        });
+        parts
+            .queries
+            .add(query, READ_NANOS)
+            .whenComplete((done, failure) -> {
+              if (!isDecided.getAndSet(true)) {
+                onReply.accept(Forwarding.NO_LEADER);
+              }
+            });
   }
 
   private void backup(SnapshotFetch fetch, Consumer<Reply> onReply) {

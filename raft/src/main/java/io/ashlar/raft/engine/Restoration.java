@@ -48,14 +48,19 @@ public final class Restoration {
   public Restoration(Cluster cluster, InstantSource clock) {
     this.cluster = cluster;
     this.clock = clock;
-    own = cluster.directory().orElseThrow(() -> new IllegalArgumentException(cluster + " must have a directory")).resolve(MemberDirectory.FOLDER);
+    own =
+        cluster
+            .directory()
+            .orElseThrow(() -> new IllegalArgumentException(cluster + " must have a directory"))
+            .resolve(MemberDirectory.FOLDER);
     draft = own.resolveSibling("raft.new");
   }
 
   /** Creates the directory from a backup. */
   public void restore(Path backup) {
     if (Files.exists(own)) {
-      throw new StorageException(own + " exists: stop the member, and move this directory away", null);
+      throw new StorageException(
+          own + " exists: stop the member, and move this directory away", null);
     }
     try (InputStream in = Files.newInputStream(backup)) {
       SnapshotStore store = newStore();
@@ -82,12 +87,15 @@ public final class Restoration {
         StoredState stored = storage.stored();
         long last = stored.snapshotIndex() + stored.entries().size();
         if (record == null || last == 0) {
-          throw new StorageException(own + " has no log: recover a member that has kept its disk", null);
+          throw new StorageException(
+              own + " has no log: recover a member that has kept its disk", null);
         }
         MemberDirectory.requireOwner(record, cluster, own);
         ReplicatedState replayed = new ReplicatedState(machine, last);
         if (stored.snapshotIndex() > 0) {
-          replayed.restore(new SnapshotStore(own.resolve(MemberDirectory.SNAPSHOTS)).open(stored.snapshotIndex()));
+          replayed.restore(
+              new SnapshotStore(own.resolve(MemberDirectory.SNAPSHOTS))
+                  .open(stored.snapshotIndex()));
         }
         for (Entry entry : stored.entries()) {
           replayed.apply(entry);
@@ -115,15 +123,19 @@ public final class Restoration {
     return new SnapshotStore(draft.resolve(MemberDirectory.SNAPSHOTS));
   }
 
-  private void finish(SnapshotStore store, Path state, Membership old, long highest) throws IOException {
-    long epoch = Math.max((highest >>> EPOCH_SHIFT) + 1, clock.instant().getEpochSecond() - FIRST_SECOND + 1);
+  private void finish(SnapshotStore store, Path state, Membership old, long highest)
+      throws IOException {
+    long epoch =
+        Math.max(
+            (highest >>> EPOCH_SHIFT) + 1, clock.instant().getEpochSecond() - FIRST_SECOND + 1);
     long start = epoch << EPOCH_SHIFT;
     Membership empty = new Membership(random.nextLong() | 1, old.version(), List.of());
     ReplicatedState.writeEpoch(state, empty, start);
     SnapshotMark mark = store.complete(state, random.nextLong(), start, start).mark();
     store.keepOnly(start);
     try (MemberStorage storage = MemberStorage.open(draft, Tuning.DEFAULTS.segmentBytes())) {
-      storage.write(MemberRecord.create(cluster.name(), cluster.self(), MemberRecord.newId(random)));
+      storage.write(
+          MemberRecord.create(cluster.name(), cluster.self(), MemberRecord.newId(random)));
       storage.write(new Persist(1, start, 0, mark, List.of()), EncodedEntries.of(List.of()));
       storage.sync();
     }

@@ -1,21 +1,20 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Membership;
-import io.ashlar.raft.wire.MemberReport;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
 import io.ashlar.raft.NodeStatus;
+import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
 import io.ashlar.raft.core.RoleChange;
 import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.wire.MemberReport;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,17 +30,18 @@ final class Roles {
   private static final int PATIENT_CHECKS = 10;
 
   /** A member in the texts of the algorithm, which knows only ids. */
-private static final Pattern ID = Pattern.compile("\\b(?:member|leader) (\\d+)\\b");
+  private static final Pattern ID = Pattern.compile("\\b(?:member|leader) (\\d+)\\b");
 
-/** The log repeats the explanation once a minute. */
-private static final int REPEAT_CHECKS = 120;
+  /** The log repeats the explanation once a minute. */
+  private static final int REPEAT_CHECKS = 120;
 
-private final String label;
-private final IntFunction<String> names;
-private final List<Consumer<List<String>>> memberListeners = new CopyOnWriteArrayList<>();
+  private final String label;
+  private final IntFunction<String> names;
+  private final List<Consumer<List<String>>> memberListeners = new CopyOnWriteArrayList<>();
 
-/** Read by any thread. */
-private volatile List<MemberReport> members = List.of();
+  /** Read by any thread. */
+  private volatile List<MemberReport> members = List.of();
+
   private final LeaderListeners leadership;
 
   /** Counts the elections in which this member was a candidate. For any thread. */
@@ -51,7 +51,8 @@ private volatile List<MemberReport> members = List.of();
   private int checksWithoutLeader;
 
   /** Read by any thread. */
-  private volatile NodeStatus status = new NodeStatus(0, false, Optional.empty(), 0, 0, 0, false, 0);
+  private volatile NodeStatus status =
+      new NodeStatus(0, false, Optional.empty(), 0, 0, 0, false, 0);
 
   Roles(String label, IntFunction<String> names, LeaderListeners leadership) {
     this.label = label;
@@ -93,8 +94,10 @@ private volatile List<MemberReport> members = List.of();
           case PRE_CANDIDATE -> "asks whether it would get votes";
           case FOLLOWER -> leader == null ? "waits for a leader" : "follows " + leader;
         };
-    String reason = ID.matcher(next.reason()).replaceAll(id -> Matcher.quoteReplacement(names.apply(Integer.parseInt(id.group(1)))));
-LOG.info("{} {} in term {}: {}", label, verb, next.term(), reason);
+    String reason =
+        ID.matcher(next.reason())
+            .replaceAll(id -> Matcher.quoteReplacement(names.apply(Integer.parseInt(id.group(1)))));
+    LOG.info("{} {} in term {}: {}", label, verb, next.term(), reason);
   }
 
   /**
@@ -106,8 +109,6 @@ LOG.info("{} {} in term {}: {}", label, verb, next.term(), reason);
       leadership.gained(term);
     }
   }
-
-  
 
   /** Called at regular intervals. Returns whether a missing leader has to be explained now. */
   boolean lacksLeader() {
@@ -126,8 +127,15 @@ LOG.info("{} {} in term {}: {}", label, verb, next.term(), reason);
   void publish(RaftCore core, int self, long appliedIndex) {
     Membership committed = core.committedMembership();
     status =
-        new NodeStatus(core.term(), latest.role() == Role.LEADER, leadership.leader(), core.lastIndex(), core.commitIndex(), appliedIndex,
-            committed.isVoter(self) && !committed.isJoint(), core.membership().clusterId());
+        new NodeStatus(
+            core.term(),
+            latest.role() == Role.LEADER,
+            leadership.leader(),
+            core.lastIndex(),
+            core.commitIndex(),
+            appliedIndex,
+            committed.isVoter(self) && !committed.isJoint(),
+            core.membership().clusterId());
   }
 
   /** Sets the members that other threads see. */

@@ -63,7 +63,8 @@ final class Sessions {
       return Reply.of(Reply.Status.EXPIRED, "the session has expired");
     }
     session.usedMillis = nowMillis;
-    while (!session.results.isEmpty() && session.lastSequence - session.results.size() + 1 < command.firstOpen()) {
+    while (!session.results.isEmpty()
+        && session.lastSequence - session.results.size() + 1 < command.firstOpen()) {
       resultBytes -= size(session.results.remove());
     }
     if (command.sequence() <= session.lastSequence) {
@@ -71,7 +72,10 @@ final class Sessions {
     } else if (command.sequence() != Math.max(session.lastSequence + 1, command.firstOpen())) {
       return Reply.of(Reply.Status.RETRY, "an earlier command of the session is missing");
     }
-    Reply reply = command.isVoid() ? new Reply(Reply.Status.REJECTED, 0, command.bytes()) : execute.apply(command.bytes());
+    Reply reply =
+        command.isVoid()
+            ? new Reply(Reply.Status.REJECTED, 0, command.bytes())
+            : execute.apply(command.bytes());
     session.lastSequence = command.sequence();
     keep(session, reply);
     return reply;

@@ -1,14 +1,13 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.core.Membership;
-import io.ashlar.storage.log.CorruptionException;
-
 import io.ashlar.raft.core.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotReceiver;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.wire.SnapshotFetch;
 import io.ashlar.raft.wire.SnapshotPiece;
+import io.ashlar.storage.log.CorruptionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
@@ -44,8 +43,8 @@ final class SnapshotDownload {
   private boolean writing;
   private boolean progress;
 
-/** Whether the next request reports that the last download was corrupt. */
-private boolean wasCorrupt;
+  /** Whether the next request reports that the last download was corrupt. */
+  private boolean wasCorrupt;
 
   /** Confined to the snapshot thread. */
   private @Nullable SnapshotReceiver receiver;
@@ -79,7 +78,7 @@ private boolean wasCorrupt;
     progress = false;
     if (!isUnderWay) {
       owner.fetch(next.from(), new SnapshotFetch(id, wasCorrupt ? SnapshotFetch.CORRUPT : offset));
-wasCorrupt = false;
+      wasCorrupt = false;
     }
   }
 
@@ -113,7 +112,7 @@ wasCorrupt = false;
       } else {
         Snapshot snapshot = current.complete();
         receiver = null;
-Membership membership = snapshot.membership();
+        Membership membership = snapshot.membership();
         loop.execute(() -> end(snapshot, membership));
       }
     } catch (IOException | RuntimeException | Error e) {
@@ -124,7 +123,7 @@ Membership membership = snapshot.membership();
       }
       loop.execute(() -> {
         LOG.warn("{} could not store a snapshot and begins again", name, e);
-wasCorrupt = e instanceof CorruptionException;
+        wasCorrupt = e instanceof CorruptionException;
         reset();
       });
     }
@@ -165,7 +164,8 @@ wasCorrupt = e instanceof CorruptionException;
               current.to(),
               current.term(),
               snapshot.mark().index(),
-              snapshot.mark().term(), membership);
+              snapshot.mark().term(),
+              membership);
       owner.arrived(request, snapshot);
     }
   }

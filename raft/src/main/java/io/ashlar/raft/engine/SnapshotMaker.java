@@ -1,7 +1,6 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.SnapshotTask;
-import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
@@ -36,7 +35,7 @@ final class SnapshotMaker {
   private final Consumer<Snapshot> onMade;
   private @Nullable CompletableFuture<Long> running;
   private boolean supported = true;
-private boolean isUrgent;
+  private boolean isUrgent;
 
   /** Why this member makes no snapshots any more. */
   private @Nullable IllegalStateException end;
@@ -84,7 +83,9 @@ private boolean isUrgent;
   void count(long bytes, boolean allowed) {
     bytesSince += bytes;
     boolean isDue = allowed && bytesSince > Math.max(triggerBytes, lastBytes);
-    if (supported && running == null && (isDue || isUrgent || bytesSince / MAX_GROWTH > triggerBytes)) {
+    if (supported
+        && running == null
+        && (isDue || isUrgent || bytesSince / MAX_GROWTH > triggerBytes)) {
       isUrgent = false;
       CompletableFuture<Long> unused = make();
     }
@@ -131,7 +132,8 @@ private boolean isUrgent;
       SnapshotTask task = state.snapshot(folder);
       if (task == null) {
         loop.execute(() -> supported = false);
-        throw new UnsupportedOperationException(state.machine().getClass().getName() + " has no snapshots");
+        throw new UnsupportedOperationException(
+            state.machine().getClass().getName() + " has no snapshots");
       }
       snapshotThread.execute(() -> write(task, applied, folder, id));
     } catch (Throwable e) {

@@ -1,12 +1,5 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.wire.EngineMessage;
-import io.ashlar.raft.wire.Handshake;
-import io.ashlar.raft.wire.Reply;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.function.Consumer;
-
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
@@ -14,15 +7,18 @@ import io.ashlar.raft.core.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.raft.wire.EngineMessage;
+import io.ashlar.raft.wire.Handshake;
+import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.SnapshotFetch;
 import io.ashlar.raft.wire.SnapshotPiece;
 import java.io.IOException;
-import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
-import java.util.random.RandomGenerator;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +38,9 @@ final class Snapshots implements SnapshotDownload.Owner {
   private static final int UPLOAD_CHECKS = 20;
 
   /** A piece of a backup fits into a message to an outside client. */
-private static final int BACKUP_PIECE_BYTES = 1 << 19;
+  private static final int BACKUP_PIECE_BYTES = 1 << 19;
 
-private final String name;
+  private final String name;
   private final Applier applier;
   private final DiskWriter disk;
   private final Network network;
@@ -55,10 +51,10 @@ private final String name;
   private final SnapshotMaker maker;
   private final SnapshotDownload download;
   private final Consumer<SnapshotRequest> onArrived;
-private final RaftCore core;
+  private final RaftCore core;
 
-/** Appends an entry, so that the next snapshot has another index than the last one. */
-private final Runnable appendEntry;
+  /** Appends an entry, so that the next snapshot has another index than the last one. */
+  private final Runnable appendEntry;
 
   /** A snapshot from the leader that the core has not accepted yet. */
   private @Nullable Snapshot arrived;
@@ -106,7 +102,16 @@ private final Runnable appendEntry;
     this.onArrived = onArrived;
     this.appendEntry = appendEntry;
     this.newest = directory.snapshot();
-    maker = new SnapshotMaker(name, applier, snapshotThread, loop, store, settings.random(), settings.maxLogBytes(), this::made);
+    maker =
+        new SnapshotMaker(
+            name,
+            applier,
+            snapshotThread,
+            loop,
+            store,
+            settings.random(),
+            settings.maxLogBytes(),
+            this::made);
     download = new SnapshotDownload(name, store, snapshotThread, loop, this);
   }
 
@@ -224,33 +229,46 @@ private final Runnable appendEntry;
   /** Sends a piece to a follower. */
   private void upload(String to, SnapshotFetch fetch) {
     if (reading.add(to)) {
-      read(fetch, tuning.pieceBytes(), piece -> {
-        reading.remove(to);
-        if (piece != null) {
-          network.sendBulk(to, piece);
-          network.flush();
-        }
-      });
+      read(
+          fetch,
+          tuning.pieceBytes(),
+          piece -> {
+            reading.remove(to);
+            if (piece != null) {
+              network.sendBulk(to, piece);
+              network.flush();
+            }
+          });
     }
   }
 
   /** Makes a snapshot that covers an entry, and replies with its first piece. */
   void beginBackup(long index, Consumer<Reply> onReply) {
     Object unused =
-        make().whenCompleteAsync((covered, failure) -> {
-          if (failure != null) {
-            onReply.accept(Reply.of(Reply.Status.REJECTED, "the snapshot has failed: " + failure));
-          } else if (covered < index) {
-            beginBackup(index, onReply); // An earlier snapshot was in progress.
-          } else {
-            readForBackup(new SnapshotFetch(0, 0), onReply);
-          }
-        }, loop);
+        make()
+            .whenCompleteAsync(
+                (covered, failure) -> {
+                  if (failure != null) {
+                    onReply.accept(
+                        Reply.of(Reply.Status.REJECTED, "the snapshot has failed: " + failure));
+                  } else if (covered < index) {
+                    beginBackup(index, onReply); // An earlier snapshot was in progress.
+                  } else {
+                    readForBackup(new SnapshotFetch(0, 0), onReply);
+                  }
+                },
+                loop);
   }
 
   void readForBackup(SnapshotFetch fetch, Consumer<Reply> onReply) {
-    read(fetch, BACKUP_PIECE_BYTES, piece ->
-        onReply.accept(piece == null ? Reply.of(Reply.Status.RETRY, "the snapshot cannot be read") : Reply.ok(0, piece.toBytes())));
+    read(
+        fetch,
+        BACKUP_PIECE_BYTES,
+        piece ->
+            onReply.accept(
+                piece == null
+                    ? Reply.of(Reply.Status.RETRY, "the snapshot cannot be read")
+                    : Reply.ok(0, piece.toBytes())));
   }
 
   private void read(SnapshotFetch fetch, int bytes, Consumer<@Nullable SnapshotPiece> onPiece) {

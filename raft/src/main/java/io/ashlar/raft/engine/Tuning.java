@@ -15,7 +15,11 @@ import java.util.function.UnaryOperator;
  * @param maxTickNanos the longest tick; short ticks make a failover fast
  */
 public record Tuning(
-    UnaryOperator<CoreOptions> core, int segmentBytes, long keptBytes, int pieceBytes, long maxTickNanos) {
+    UnaryOperator<CoreOptions> core,
+    int segmentBytes,
+    long keptBytes,
+    int pieceBytes,
+    long maxTickNanos) {
   /** The sizes of production. */
   public static final Tuning DEFAULTS =
       new Tuning(UnaryOperator.identity(), 64 << 20, 4 << 20, 1 << 20, 10_000_000);

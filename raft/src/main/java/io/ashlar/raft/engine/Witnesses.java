@@ -46,7 +46,15 @@ final class Witnesses {
     if (known.run() == other.run()) {
       disk.afterEarlier(durable);
     } else {
-      seen.put(name, new Witness(other.id(), other.run(), other.nonces().get(0), known.term(), known.acknowledged(), known.committed()));
+      seen.put(
+          name,
+          new Witness(
+              other.id(),
+              other.run(),
+              other.nonces().get(0),
+              known.term(),
+              known.acknowledged(),
+              known.committed()));
       store(durable);
     }
   }
@@ -55,9 +63,19 @@ final class Witnesses {
   void note(String name, AppendResponse response) {
     Witness known = of(name);
     if (response.accepted() && response.term() >= known.term()) {
-      long acknowledged = Math.max(response.index(), response.term() == known.term() ? known.acknowledged() : 0);
-      long committed = response.term() == core.term() ? Math.min(acknowledged, core.commitIndex()) : 0;
-      seen.put(name, new Witness(known.id(), known.run(), known.nonce(), response.term(), acknowledged, Math.max(committed, known.committed())));
+      long acknowledged =
+          Math.max(response.index(), response.term() == known.term() ? known.acknowledged() : 0);
+      long committed =
+          response.term() == core.term() ? Math.min(acknowledged, core.commitIndex()) : 0;
+      seen.put(
+          name,
+          new Witness(
+              known.id(),
+              known.run(),
+              known.nonce(),
+              response.term(),
+              acknowledged,
+              Math.max(committed, known.committed())));
     }
   }
 

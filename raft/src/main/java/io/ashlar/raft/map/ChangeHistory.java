@@ -97,10 +97,13 @@ final class ChangeHistory {
     ByteOutput out = new ByteOutput(256);
     out.writeByte(1);
     out.writeVarint(cursor);
-    Fields.writeAll(out, found, event -> {
-      event.entry().write(out);
-      out.writeByte(event.isDeletion() ? 1 : 0);
-    });
+    Fields.writeAll(
+        out,
+        found,
+        event -> {
+          event.entry().write(out);
+          out.writeByte(event.isDeletion() ? 1 : 0);
+        });
     return out.size() > maxBytes ? LAGGED : out.toByteArray();
   }
 }

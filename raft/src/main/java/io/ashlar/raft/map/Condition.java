@@ -64,6 +64,10 @@ public final class Condition {
   }
 
   static Condition read(ByteInput in) {
-    return new Condition(Fields.constant(Kind.values(), in.readByte()), Fields.text(in), in.readArray(), in.readVarint());
+    return new Condition(
+        Fields.constant(Kind.values(), in.readByte()),
+        Fields.text(in),
+        in.readArray(),
+        in.readVarint());
   }
 }

@@ -48,21 +48,24 @@ public final class FencedLock {
    * Waits in the queue for the lock, indefinitely or until the current {@link Deadline}.
    *
    * @return the hold, which must be closed. Fails with a {@link LeaseExpiredException} if the lease
-   *     is lost meanwhile, with a {@link DeadlineExceededException}, or as a change of the map does.
-   *     A request whose future is cancelled or completed by the caller leaves the queue
+   *     is lost meanwhile, with a {@link DeadlineExceededException}, or as a change of the map
+   *     does. A request whose future is cancelled or completed by the caller leaves the queue
    */
   public CompletableFuture<Hold> acquire() {
     Deadline deadline = Deadline.current();
     Attempt attempt = start(deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
     CompletableFuture<Hold> granted = new CompletableFuture<>();
     Object unused =
-        caller.deliver(attempt.result).whenComplete((hold, failure) -> {
-          if (failure != null || hold.isEmpty()) {
-            granted.completeExceptionally(failure != null ? failure : new DeadlineExceededException(toString()));
-          } else if (!granted.complete(hold.get())) {
-            hold.get().close();
-          }
-        });
+        caller
+            .deliver(attempt.result)
+            .whenComplete((hold, failure) -> {
+              if (failure != null || hold.isEmpty()) {
+                granted.completeExceptionally(
+                    failure != null ? failure : new DeadlineExceededException(toString()));
+              } else if (!granted.complete(hold.get())) {
+                hold.get().close();
+              }
+            });
     Object unusedToo = granted.whenComplete((hold, failure) -> attempt.result.cancel(false));
     return granted;
   }
@@ -81,7 +84,10 @@ public final class FencedLock {
    */
   public Optional<Hold> tryAcquire(Duration maxWait) {
     Deadline deadline = Deadline.current();
-    long nanos = Math.min(TimeUnit.NANOSECONDS.convert(maxWait), deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
+    long nanos =
+        Math.min(
+            TimeUnit.NANOSECONDS.convert(maxWait),
+            deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
     List<Attempt> started = new ArrayList<>();
     try {
       return caller.await(() -> {
@@ -96,8 +102,14 @@ public final class FencedLock {
 
   private Attempt start(long waitNanos) {
     Attempt attempt = new Attempt(waitNanos, caller.timeLeftNanos());
-    Object unused = caller.closed().acceptEither(attempt.result.handle((hold, failure) -> true),
-        done -> attempt.result.completeExceptionally(new IllegalStateException(caller.settings().name() + " is closed")));
+    Object unused =
+        caller
+            .closed()
+            .acceptEither(
+                attempt.result.handle((hold, failure) -> true),
+                done ->
+                    attempt.result.completeExceptionally(
+                        new IllegalStateException(caller.settings().name() + " is closed")));
     caller.schedule(() -> leases.use(attempt::request), 0);
     return attempt;
   }
@@ -124,9 +136,14 @@ public final class FencedLock {
         result.completeExceptionally(Caller.causeOf(Objects.requireNonNull(noLease)));
       } else if (!result.isDone()) {
         long number = leases.nextRequest();
-        MapFormat.Command kind = waitNanos > 0 ? MapFormat.Command.LOCK : MapFormat.Command.TRY_LOCK;
+        MapFormat.Command kind =
+            waitNanos > 0 ? MapFormat.Command.LOCK : MapFormat.Command.TRY_LOCK;
         Object unused =
-            caller.call(Request.Kind.SESSION, MapFormat.encode(kind, name, lease.id(), number), timeoutNanos)
+            caller
+                .call(
+                    Request.Kind.SESSION,
+                    MapFormat.encode(kind, name, lease.id(), number),
+                    timeoutNanos)
                 .whenComplete((token, failure) -> {
                   if (failure != null) {
                     result.completeExceptionally(Caller.causeOf(failure));
@@ -151,13 +168,15 @@ public final class FencedLock {
       } else if (token == 0 && waitNanos < Long.MAX_VALUE / 2) {
         caller.schedule(() -> result.complete(Optional.empty()), left);
       }
-      Object unused = lease.end().acceptEither(result.handle((hold, failure) -> true), done -> expired());
+      Object unused =
+          lease.end().acceptEither(result.handle((hold, failure) -> true), done -> expired());
       received(lease, number, token);
     }
 
     private void expired() {
       if (!result.isDone()) {
-        result.completeExceptionally(new LeaseExpiredException("the lease ended while waiting for " + name));
+        result.completeExceptionally(
+            new LeaseExpiredException("the lease ended while waiting for " + name));
       }
     }
 
@@ -168,9 +187,12 @@ public final class FencedLock {
         result.complete(Optional.of(new Hold(caller, lease, token, () -> release(lease, number))));
       } else if (!result.isDone()) {
         Object unused =
-            caller.poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), number))
+            caller
+                .poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), number))
                 .whenComplete((reply, failure) ->
-                    caller.schedule(() -> received(lease, number, reply == null ? 0 : MapFormat.number(reply)), failure == null ? 0 : RETRY_NANOS));
+                    caller.schedule(
+                        () -> received(lease, number, reply == null ? 0 : MapFormat.number(reply)),
+                        failure == null ? 0 : RETRY_NANOS));
       }
     }
 
@@ -179,7 +201,8 @@ public final class FencedLock {
       if (lease.isAlive()) {
         byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), number);
         Object unused =
-            caller.call(Request.Kind.SESSION, command, caller.settings().timeoutNanos())
+            caller
+                .call(Request.Kind.SESSION, command, caller.settings().timeoutNanos())
                 .whenComplete((done, failure) -> {
                   if (failure != null) {
                     caller.schedule(() -> release(lease, number), RETRY_NANOS);

@@ -30,7 +30,8 @@ public record KeyValue(String key, byte[] value, long createRevision, long revis
   }
 
   static KeyValue read(ByteInput in) {
-    return new KeyValue(Fields.text(in), Fields.array(in), in.readVarint(), in.readVarint(), in.readVarint());
+    return new KeyValue(
+        Fields.text(in), Fields.array(in), in.readVarint(), in.readVarint(), in.readVarint());
   }
 
   @Override
@@ -38,7 +39,8 @@ public record KeyValue(String key, byte[] value, long createRevision, long revis
     return other instanceof KeyValue entry
         && key.equals(entry.key)
         && Arrays.equals(value, entry.value)
-        && List.of(createRevision, revision, lease).equals(List.of(entry.createRevision, entry.revision, entry.lease));
+        && List.of(createRevision, revision, lease)
+            .equals(List.of(entry.createRevision, entry.revision, entry.lease));
   }
 
   @Override

@@ -37,7 +37,8 @@ public final class Lease implements AutoCloseable {
 
   static Duration requireTimeToLive(Duration time) {
     if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofDays(366)) > 0) {
-      throw new IllegalArgumentException("timeToLive=" + time + ", must be from 1 second to 366 days");
+      throw new IllegalArgumentException(
+          "timeToLive=" + time + ", must be from 1 second to 366 days");
     }
     return time;
   }
@@ -47,16 +48,18 @@ public final class Lease implements AutoCloseable {
     LongSupplier ticker = caller.settings().ticker();
     long begin = ticker.getAsLong();
     byte[] command = MapFormat.encode(MapFormat.Command.GRANT, "", timeToLive.toMillis(), 0);
-    return caller.call(Request.Kind.SESSION, command, timeoutNanos).thenCompose(result -> {
-      long elapsed = ticker.getAsLong() - begin;
-      if (elapsed > timeToLive.toNanos() / 2) {
-        return grant(caller, timeToLive, timeoutNanos - elapsed);
-      }
-      Lease lease = new Lease(caller, MapFormat.number(result), timeToLive, begin);
-      lease.scheduleRenewal();
-      Object unused = caller.closed().acceptEither(lease.end, lost -> lease.finish(true));
-      return CompletableFuture.completedFuture(lease);
-    });
+    return caller
+        .call(Request.Kind.SESSION, command, timeoutNanos)
+        .thenCompose(result -> {
+          long elapsed = ticker.getAsLong() - begin;
+          if (elapsed > timeToLive.toNanos() / 2) {
+            return grant(caller, timeToLive, timeoutNanos - elapsed);
+          }
+          Lease lease = new Lease(caller, MapFormat.number(result), timeToLive, begin);
+          lease.scheduleRenewal();
+          Object unused = caller.closed().acceptEither(lease.end, lost -> lease.finish(true));
+          return CompletableFuture.completedFuture(lease);
+        });
   }
 
   private long leftNanos() {
@@ -74,7 +77,11 @@ public final class Lease implements AutoCloseable {
       return;
     }
     Object unused =
-        caller.call(Request.Kind.SESSION, MapFormat.encode(MapFormat.Command.RENEW, "", id, 0), leftNanos())
+        caller
+            .call(
+                Request.Kind.SESSION,
+                MapFormat.encode(MapFormat.Command.RENEW, "", id, 0),
+                leftNanos())
             .whenComplete((result, failure) -> {
               if (failure != null) {
                 caller.schedule(this::renew, TimeUnit.MILLISECONDS.toNanos(10));
@@ -89,7 +96,11 @@ public final class Lease implements AutoCloseable {
 
   private void finish(boolean isLost) {
     if (end.complete(isLost)) {
-      Object unused = caller.call(Request.Kind.SESSION, MapFormat.encode(MapFormat.Command.REVOKE, "", id, 0), caller.settings().timeoutNanos());
+      Object unused =
+          caller.call(
+              Request.Kind.SESSION,
+              MapFormat.encode(MapFormat.Command.REVOKE, "", id, 0),
+              caller.settings().timeoutNanos());
     }
   }
 
@@ -122,11 +133,13 @@ public final class Lease implements AutoCloseable {
     Objects.requireNonNull(listener, "listener");
     Object unused =
         isLost
-            .thenAcceptAsync(lost -> {
-              if (lost) {
-                listener.run();
-              }
-            }, caller.settings().callbacks())
+            .thenAcceptAsync(
+                lost -> {
+                  if (lost) {
+                    listener.run();
+                  }
+                },
+                caller.settings().callbacks())
             .exceptionally(failure -> {
               LOG.error("a listener of a lease has failed", failure);
               return null;

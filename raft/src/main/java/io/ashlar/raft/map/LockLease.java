@@ -44,12 +44,14 @@ final class LockLease {
     waiting.add(user);
     if (waiting.size() == 1) {
       Object unused =
-          grants.get().whenComplete((granted, failure) -> {
-            lease = granted;
-            var users = List.copyOf(waiting);
-            waiting.clear();
-            users.forEach(next -> next.accept(granted, failure));
-          });
+          grants
+              .get()
+              .whenComplete((granted, failure) -> {
+                lease = granted;
+                var users = List.copyOf(waiting);
+                waiting.clear();
+                users.forEach(next -> next.accept(granted, failure));
+              });
     }
   }
 }

@@ -81,14 +81,20 @@ final class Locks {
   }
 
   void write(ByteOutput out) {
-    Fields.writeAll(out, lines.entrySet(), line -> {
-      out.writeText(line.getKey());
-      out.writeVarint(line.getValue().token);
-      Fields.writeAll(out, line.getValue().requests, request -> {
-        out.writeVarint(request.lease);
-        out.writeVarint(request.number);
-      });
-    });
+    Fields.writeAll(
+        out,
+        lines.entrySet(),
+        line -> {
+          out.writeText(line.getKey());
+          out.writeVarint(line.getValue().token);
+          Fields.writeAll(
+              out,
+              line.getValue().requests,
+              request -> {
+                out.writeVarint(request.lease);
+                out.writeVarint(request.number);
+              });
+        });
   }
 
   void restore(ByteInput in) {

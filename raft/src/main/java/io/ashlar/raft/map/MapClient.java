@@ -33,14 +33,19 @@ final class MapClient implements ReplicatedMap {
 
   private CompletableFuture<byte[]> call(Request.Kind kind, Supplier<byte[]> request, long nanos) {
     try {
-      return closed.isDone() ? CompletableFuture.failedFuture(closedException()) : caller.call(kind, request.get(), nanos);
+      return closed.isDone()
+          ? CompletableFuture.failedFuture(closedException())
+          : caller.call(kind, request.get(), nanos);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
   private CompletableFuture<@Nullable KeyValue> read(String key) {
-    return call(Request.Kind.QUERY, () -> MapFormat.encode(MapFormat.Query.GET, MapFormat.requireUnicode(key, "key"), 0, 0), caller.timeLeftNanos())
+    return call(
+            Request.Kind.QUERY,
+            () -> MapFormat.encode(MapFormat.Query.GET, MapFormat.requireUnicode(key, "key"), 0, 0),
+            caller.timeLeftNanos())
         .thenApply(reply -> entries(reply, 1).entries().stream().findFirst().orElse(null));
   }
 
@@ -78,11 +83,19 @@ final class MapClient implements ReplicatedMap {
     return caller.deliver(list(prefix, null, new ArrayList<>(), caller.timeLeftNanos()));
   }
 
-  private CompletableFuture<Listing> list(String prefix, @Nullable Listing first, List<KeyValue> all, long nanos) {
+  private CompletableFuture<Listing> list(
+      String prefix, @Nullable Listing first, List<KeyValue> all, long nanos) {
     String after = first == null ? "" : all.get(all.size() - 1).key();
     long begin = caller.settings().ticker().getAsLong();
-    return call(Request.Kind.QUERY,
-            () -> new MapFormat.Arguments(MapFormat.requireUnicode(prefix, "prefix"), after, all.size(), caller.settings().maxBytes() - 64).encode(MapFormat.Query.LIST),
+    return call(
+            Request.Kind.QUERY,
+            () ->
+                new MapFormat.Arguments(
+                        MapFormat.requireUnicode(prefix, "prefix"),
+                        after,
+                        all.size(),
+                        caller.settings().maxBytes() - 64)
+                    .encode(MapFormat.Query.LIST),
             nanos)
         .thenCompose(reply -> {
           Listing page = entries(reply, 1);
@@ -101,7 +114,8 @@ final class MapClient implements ReplicatedMap {
           if (reply[0] == MapFormat.Verdict.NO_LEASE.ordinal()) {
             throw new LeaseExpiredException("the lease of a key has ended; nothing was changed");
           } else if (reply[0] == MapFormat.Verdict.TOO_LONG.ordinal()) {
-            throw new IllegalArgumentException("a value would exceed " + Request.MAX_BYTES + " bytes");
+            throw new IllegalArgumentException(
+                "a value would exceed " + Request.MAX_BYTES + " bytes");
           }
           return reply;
         });
@@ -112,14 +126,18 @@ final class MapClient implements ReplicatedMap {
     return apply(() -> Transaction.when().then(operation.get())).thenApply(reply -> reply[1] != 0);
   }
 
-  private CompletableFuture<Boolean> swap(String key, byte @Nullable [] expected, byte @Nullable [] value) {
-    return apply(() -> Transaction.when(Condition.valueIs(key, expected)).then(value == null ? Operation.delete(key) : Operation.put(key, value)))
+  private CompletableFuture<Boolean> swap(
+      String key, byte @Nullable [] expected, byte @Nullable [] value) {
+    return apply(() ->
+            Transaction.when(Condition.valueIs(key, expected))
+                .then(value == null ? Operation.delete(key) : Operation.put(key, value)))
         .thenApply(reply -> resultOf(reply).succeeded());
   }
 
   private static TransactionResult resultOf(byte[] reply) {
     Listing read = entries(reply, 2);
-    return new TransactionResult(reply[0] == MapFormat.Verdict.SUCCEEDED.ordinal(), read.revision(), read.entries());
+    return new TransactionResult(
+        reply[0] == MapFormat.Verdict.SUCCEEDED.ordinal(), read.revision(), read.entries());
   }
 
   @Override
@@ -168,7 +186,8 @@ final class MapClient implements ReplicatedMap {
   }
 
   @Override
-  public CompletableFuture<Boolean> compareAndSetAsync(String key, byte @Nullable [] expected, byte @Nullable [] value) {
+  public CompletableFuture<Boolean> compareAndSetAsync(
+      String key, byte @Nullable [] expected, byte @Nullable [] value) {
     return caller.deliver(swap(key, expected, value));
   }
 
@@ -176,10 +195,11 @@ final class MapClient implements ReplicatedMap {
     if (closed.isDone()) {
       return CompletableFuture.failedFuture(closedException());
     }
-    return Lease.grant(caller, timeToLive, nanos).thenApply(lease -> {
-      Object unused = closed.acceptEither(lease.end(), done -> lease.close());
-      return lease;
-    });
+    return Lease.grant(caller, timeToLive, nanos)
+        .thenApply(lease -> {
+          Object unused = closed.acceptEither(lease.end(), done -> lease.close());
+          return lease;
+        });
   }
 
   @Override
@@ -190,7 +210,9 @@ final class MapClient implements ReplicatedMap {
   @Override
   public FencedLock lock(String name, Duration timeToLive) {
     LockLease shared =
-        lockLeases.computeIfAbsent(Lease.requireTimeToLive(timeToLive), time -> new LockLease(caller, () -> grant(time, caller.settings().timeoutNanos())));
+        lockLeases.computeIfAbsent(
+            Lease.requireTimeToLive(timeToLive),
+            time -> new LockLease(caller, () -> grant(time, caller.settings().timeoutNanos())));
     return new FencedLock(MapFormat.requireUnicode(name, "name"), shared);
   }
 

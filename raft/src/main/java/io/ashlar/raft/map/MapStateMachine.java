@@ -74,7 +74,10 @@ public final class MapStateMachine implements TimedStateMachine {
   @Override
   public int versionOf(byte[] command) {
     ByteInput in = Fields.input(command);
-    Object unused = commandOf(in) == MapFormat.Command.TRANSACT ? Transaction.read(in) : MapFormat.Arguments.read(in);
+    Object unused =
+        commandOf(in) == MapFormat.Command.TRANSACT
+            ? Transaction.read(in)
+            : MapFormat.Arguments.read(in);
     if (in.remaining() > 0) {
       throw new IllegalArgumentException("a command has " + in.remaining() + " bytes too many");
     }
@@ -169,10 +172,16 @@ public final class MapStateMachine implements TimedStateMachine {
     byte[] value = operation.value;
     long lease = operation.lease;
     if (old != null && operation.kind == Operation.Kind.APPEND) {
-      value = ByteBuffer.allocate(old.value().length + value.length).put(old.value()).put(value).array();
+      value =
+          ByteBuffer.allocate(old.value().length + value.length)
+              .put(old.value())
+              .put(value)
+              .array();
       lease = old.lease();
     }
-    KeyValue entry = new KeyValue(operation.key, value, old == null ? index : old.createRevision(), index, lease);
+    KeyValue entry =
+        new KeyValue(
+            operation.key, value, old == null ? index : old.createRevision(), index, lease);
     detach(old);
     store(entry);
     record(new WatchEvent(entry, false));
@@ -246,15 +255,21 @@ public final class MapStateMachine implements TimedStateMachine {
     String name = arguments.name();
     return switch (kind) {
       case GET -> () -> page(Stream.ofNullable(values.get(name)).iterator(), name, Long.MAX_VALUE);
-      case LIST -> () -> {
-        boolean isFirst = arguments.first() == 0;
-        return page(values.tailMap(isFirst ? name : arguments.after(), isFirst).values().iterator(), name, arguments.second());
-      };
+      case LIST ->
+          () -> {
+            boolean isFirst = arguments.first() == 0;
+            return page(
+                values.tailMap(isFirst ? name : arguments.after(), isFirst).values().iterator(),
+                name,
+                arguments.second());
+          };
       case WATCH -> history.poll(name, arguments.first(), arguments.second());
-      case TOKEN -> () -> {
-        long token = locks.token(name, new Locks.Request(arguments.first(), arguments.second()));
-        return token == 0 ? null : MapFormat.encode(token);
-      };
+      case TOKEN ->
+          () -> {
+            long token =
+                locks.token(name, new Locks.Request(arguments.first(), arguments.second()));
+            return token == 0 ? null : MapFormat.encode(token);
+          };
     };
   }
 
@@ -284,15 +299,20 @@ public final class MapStateMachine implements TimedStateMachine {
   public SnapshotTask snapshot(Path folder) {
     ByteOutput head = new ByteOutput(256);
     head.writeVarint(revision);
-    Fields.writeAll(head, leases.entrySet(), lease -> {
-      head.writeVarint(lease.getKey());
-      head.writeVarint(lease.getValue().millis);
-      head.writeVarint(lease.getValue().leftMillis);
-    });
+    Fields.writeAll(
+        head,
+        leases.entrySet(),
+        lease -> {
+          head.writeVarint(lease.getKey());
+          head.writeVarint(lease.getValue().millis);
+          head.writeVarint(lease.getValue().leftMillis);
+        });
     locks.write(head);
     List<KeyValue> entries = new ArrayList<>(values.values());
     return () -> {
-      try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(folder.resolve(FILE)), 1 << 16))) {
+      try (DataOutputStream out =
+          new DataOutputStream(
+              new BufferedOutputStream(Files.newOutputStream(folder.resolve(FILE)), 1 << 16))) {
         out.writeInt(FORMAT);
         out.writeInt(entries.size());
         writeBlock(out, head);
@@ -312,10 +332,12 @@ public final class MapStateMachine implements TimedStateMachine {
 
   @Override
   public void restore(Path folder) throws IOException {
-    try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(folder.resolve(FILE))))) {
+    try (DataInputStream in =
+        new DataInputStream(new BufferedInputStream(Files.newInputStream(folder.resolve(FILE))))) {
       int format = in.readInt();
       if (format != FORMAT) {
-        throw new IOException("the map was saved in version " + format + " of its format, this is " + FORMAT);
+        throw new IOException(
+            "the map was saved in version " + format + " of its format, this is " + FORMAT);
       }
       int entries = in.readInt();
       ByteInput head = Fields.input(in.readNBytes(in.readInt()));

@@ -76,6 +76,10 @@ public final class Operation {
   }
 
   static Operation read(ByteInput in) {
-    return new Operation(Fields.constant(Kind.values(), in.readByte()), Fields.text(in), Fields.array(in), in.readVarint());
+    return new Operation(
+        Fields.constant(Kind.values(), in.readByte()),
+        Fields.text(in),
+        Fields.array(in),
+        in.readVarint());
   }
 }

@@ -1,14 +1,11 @@
 package io.ashlar.raft.map;
 
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.RaftClient;
+import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.engine.Internals;
 import java.time.Duration;
-
-import io.ashlar.raft.NoLeaderException;
-import io.ashlar.raft.RaftNode;
-import io.ashlar.resilience.Deadline;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * A client of a {@link MapStateMachine}: keys with revisions, transactions, watches, leases and
  * locks.
  *
- * <p>All operations are linearizable, and a change takes effect exactly once although it is retried.
- * Timeouts, failures, size limits and threads are those of a {@link RaftClient}.
+ * <p>All operations are linearizable, and a change takes effect exactly once although it is
+ * retried. Timeouts, failures, size limits and threads are those of a {@link RaftClient}.
  *
- * <p>Thread-safe. A fake for tests needs only the abstract methods. Keys are strings, and values are
- * copied.
+ * <p>Thread-safe. A fake for tests needs only the abstract methods. Keys are strings, and values
+ * are copied.
  */
 public interface ReplicatedMap extends AutoCloseable {
   /**
@@ -32,7 +29,8 @@ public interface ReplicatedMap extends AutoCloseable {
    */
   static ReplicatedMap of(RaftNode node, MapStateMachine store) {
     if (Internals.get().runtimeOf(node).settings().stateMachine() != store) {
-      throw new IllegalArgumentException("store must be the state machine with which " + node.name() + " was built");
+      throw new IllegalArgumentException(
+          "store must be the state machine with which " + node.name() + " was built");
     }
     return of(node.client());
   }
@@ -162,12 +160,15 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param key the key
    */
   default @Nullable KeyValue entry(String key) {
-    return list(key).entries().stream().filter(entry -> entry.key().equals(key)).findFirst().orElse(null);
+    return list(key).entries().stream()
+        .filter(entry -> entry.key().equals(key))
+        .findFirst()
+        .orElse(null);
   }
 
   /**
-   * Returns the entries with a prefix. A listing beyond the size limit of a result is read in pages,
-   * and later pages may contain changes after its revision.
+   * Returns the entries with a prefix. A listing beyond the size limit of a result is read in
+   * pages, and later pages may contain changes after its revision.
    *
    * @param prefix empty for all keys
    * @return the entries, and the revision after which to {@link #watch}

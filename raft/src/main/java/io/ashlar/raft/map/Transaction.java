@@ -19,7 +19,8 @@ public final class Transaction {
   final List<Operation> success;
   final List<Operation> failure;
 
-  private Transaction(List<Condition> conditions, List<Operation> success, List<Operation> failure) {
+  private Transaction(
+      List<Condition> conditions, List<Operation> success, List<Operation> failure) {
     this.conditions = conditions;
     this.success = success;
     this.failure = failure;

@@ -65,7 +65,8 @@ public final class Watch implements AutoCloseable {
       isPolling = false;
       if (reply != null && end == null) {
         decode(Fields.input(reply));
-      } else if (failure instanceof IllegalArgumentException || failure instanceof IllegalStateException) {
+      } else if (failure instanceof IllegalArgumentException
+          || failure instanceof IllegalStateException) {
         end = (RuntimeException) failure;
       }
       ready = queue.isEmpty() && end == null ? null : signal;
@@ -78,11 +79,18 @@ public final class Watch implements AutoCloseable {
 
   private void decode(ByteInput in) {
     if (in.readByte() == 0) {
-      end = new WatchLaggedException("the changes of \"" + prefix + "\" after revision " + cursor + " are no longer known: list it again");
+      end =
+          new WatchLaggedException(
+              "the changes of \""
+                  + prefix
+                  + "\" after revision "
+                  + cursor
+                  + " are no longer known: list it again");
       return;
     }
     cursor = in.readVarint();
-    for (WatchEvent event : Fields.readAll(in, () -> new WatchEvent(KeyValue.read(in), in.readByte() != 0))) {
+    for (WatchEvent event :
+        Fields.readAll(in, () -> new WatchEvent(KeyValue.read(in), in.readByte() != 0))) {
       queue.add(event);
       queuedBytes += event.entry().size();
     }
@@ -119,11 +127,17 @@ public final class Watch implements AutoCloseable {
    */
   public List<WatchEvent> next(Duration maxWait) {
     Deadline deadline = Deadline.current();
-    long nanos = Math.min(TimeUnit.NANOSECONDS.convert(maxWait), deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
-    Object unused = caller.await(() -> {
-      CompletableFuture<Boolean> timer = new CompletableFuture<Boolean>().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
-      return signal().acceptEither(timer, ready -> timer.complete(true));
-    });
+    long nanos =
+        Math.min(
+            TimeUnit.NANOSECONDS.convert(maxWait),
+            deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
+    Object unused =
+        caller.await(() -> {
+          CompletableFuture<Boolean> timer =
+              new CompletableFuture<Boolean>()
+                  .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
+          return signal().acceptEither(timer, ready -> timer.complete(true));
+        });
     return take();
   }
 
@@ -136,19 +150,21 @@ public final class Watch implements AutoCloseable {
 
   private void deliverTo(CompletableFuture<List<WatchEvent>> result) {
     Object unused =
-        caller.deliver(signal()).thenRun(() -> {
-          try {
-            // A caller that has given up leaves the changes to the next call.
-            List<WatchEvent> events = result.isDone() ? List.of() : take();
-            if (!events.isEmpty()) {
-              result.complete(events);
-            } else if (!result.isDone()) {
-              deliverTo(result);
-            }
-          } catch (RuntimeException e) {
-            result.completeExceptionally(e);
-          }
-        });
+        caller
+            .deliver(signal())
+            .thenRun(() -> {
+              try {
+                // A caller that has given up leaves the changes to the next call.
+                List<WatchEvent> events = result.isDone() ? List.of() : take();
+                if (!events.isEmpty()) {
+                  result.complete(events);
+                } else if (!result.isDone()) {
+                  deliverTo(result);
+                }
+              } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+              }
+            });
   }
 
   /** Ends the watch. Idempotent. */

@@ -1,14 +1,11 @@
 package io.ashlar.raft.simulation;
 
-import io.ashlar.raft.core.Member;
-import io.ashlar.raft.core.Membership;
-import java.util.Objects;
-import java.util.function.Predicate;
-
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Member;
+import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.Persist;
@@ -27,8 +24,10 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -41,13 +40,14 @@ import java.util.function.Supplier;
 final class Audit {
   private final Simulation simulation;
   private final List<AuditedMember> members = new ArrayList<>();
+
   /** All incarnations by their ids, including those whose disks are lost. */
-private final Map<Integer, AuditedMember> incarnations = new HashMap<>();
+  private final Map<Integer, AuditedMember> incarnations = new HashMap<>();
 
-/** The newest membership that any member has applied. */
-private Membership membership = Membership.NONE;
+  /** The newest membership that any member has applied. */
+  private Membership membership = Membership.NONE;
 
-private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
+  private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
   private final Map<Long, Integer> leaders = new HashMap<>();
 
   /** The hash of the log up to each entry that was ever written, by index and term. */
@@ -127,7 +127,9 @@ private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
   void forgetDisk(int number) {
     AuditedMember old = member(number);
     old.leads = 0;
-    AuditedMember next = new AuditedMember(number, new StoredState(0, 0, committed.start(), 0, List.of()), committed);
+    AuditedMember next =
+        new AuditedMember(
+            number, new StoredState(0, 0, committed.start(), 0, List.of()), committed);
     next.id = -1;
     members.set(number - 1, next);
   }
@@ -152,8 +154,15 @@ private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
   /** Counts disks without the classes of the algorithm. */
   private void requireQuorum(Membership voters, long index, Predicate<Member> half) {
     List<Member> all = voters.members().stream().filter(half).toList();
-    long holders = all.stream().map(voter -> incarnations.get(voter.id())).filter(disk -> disk != null && disk.durableLog.agrees(committed, index)).count();
-    require(Invariant.QUORUM, 2 * holders > all.size(), () -> "only " + holders + " of " + all + " hold entry " + index);
+    long holders =
+        all.stream()
+            .map(voter -> incarnations.get(voter.id()))
+            .filter(disk -> disk != null && disk.durableLog.agrees(committed, index))
+            .count();
+    require(
+        Invariant.QUORUM,
+        2 * holders > all.size(),
+        () -> "only " + holders + " of " + all + " hold entry " + index);
   }
 
   /** A member has finished a turn. */
@@ -179,15 +188,15 @@ private final Set<Invariant> broken = EnumSet.noneOf(Invariant.class);
     if (core.commitIndex() > member.commitIndex) {
       member.commitIndex = core.commitIndex();
       boolean isNew = member.commitIndex > committed.last();
-commit(member, core.term());
-// Since the last output, the leader may have left the joint membership that decided.
-if (isNew && member.leads != 0) {
-requireQuorum(core.committedMembership(), member.commitIndex, Member::isNewVoter);
-if (core.membership().equals(core.committedMembership())) {
-requireQuorum(core.membership(), member.commitIndex, Member::isOldVoter);
-}
-membership = core.committedMembership();
-}
+      commit(member, core.term());
+      // Since the last output, the leader may have left the joint membership that decided.
+      if (isNew && member.leads != 0) {
+        requireQuorum(core.committedMembership(), member.commitIndex, Member::isNewVoter);
+        if (core.membership().equals(core.committedMembership())) {
+          requireQuorum(core.membership(), member.commitIndex, Member::isOldVoter);
+        }
+        membership = core.committedMembership();
+      }
       if (member.leads > member.committedIn) {
         member.committedIn = member.leads;
         onMoment.accept(Moment.COMMITS, number);

@@ -10,8 +10,8 @@ import java.util.Deque;
 final class AuditedMember {
   final int number;
 
-/** The incarnation, 0 before the first start. */
-int id;
+  /** The incarnation, 0 before the first start. */
+  int id;
 
   /** The log in the member's memory. */
   LogDigest log;
@@ -38,8 +38,6 @@ int id;
 
   /** The last entry of the newest snapshot that a caller has requested and received. */
   long acknowledgedSnapshot;
-
-  
 
   /** The term that the member leads, 0 if none. */
   long leads;
@@ -104,7 +102,7 @@ int id;
     log = new LogDigest(found, found.last());
     commitIndex = stored.snapshotIndex();
     applied = committed.start();
-    
+
     leads = 0;
     return complete;
   }

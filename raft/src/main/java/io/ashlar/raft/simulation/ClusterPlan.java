@@ -1,9 +1,8 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.Membership;
-
-import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.engine.Tuning;
 import java.time.Duration;
 import java.util.List;
@@ -33,12 +32,17 @@ record ClusterPlan(
     boolean diskErrors) {
   /** Returns the founders, and one spare machine if members change. */
   List<String> names() {
-    return IntStream.rangeClosed(1, size + (diskErrors ? 1 : 0)).mapToObj(number -> "member" + number).toList();
+    return IntStream.rangeClosed(1, size + (diskErrors ? 1 : 0))
+        .mapToObj(number -> "member" + number)
+        .toList();
   }
 
   /** Returns the configuration of a machine. The founders do not know the spare one. */
   String[] members(int number) {
-    return names().stream().limit(Math.max(size, number)).map(ClusterPlan::member).toArray(String[]::new);
+    return names().stream()
+        .limit(Math.max(size, number))
+        .map(ClusterPlan::member)
+        .toArray(String[]::new);
   }
 
   static String member(String name) {
@@ -47,9 +51,12 @@ record ClusterPlan(
 
   /** Returns the founders of a log that begins after a snapshot. Their ids are their numbers. */
   Membership prepared() {
-    return new Membership(1, 1,
+    return new Membership(
+        1,
+        1,
         IntStream.rangeClosed(1, size)
-            .mapToObj(id -> new Member(id, "member" + id, "member" + id + ":7100", Member.Status.VOTER, ""))
+            .mapToObj(id ->
+                new Member(id, "member" + id, "member" + id + ":7100", Member.Status.VOTER, ""))
             .toList());
   }
 }

@@ -20,7 +20,7 @@ enum Invariant {
   ANNOUNCED_LEADERSHIP("listeners learn of each leadership in order, after all earlier commands"),
   TRUTHFUL_STATUS("a member reports only elected leaders and committed entries"),
   QUORUM("an entry is committed only if a majority of both halves of the voters has it"),
-EQUAL_RESULTS("the state machines of all members return the same results");
+  EQUAL_RESULTS("the state machines of all members return the same results");
 
   private final String text;
 

@@ -48,7 +48,8 @@ final class LogDigest {
 
   /** Returns whether both logs have an index, and the same entries up to it. */
   boolean agrees(LogDigest other, long index) {
-    return index <= last() && index <= other.last() && at(index) == other.at(index);
+    return index < start
+        || (index <= last() && index <= other.last() && at(index) == other.at(index));
   }
 
   /** Returns the hash of all entries up to a given one, which follows an index of this log. */

@@ -37,7 +37,8 @@ final class MachineCheck {
     List<ByteBuffer> results = apply(first, 0);
     awaitNextMillisecond();
     StateMachine second = machines.get();
-    String depends = "the state machines of all members must be equal after the same commands. Does this one use a clock or randomness?";
+    String depends =
+        "the state machines of all members must be equal after the same commands. Does this one use a clock or randomness?";
     require(results.equals(apply(second, 0)), depends);
     Path saved = save(first, () -> {});
     if (saved == null) {
@@ -59,16 +60,23 @@ final class MachineCheck {
 
     StateMachine late = machines.get();
     late.restore(Objects.requireNonNull(delayed));
-    require(isSame(late, ofRestored, isStable, next), "a snapshot contains later commands: copy the state before the task runs");
+    require(
+        isSame(late, ofRestored, isStable, next),
+        "a snapshot contains later commands: copy the state before the task runs");
 
     apply(second, 1);
     apply(second, 2);
     second.restore(saved);
-    require(isSame(second, ofRestored, isStable, next), "restore keeps a part of the old state: clear it first");
+    require(
+        isSame(second, ofRestored, isStable, next),
+        "restore keeps a part of the old state: clear it first");
   }
 
-  private boolean isSame(StateMachine machine, long[] files, boolean isStable, List<ByteBuffer> results) throws IOException {
-    return (!isStable || Arrays.equals(files, digest(save(machine, () -> {})))) && results.equals(apply(machine, 1));
+  private boolean isSame(
+      StateMachine machine, long[] files, boolean isStable, List<ByteBuffer> results)
+      throws IOException {
+    return (!isStable || Arrays.equals(files, digest(save(machine, () -> {}))))
+        && results.equals(apply(machine, 1));
   }
 
   private static void awaitNextMillisecond() {

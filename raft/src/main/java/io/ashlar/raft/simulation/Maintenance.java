@@ -61,7 +61,9 @@ final class Maintenance {
     if (mishap == 0) {
       planTwin();
     }
-    List<Runnable> plans = new ArrayList<>(List.of(this::planChange, () -> planDamage("a disk was lost", SnapshotStore::delete)));
+    List<Runnable> plans =
+        new ArrayList<>(
+            List.of(this::planChange, () -> planDamage("a disk was lost", SnapshotStore::delete)));
     plans.add(
         switch (mishap) {
           case 1 -> () -> planDamage("a snapshot was corrupted", this::flipBit);
@@ -77,7 +79,10 @@ final class Maintenance {
       plans.remove(random.nextInt(plans.size())).run();
     }
     steps.add(this::isHealthy);
-    Object unused = simulation.executor().scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    Object unused =
+        simulation
+            .executor()
+            .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void step() {
@@ -93,10 +98,13 @@ final class Maintenance {
   /** Returns whether all members are voters with their present disks. */
   private boolean isHealthy() {
     return audit.haveJoined()
-        && audit.membership().members().stream().allMatch(member -> {
-          int number = cluster.numberOf(member.name());
-          return member.status() == Member.Status.VOTER && member.id() == audit.id(number) && !cluster.member(number).hasPendingChange();
-        });
+        && audit.membership().members().stream()
+            .allMatch(member -> {
+              int number = cluster.numberOf(member.name());
+              return member.status() == Member.Status.VOTER
+                  && member.id() == audit.id(number)
+                  && !cluster.member(number).hasPendingChange();
+            });
   }
 
   private int anyVoter() {
@@ -180,11 +188,17 @@ final class Maintenance {
     planCopy();
     steps.add(() -> {
       RaftNode raft = cluster.member(victim).raft();
-      return raft != null && raft.members().size() == cluster.voters().size() && raft.members().stream().allMatch(GroupMember::isConnected);
+      return raft != null
+          && raft.members().size() == cluster.voters().size()
+          && raft.members().stream().allMatch(GroupMember::isConnected);
     });
     then(() -> {
       audit.forgetDisk(victim);
-      waited = audit.membership().members().stream().filter(member -> cluster.numberOf(member.name()) == victim).mapToInt(Member::id).sum();
+      waited =
+          audit.membership().members().stream()
+              .filter(member -> cluster.numberOf(member.name()) == victim)
+              .mapToInt(Member::id)
+              .sum();
       restart(victim, this::writeCopy);
     });
     steps.add(() -> audit.id(victim) != waited);
@@ -225,9 +239,11 @@ final class Maintenance {
 
   private boolean snapshot() {
     if (audit.haveJoined() && !hasSnapshot) {
-      cluster.inMember(anyVoter(), raft -> {
-        Object unused = raft.snapshot().thenRun(() -> hasSnapshot = true);
-      });
+      cluster.inMember(
+          anyVoter(),
+          raft -> {
+            Object unused = raft.snapshot().thenRun(() -> hasSnapshot = true);
+          });
     }
     return hasSnapshot;
   }
@@ -236,11 +252,17 @@ final class Maintenance {
     String name = cluster.names().get(spare - 1);
     chooseVictim();
     if (random.nextBoolean()) {
-      request(() -> MembershipChange.replace(nameOf(victim), ClusterPlan.member(name)), () -> cluster.voters().contains(name));
+      request(
+          () -> MembershipChange.replace(nameOf(victim), ClusterPlan.member(name)),
+          () -> cluster.voters().contains(name));
     } else {
-      request(() -> MembershipChange.add(ClusterPlan.member(name)), () -> cluster.voters().contains(name));
+      request(
+          () -> MembershipChange.add(ClusterPlan.member(name)),
+          () -> cluster.voters().contains(name));
       request(() -> MembershipChange.transferLeadership(nameOf(victim)), () -> true);
-      request(() -> MembershipChange.remove(nameOf(victim)), () -> !cluster.voters().contains(nameOf(victim)));
+      request(
+          () -> MembershipChange.remove(nameOf(victim)),
+          () -> !cluster.voters().contains(nameOf(victim)));
     }
     then(() -> simulation.reached("the membership was changed"));
   }
@@ -254,9 +276,13 @@ final class Maintenance {
     then(() -> waited = 0);
     steps.add(() -> {
       if (waited++ % 8 == 0) {
-        cluster.inMember(anyVoter(), raft -> {
-          Object unused = Deadline.after(Duration.ofSeconds(1), simulation.ticker()).call(() -> List.of(raft.client().changeAsync(change.get())));
-        });
+        cluster.inMember(
+            anyVoter(),
+            raft -> {
+              Object unused =
+                  Deadline.after(Duration.ofSeconds(1), simulation.ticker())
+                      .call(() -> List.of(raft.client().changeAsync(change.get())));
+            });
       }
       return isDone.getAsBoolean();
     });

@@ -1,10 +1,5 @@
 package io.ashlar.raft.simulation;
 
-import io.ashlar.raft.engine.ReplicatedState;
-import io.ashlar.raft.storage.MemberRecord;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.raft.RaftNode;
@@ -19,7 +14,9 @@ import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.Internals;
+import io.ashlar.raft.engine.ReplicatedState;
 import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.storage.log.StorageException;
@@ -32,12 +29,13 @@ import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.NodeProgram;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,20 +53,20 @@ final class MemberProcess implements NodeProgram {
   private final List<MemberStorage> logs = new ArrayList<>();
 
   private @Nullable Incarnation current;
-private boolean isPrepared;
+  private boolean isPrepared;
 
-/** The name under which the process runs, if that is not the name of its machine. */
-private @Nullable String alias;
+  /** The name under which the process runs, if that is not the name of its machine. */
+  private @Nullable String alias;
 
-/** Is applied to the directory before the next start. */
-private @Nullable DirectoryChange change;
+  /** Is applied to the directory before the next start. */
+  private @Nullable DirectoryChange change;
 
-private long diskDelayMillis;
+  private long diskDelayMillis;
 
-/** Something that an operator or a fault does to the directory of a stopped member. */
-interface DirectoryChange {
-void apply(Path directory) throws IOException;
-}
+  /** Something that an operator or a fault does to the directory of a stopped member. */
+  interface DirectoryChange {
+    void apply(Path directory) throws IOException;
+  }
 
   MemberProcess(int number, ClusterPlan plan, Audit audit, Supplier<LinkConditions> conditions) {
     this.conditions = conditions;
@@ -95,8 +93,11 @@ void apply(Path directory) throws IOException;
     current = started;
     RaftNodeBuilder builder =
         RaftNode.builder(Cluster.of(name, plan.members(number)).withDirectory(directory))
-.founders(number > plan.size() ? new String[0] : plan.names().subList(0, plan.size()).toArray(String[]::new))
-.serveClients()
+            .founders(
+                number > plan.size()
+                    ? new String[0]
+                    : plan.names().subList(0, plan.size()).toArray(String[]::new))
+            .serveClients()
             .stateMachine(started.machine)
             .electionTimeout(plan.electionTimeout())
             .maxLogBytes(plan.maxLogBytes())
@@ -130,8 +131,8 @@ void apply(Path directory) throws IOException;
       Path folder = snapshots.begin();
       Objects.requireNonNull(plan.machines().get().snapshot(folder)).write();
       ReplicatedState.writeEpoch(folder, plan.prepared(), plan.start());
-storage.write(MemberRecord.create("default", name, number));
-SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start()).mark();
+      storage.write(MemberRecord.create("default", name, number));
+      SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start()).mark();
       storage.write(new Persist(1, plan.start(), 0, mark, List.of()), EncodedEntries.of(List.of()));
       storage.sync();
     }
@@ -153,23 +154,23 @@ SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start(
   }
 
   void changeDirectory(DirectoryChange next) {
-change = next;
-}
+    change = next;
+  }
 
-boolean hasPendingChange() {
-return change != null;
-}
+  boolean hasPendingChange() {
+    return change != null;
+  }
 
-void setAlias(@Nullable String name) {
-alias = name;
-}
+  void setAlias(@Nullable String name) {
+    alias = name;
+  }
 
-/** Sets the time that each write of the log takes in addition. */
-void setDiskDelay(long millis) {
-diskDelayMillis = millis;
-}
+  /** Sets the time that each write of the log takes in addition. */
+  void setDiskDelay(long millis) {
+    diskDelayMillis = millis;
+  }
 
-/** Stops the disk until the next restart. */
+  /** Stops the disk until the next restart. */
   void hangDisk() {
     if (current != null) {
       current.hasHungDisk = true;
@@ -229,12 +230,12 @@ diskDelayMillis = millis;
       }
     }
 
-@Override
-public void reincarnated(int id) {
-if (isAlive()) {
-audit.reincarnated(number, id);
-}
-}
+    @Override
+    public void reincarnated(int id) {
+      if (isAlive()) {
+        audit.reincarnated(number, id);
+      }
+    }
 
     @Override
     public void drained(RaftCore core, Output output) {

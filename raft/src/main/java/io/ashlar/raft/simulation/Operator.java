@@ -95,7 +95,10 @@ final class Operator {
 
   /** A twin on the last machine may have led under the name of another one. */
   private void named(int number, String leader, long term) {
-    audit.named(number, audit.isLeader(cluster.size(), term) ? cluster.size() : cluster.numberOf(leader), term);
+    audit.named(
+        number,
+        audit.isLeader(cluster.size(), term) ? cluster.size() : cluster.numberOf(leader),
+        term);
   }
 
   /** The request fails if the disk does, or if there is nothing to save. */

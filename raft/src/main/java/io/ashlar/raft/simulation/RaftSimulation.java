@@ -37,12 +37,12 @@ import java.util.random.RandomGenerator;
  *
  * <p>A run takes a minute of virtual time and a fraction of a second of real time. Its seed decides
  * the size of the cluster, the commands and the faults: lost, late and duplicated messages, reset
- * and half-open connections, partitions, killed processes, power losses, failed fsyncs. In each run, the membership changes and a disk is lost. The members
- * are {@link RaftNode}s, with the code of production from the handshake down to the log. After
- * every event, the run checks what Raft promises, and that the state machines of all members return
- * the same results. A state machine that depends on a clock or on the order of a hash table fails,
- * and so does one whose snapshots lack a part of the state. At the end only a majority is repaired,
- * and must make progress.
+ * and half-open connections, partitions, killed processes, power losses, failed fsyncs. In each
+ * run, the membership changes and a disk is lost. The members are {@link RaftNode}s, with the code
+ * of production from the handshake down to the log. After every event, the run checks what Raft
+ * promises, and that the state machines of all members return the same results. A state machine
+ * that depends on a clock or on the order of a hash table fails, and so does one whose snapshots
+ * lack a part of the state. At the end only a majority is repaired, and must make progress.
  *
  * <p>A failure is an {@link io.ashlar.testkit.simulation.SimulationFailedError}. It names the few
  * faults that are enough to repeat it.
@@ -116,15 +116,17 @@ public final class RaftSimulation {
   public static RaftSimulation of(
       Supplier<? extends StateMachine> machines,
       Function<? super RandomGenerator, byte[]> commands) {
-    return withClients(machines, (simulation, cluster) -> {
-      SeededRandom random = simulation.random("machine check");
-      try {
-        new MachineCheck(machines, () -> commands.apply(random)).run();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      return propose(simulation, cluster, commands);
-    });
+    return withClients(
+        machines,
+        (simulation, cluster) -> {
+          SeededRandom random = simulation.random("machine check");
+          try {
+            new MachineCheck(machines, () -> commands.apply(random)).run();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return propose(simulation, cluster, commands);
+        });
   }
 
   /** Returns a simulation of one minute with all kinds of faults and the given clients. */
@@ -199,18 +201,20 @@ public final class RaftSimulation {
     Runnable verdict = clients.start(simulation, cluster);
     Operator operator = new Operator(simulation, cluster);
     operator.start();
-Maintenance maintenance = new Maintenance(simulation, cluster);
-if (!faults.isEmpty()) {
-maintenance.start(hasSnapshots());
-}
+    Maintenance maintenance = new Maintenance(simulation, cluster);
+    if (!faults.isEmpty()) {
+      maintenance.start(hasSnapshots());
+    }
     simulation.faults().targets(cluster.names()).aim("leader", cluster::leaderName);
     simulation.faults().unleash(swarm(simulation, cluster), time);
     simulation.runFor(time);
     simulation.faults().cease();
     cluster.ambush().end();
     cluster.setConditions(LinkConditions.ofDefaults());
-    if (!simulation.runUntil(() -> cluster.audit().haveJoined() && maintenance.isDone(), Duration.ofMinutes(2))) {
-      throw new AssertionError("the group has not healed without faults: " + cluster.audit().membership());
+    if (!simulation.runUntil(
+        () -> cluster.audit().haveJoined() && maintenance.isDone(), Duration.ofMinutes(2))) {
+      throw new AssertionError(
+          "the group has not healed without faults: " + cluster.audit().membership());
     }
     requireProgress(simulation, cluster, random);
     if (!simulation.runUntil(operator::listenersAreCurrent, RECOVERY)) {
@@ -237,7 +241,8 @@ maintenance.start(hasSnapshots());
                     .withMaxUncommittedBytes(1 << 13),
             maxLogBytes == Long.MAX_VALUE ? 1 << 16 : Math.max(1 << 12, logBytes / 2),
             random.nextInt(logBytes),
-            1 << (5 + 2 * random.nextInt(6)), Long.MAX_VALUE);
+            1 << (5 + 2 * random.nextInt(6)),
+            Long.MAX_VALUE);
     return new ClusterPlan(
         size,
         machines,
@@ -318,9 +323,9 @@ maintenance.start(hasSnapshots());
       default -> minority.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
     }
     if (failure == 4 && random.nextBoolean()) {
-majority.forEach(name -> cluster.member(cluster.numberOf(name)).setDiskDelay(400));
-}
-long before = cluster.acknowledged();
+      majority.forEach(name -> cluster.member(cluster.numberOf(name)).setDiskDelay(400));
+    }
+    long before = cluster.acknowledged();
     boolean progress = simulation.runUntil(() -> cluster.acknowledged() >= before + 10, RECOVERY);
     long last = cluster.lastAcknowledged();
     if (!progress || !simulation.runUntil(() -> haveApplied(cluster, majority, last), RECOVERY)) {

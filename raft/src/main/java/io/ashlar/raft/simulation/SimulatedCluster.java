@@ -1,12 +1,11 @@
 package io.ashlar.raft.simulation;
 
-import io.ashlar.raft.core.Member;
-
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.CoreOptions;
+import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.testkit.simulation.LinkConditions;
@@ -53,9 +52,9 @@ final class SimulatedCluster {
             plan.tuning().core().apply(CoreOptions.of(1)).maxUncommittedBytes(),
             (moment, number) -> ambush.on(node(number), moment));
     for (String name : names) {
-if (members.size() >= plan.size()) {
-audit.forgetDisk(members.size() + 1);
-}
+      if (members.size() >= plan.size()) {
+        audit.forgetDisk(members.size() + 1);
+      }
       MemberProcess member = new MemberProcess(members.size() + 1, plan, audit, () -> conditions);
       members.add(member);
       simulation.addNode(name, member);
@@ -93,11 +92,14 @@ audit.forgetDisk(members.size() + 1);
   }
 
   /** Returns the names of the voters in the newest committed membership. */
-List<String> voters() {
-return audit.membership().members().stream().filter(Member::isNewVoter).map(Member::name).toList();
-}
+  List<String> voters() {
+    return audit.membership().members().stream()
+        .filter(Member::isNewVoter)
+        .map(Member::name)
+        .toList();
+  }
 
-int size() {
+  int size() {
     return members.size();
   }
 
@@ -228,6 +230,11 @@ int size() {
   /** Stops the disk of a member until its next restart. */
   void hangDisk(String name) {
     member(numberOf(name)).hangDisk();
+  }
+
+  /** Counts an operation of a client that does not use {@link #propose}. */
+  void countAcknowledged() {
+    acknowledged++;
   }
 
   /** Returns how many commands were acknowledged to their clients. */

@@ -1,14 +1,12 @@
 package io.ashlar.raft.snapshot;
 
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-
-import io.ashlar.storage.log.StorageException;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageException;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -74,7 +72,8 @@ public record Manifest(long id, long index, long term, List<Item> files) {
     byte version = in.get();
     if (version != VERSION) {
       throw new StorageException(
-          "a snapshot was written in version " + version + " of its format, this is " + VERSION, null);
+          "a snapshot was written in version " + version + " of its format, this is " + VERSION,
+          null);
     }
     try {
       long id = in.getLong();
@@ -93,26 +92,26 @@ public record Manifest(long id, long index, long term, List<Item> files) {
   }
 
   /**
- * Reads a snapshot in the form in which it is transferred, and compares all checksums.
- *
- * @throws CorruptionException if one differs
- */
-public static Manifest verify(InputStream in) throws IOException {
-Manifest manifest = decode(in.readNBytes(new DataInputStream(in).readInt()));
-byte[] buffer = new byte[1 << 16];
-for (Item file : manifest.files) {
-CRC32C checksum = new CRC32C();
-for (long left = file.size; left > 0; left -= buffer.length) {
-checksum.update(buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
-}
-if ((int) checksum.getValue() != file.checksum) {
-throw SnapshotStore.corrupt(file.name);
-}
-}
-return manifest;
-}
+   * Reads a snapshot in the form in which it is transferred, and compares all checksums.
+   *
+   * @throws CorruptionException if one differs
+   */
+  public static Manifest verify(InputStream in) throws IOException {
+    Manifest manifest = decode(in.readNBytes(new DataInputStream(in).readInt()));
+    byte[] buffer = new byte[1 << 16];
+    for (Item file : manifest.files) {
+      CRC32C checksum = new CRC32C();
+      for (long left = file.size; left > 0; left -= buffer.length) {
+        checksum.update(buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
+      }
+      if ((int) checksum.getValue() != file.checksum) {
+        throw SnapshotStore.corrupt(file.name);
+      }
+    }
+    return manifest;
+  }
 
-private static int checksum(byte[] bytes, int length) {
+  private static int checksum(byte[] bytes, int length) {
     CRC32C checksum = new CRC32C();
     checksum.update(bytes, 0, length);
     return (int) checksum.getValue();

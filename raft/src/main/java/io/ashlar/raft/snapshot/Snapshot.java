@@ -1,14 +1,13 @@
 package io.ashlar.raft.snapshot;
 
 import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.storage.log.StorageException;
 import java.io.DataInputStream;
-import java.nio.file.Files;
-
-import io.ashlar.raft.core.SnapshotMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -32,20 +31,20 @@ public record Snapshot(Path folder, Manifest manifest) {
   }
 
   /** Returns the file with the membership and the sessions. */
-public Path group() {
-return SnapshotStore.groupBeside(state());
-}
+  public Path group() {
+    return SnapshotStore.groupBeside(state());
+  }
 
-/** Returns the membership, with which the {@link #group} file begins. */
-public Membership membership() {
-try (DataInputStream in = new DataInputStream(Files.newInputStream(group()))) {
-return Membership.decode(in.readNBytes(in.readInt()));
-} catch (IOException e) {
-throw new StorageException("cannot read " + group(), e);
-}
-}
+  /** Returns the membership, with which the {@link #group} file begins. */
+  public Membership membership() {
+    try (DataInputStream in = new DataInputStream(Files.newInputStream(group()))) {
+      return Membership.decode(in.readNBytes(in.readInt()));
+    } catch (IOException e) {
+      throw new StorageException("cannot read " + group(), e);
+    }
+  }
 
-/**
+  /**
    * Returns the last entry that the snapshot covers.
    *
    * @return its index and term

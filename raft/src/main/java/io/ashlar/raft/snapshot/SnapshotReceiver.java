@@ -16,9 +16,9 @@ public final class SnapshotReceiver {
   private static final int MAX_MANIFEST = 1 << 26;
 
   /** A single fsync of a large file would delay those of the log for seconds. */
-private static final int SYNC_BYTES = 2 << 20;
+  private static final int SYNC_BYTES = 2 << 20;
 
-private final SnapshotStore store;
+  private final SnapshotStore store;
   private final Path state;
   private byte[] head = new byte[0];
   private @Nullable Manifest manifest;
@@ -27,7 +27,7 @@ private final SnapshotStore store;
   private int file;
 
   private long fileOffset;
-private long unsyncedBytes;
+  private long unsyncedBytes;
   private CRC32C checksum = new CRC32C();
 
   SnapshotReceiver(SnapshotStore store, Path state) {
@@ -96,16 +96,16 @@ private long unsyncedBytes;
     part.limit((int) Math.min(part.limit(), part.position() + item.size() - fileOffset));
     bytes.position(part.limit());
     checksum.update(part.duplicate());
-unsyncedBytes += part.remaining();
+    unsyncedBytes += part.remaining();
     try (FileChannel channel =
         FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       while (part.hasRemaining()) {
         fileOffset += channel.write(part, fileOffset);
       }
-if (unsyncedBytes >= SYNC_BYTES) {
-unsyncedBytes = 0;
-channel.force(false);
-}
+      if (unsyncedBytes >= SYNC_BYTES) {
+        unsyncedBytes = 0;
+        channel.force(false);
+      }
     }
   }
 

@@ -1,22 +1,21 @@
 package io.ashlar.raft.snapshot;
 
-import java.nio.file.NoSuchFileException;
-import java.util.HashSet;
-import java.util.Set;
-
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -92,11 +91,11 @@ public final class SnapshotStore {
   }
 
   /** Returns the file for the membership and the sessions, beside a folder from {@link #begin}. */
-public static Path groupBeside(Path state) {
-return state.resolveSibling("group");
-}
+  public static Path groupBeside(Path state) {
+    return state.resolveSibling("group");
+  }
 
-private Path folder(long index) {
+  private Path folder(long index) {
     return directory.resolve(Long.toString(index));
   }
 
@@ -259,7 +258,7 @@ private Path folder(long index) {
   }
 
   /** Deletes a folder with its content, if it exists. */
-public static void delete(@Nullable Path folder) throws IOException {
+  public static void delete(@Nullable Path folder) throws IOException {
     if (folder != null && Files.exists(folder)) {
       for (Path path : inside(folder)) {
         Files.delete(path);

@@ -34,7 +34,8 @@ public final class MemberStorage implements AutoCloseable {
   private static final int RECORD_BYTES = 1 << 18;
 
   /** Null for a member whose log is in memory only. */
-private final @Nullable WriteAheadLog log;
+  private final @Nullable WriteAheadLog log;
+
   private final int segmentBytes;
   private @Nullable StoredState stored;
 
@@ -91,11 +92,11 @@ private final @Nullable WriteAheadLog log;
   }
 
   /** Returns an empty storage that discards all writes. */
-public static MemberStorage none() {
-return new MemberStorage(null, 0, new Recovery());
-}
+  public static MemberStorage none() {
+    return new MemberStorage(null, 0, new Recovery());
+  }
 
-/**
+  /**
    * Returns the stored member.
    *
    * @return the newest record, or null if the disk is empty
@@ -203,8 +204,8 @@ return new MemberStorage(null, 0, new Recovery());
 
   private void append(byte[] record, int length) {
     if (log == null) {
-return;
-} else if (written == 0) {
+      return;
+    } else if (written == 0) {
       begin(log, log.segment()); // the log has begun it when it was opened
     } else if (LogPosition.offset(written) > segmentBytes) {
       begin(log, log.roll());
@@ -232,8 +233,8 @@ return;
    */
   public void sync() {
     if (log != null) {
-log.sync(written);
-}
+      log.sync(written);
+    }
   }
 
   /**
@@ -255,8 +256,8 @@ log.sync(written);
   /** Closes the log. Idempotent. */
   @Override
   public void close() {
-if (log != null) {
-    log.close();
-}
+    if (log != null) {
+      log.close();
+    }
   }
 }

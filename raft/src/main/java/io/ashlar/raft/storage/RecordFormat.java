@@ -2,20 +2,15 @@ package io.ashlar.raft.storage;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.raft.wire.Fields;
-import io.ashlar.raft.wire.Witness;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.wire.EntryFormat;
+import io.ashlar.raft.wire.Fields;
+import io.ashlar.raft.wire.Witness;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -95,10 +90,13 @@ final class RecordFormat {
     out.writeInt(member.id());
     out.writeLong(member.run());
     Fields.writeAll(out, member.nonces(), out::writeLong);
-    Fields.writeAll(out, member.witnesses().entrySet(), other -> {
-      out.writeText(other.getKey());
-      other.getValue().write(out);
-    });
+    Fields.writeAll(
+        out,
+        member.witnesses().entrySet(),
+        other -> {
+          out.writeText(other.getKey());
+          other.getValue().write(out);
+        });
     return out.toByteArray();
   }
 
@@ -133,8 +131,6 @@ final class RecordFormat {
     }
     return ByteBuffer.wrap(bytes, offset + 1, length - 1);
   }
-
-  
 
   /**
    * A term and the vote in it.

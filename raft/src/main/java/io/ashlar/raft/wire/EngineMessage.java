@@ -1,17 +1,11 @@
 package io.ashlar.raft.wire;
 
-import io.ashlar.network.bytes.CodecException;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
-/** Messages that members exchange beside those of the algorithm. */
-public sealed interface EngineMessage
-    permits SnapshotFetch, SnapshotPiece, Request, Response, Handshake, Announcement {
-  /**
-   * Returns the kind of the message.
-   *
-   * @return one of {@link MessageKind}
-   */
+/** A message beside those of the algorithm. {@code MessageFormat} decodes it. */
+public interface EngineMessage {
+  /** Returns the kind of the message, one of {@link MessageKind}. */
   byte kind();
 
   /**
@@ -21,38 +15,13 @@ public sealed interface EngineMessage
    */
   void encode(IntFunction<ByteBuffer> out);
 
-  /**
-   * Decodes the body of a message.
-   *
-   * @param kind the kind of the message
-   * @param body the body; the message keeps copies
-   * @return the message
-   * @throws CodecException if the kind is unknown or the body does not belong to it
-   */
-  static EngineMessage decode(byte kind, ByteBuffer body) {
-    return switch (kind) {
-      case MessageKind.FETCH -> SnapshotFetch.decode(body);
-      case MessageKind.PIECE -> SnapshotPiece.decode(body);
-      case MessageKind.REQUEST -> Request.decode(body);
-      case MessageKind.RESPONSE -> Response.decode(body);
-      case MessageKind.HANDSHAKE -> Handshake.decode(Fields.rest(body));
-      case MessageKind.ANNOUNCEMENT -> Announcement.decode(body);
-      default -> throw new CodecException("a message has the unknown kind " + kind);
-    };
+  /** Returns the message as an array, beginning with its kind. */
+  default byte[] toBytes() {
+    ByteBuffer[] buffer = new ByteBuffer[1];
+    encode(size -> {
+      buffer[0] = ByteBuffer.allocate(1 + size).put(kind());
+      return buffer[0];
+    });
+    return buffer[0].array();
   }
-
-/** Decodes a message that begins with its kind, or throws a {@link CodecException}. */
-static EngineMessage decode(ByteBuffer message) {
-return decode(Fields.need(message, 1).get(), message);
-}
-
-/** Returns the message as an array, beginning with its kind. */
-default byte[] toBytes() {
-ByteBuffer[] buffer = new ByteBuffer[1];
-encode(size -> {
-buffer[0] = ByteBuffer.allocate(1 + size).put(kind());
-return buffer[0];
-});
-return buffer[0].array();
-}
 }

@@ -15,9 +15,9 @@ public final class EntryFormat {
   private static final int HEADER_SIZE = Long.BYTES + Integer.BYTES;
 
   private static final int LENGTH_BITS = 24;
-private static final Entry.Type[] TYPES = Entry.Type.values();
+  private static final Entry.Type[] TYPES = Entry.Type.values();
 
-private EntryFormat() {}
+  private EntryFormat() {}
 
   /** Returns the number of bytes that {@link #encode} writes. */
   public static int size(Entry entry) {
@@ -26,7 +26,9 @@ private EntryFormat() {}
 
   static void encode(Entry entry, ByteBuffer out) {
     byte[] command = entry.command();
-    out.putLong(entry.term()).putInt(entry.type().ordinal() << LENGTH_BITS | command.length).put(command);
+    out.putLong(entry.term())
+        .putInt(entry.type().ordinal() << LENGTH_BITS | command.length)
+        .put(command);
   }
 
   /**
@@ -43,8 +45,8 @@ private EntryFormat() {}
       Fields.need(in, HEADER_SIZE);
       long term = in.getLong();
       int header = in.getInt();
-Entry.Type type = Fields.constant(TYPES, header >>> LENGTH_BITS);
-int length = header & ((1 << LENGTH_BITS) - 1);
+      Entry.Type type = Fields.constant(TYPES, header >>> LENGTH_BITS);
+      int length = header & ((1 << LENGTH_BITS) - 1);
       if (length > in.remaining()) {
         throw new CodecException(
             "a command has " + length + " bytes, but only " + in.remaining() + " are left");

@@ -2,16 +2,15 @@ package io.ashlar.raft.wire;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.Membership;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-
-import io.ashlar.network.bytes.CodecException;
-import java.nio.ByteBuffer;
 
 /** Reads the fields of a message, all big-endian. Specified in {@code docs/formats/raft.md}. */
 public final class Fields {
@@ -32,7 +31,7 @@ public final class Fields {
     return bytes;
   }
 
-/** Returns a reader of an array. */
+  /** Returns a reader of an array. */
   public static ByteInput input(byte[] bytes) {
     return new ByteInput(bytes, 0, bytes.length);
   }
@@ -41,7 +40,11 @@ public final class Fields {
   public static <E extends Enum<E>> E constant(E[] all, int number) {
     if (number < 0 || number >= all.length) {
       throw new CodecException(
-          "unknown " + all[0].getDeclaringClass().getSimpleName() + " " + number + ": malformed, or of a newer release");
+          "unknown "
+              + all[0].getDeclaringClass().getSimpleName()
+              + " "
+              + number
+              + ": malformed, or of a newer release");
     }
     return all[number];
   }

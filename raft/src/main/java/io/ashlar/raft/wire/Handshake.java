@@ -77,7 +77,12 @@ public record Handshake(
           "version " + version + " of the raft protocol was offered, " + VERSION + " is supported");
     }
     return new Handshake(
-        new Progress(in.readInt(), in.readLong(), Fields.readAll(in, in::readLong), in.readLong(), in.readLong()),
+        new Progress(
+            in.readInt(),
+            in.readLong(),
+            Fields.readAll(in, in::readLong),
+            in.readLong(),
+            in.readLong()),
         Witness.read(in),
         Fields.text(in),
         in.readInt(),

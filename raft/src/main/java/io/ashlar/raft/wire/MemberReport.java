@@ -34,7 +34,8 @@ public record MemberReport(Member member, boolean isLeader, boolean isConnected,
     ByteInput in = Fields.input(bytes);
     List<MemberReport> reports = new ArrayList<>();
     for (Member member : Fields.membership(Fields.array(in)).members()) {
-      reports.add(new MemberReport(member, in.readByte() != 0, in.readByte() != 0, in.readVarint()));
+      reports.add(
+          new MemberReport(member, in.readByte() != 0, in.readByte() != 0, in.readVarint()));
     }
     return reports;
   }

@@ -1,7 +1,5 @@
 package io.ashlar.raft.wire;
 
-import io.ashlar.raft.core.TimeoutNow;
-
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
@@ -10,6 +8,7 @@ import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.ReadIndexRequest;
 import io.ashlar.raft.core.ReadIndexResponse;
 import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.core.TimeoutNow;
 import io.ashlar.raft.core.VoteDecision;
 import io.ashlar.raft.core.VoteRequest;
 import io.ashlar.raft.core.VoteResponse;
@@ -30,7 +29,7 @@ public final class MessageFormat {
   static final byte SNAPSHOT_REQUEST = 20;
   static final byte READ_INDEX_REQUEST = 21;
   static final byte READ_INDEX_RESPONSE = 22;
-static final byte TIMEOUT_NOW = 23;
+  static final byte TIMEOUT_NOW = 23;
 
   private static final VoteDecision[] DECISIONS = {
     VoteDecision.GRANTED,
@@ -55,8 +54,8 @@ static final byte TIMEOUT_NOW = 23;
       return SNAPSHOT_REQUEST;
     } else if (message instanceof ReadIndexRequest) {
       return READ_INDEX_REQUEST;
-} else if (message instanceof TimeoutNow) {
-return TIMEOUT_NOW;
+    } else if (message instanceof TimeoutNow) {
+      return TIMEOUT_NOW;
     } else {
       return READ_INDEX_RESPONSE;
     }
@@ -78,13 +77,13 @@ return TIMEOUT_NOW;
           .putLong(append.round());
     } else if (message instanceof VoteRequest vote) {
       body.putLong(vote.lastIndex()).putLong(vote.lastTerm()).put(flag(vote.preVote()));
-body.put(flag(vote.isTransfer()));
+      body.put(flag(vote.isTransfer()));
     } else if (message instanceof VoteResponse vote) {
       body.put(number(vote.decision())).put(flag(vote.preVote()));
     } else if (message instanceof SnapshotRequest snapshot) {
       body.putLong(snapshot.index()).putLong(snapshot.indexTerm());
-byte[] membership = snapshot.membership().encode();
-out.buffer(membership.length).put(membership);
+      byte[] membership = snapshot.membership().encode();
+      out.buffer(membership.length).put(membership);
     } else if (message instanceof ReadIndexRequest read) {
       body.putLong(read.batch());
     } else if (message instanceof ReadIndexResponse read) {
@@ -134,7 +133,8 @@ out.buffer(membership.length).put(membership);
           }
           case VOTE_REQUEST -> {
             Fields.need(body, 2 * Long.BYTES + 2);
-            yield new VoteRequest(from, to, term, body.getLong(), body.getLong(), body.get() != 0, body.get() != 0);
+            yield new VoteRequest(
+                from, to, term, body.getLong(), body.getLong(), body.get() != 0, body.get() != 0);
           }
           case VOTE_RESPONSE -> {
             Fields.need(body, 2);
@@ -142,9 +142,15 @@ out.buffer(membership.length).put(membership);
           }
           case SNAPSHOT_REQUEST -> {
             Fields.need(body, 2 * Long.BYTES);
-            yield new SnapshotRequest(from, to, term, body.getLong(), body.getLong(), Fields.membership(Fields.rest(body)));
+            yield new SnapshotRequest(
+                from,
+                to,
+                term,
+                body.getLong(),
+                body.getLong(),
+                Fields.membership(Fields.rest(body)));
           }
-case TIMEOUT_NOW -> new TimeoutNow(from, to, term);
+          case TIMEOUT_NOW -> new TimeoutNow(from, to, term);
           case READ_INDEX_REQUEST -> {
             Fields.need(body, Long.BYTES);
             yield new ReadIndexRequest(from, to, term, body.getLong());
@@ -178,5 +184,23 @@ case TIMEOUT_NOW -> new TimeoutNow(from, to, term);
       throw new CodecException("a vote has the unknown decision " + number);
     }
     return DECISIONS[number];
+  }
+
+  /** Decodes the body of a message that is not one of the algorithm. The message keeps copies. */
+  public static EngineMessage decodeOther(byte kind, ByteBuffer body) {
+    return switch (kind) {
+      case MessageKind.FETCH -> SnapshotFetch.decode(body);
+      case MessageKind.PIECE -> SnapshotPiece.decode(body);
+      case MessageKind.REQUEST -> Request.decode(body);
+      case MessageKind.RESPONSE -> Response.decode(body);
+      case MessageKind.HANDSHAKE -> Handshake.decode(Fields.rest(body));
+      case MessageKind.ANNOUNCEMENT -> Announcement.decode(body);
+      default -> throw new CodecException("a message has the unknown kind " + kind);
+    };
+  }
+
+  /** Decodes such a message that begins with its kind. */
+  public static EngineMessage decodeOther(ByteBuffer message) {
+    return decodeOther(Fields.need(message, 1).get(), message);
   }
 }

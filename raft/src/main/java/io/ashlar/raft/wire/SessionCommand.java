@@ -1,7 +1,8 @@
 package io.ashlar.raft.wire;
 
-import java.nio.ByteBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
 
 /**
  * The content of a session entry.
@@ -43,6 +44,7 @@ public record SessionCommand(
   /** Decodes the content of an entry, or throws a {@link CodecException}. */
   public static SessionCommand decode(byte[] content) {
     ByteBuffer in = Fields.need(ByteBuffer.wrap(content), HEADER_SIZE);
-    return new SessionCommand(in.getLong(), in.getLong(), in.getLong(), in.get() != 0, Fields.rest(in));
+    return new SessionCommand(
+        in.getLong(), in.getLong(), in.getLong(), in.get() != 0, Fields.rest(in));
   }
 }

@@ -10,8 +10,9 @@ import java.util.function.IntFunction;
  * @param offset how many bytes it has
  */
 public record SnapshotFetch(long id, long offset) implements EngineMessage {
-/** The offset with which a receiver reports a checksum mismatch. It starts again. */
-public static final long CORRUPT = -1;
+  /** The offset with which a receiver reports a checksum mismatch. It starts again. */
+  public static final long CORRUPT = -1;
+
   @Override
   public byte kind() {
     return MessageKind.FETCH;
@@ -23,7 +24,7 @@ public static final long CORRUPT = -1;
   }
 
   /** Decodes the body of the message. */
-public static SnapshotFetch decode(ByteBuffer body) {
+  public static SnapshotFetch decode(ByteBuffer body) {
     Fields.need(body, 2 * Long.BYTES);
     return new SnapshotFetch(body.getLong(), body.getLong());
   }

@@ -28,6 +28,7 @@ public record Witness(int id, long run, long nonce, long term, long acknowledged
 
   /** Reads the fields. */
   public static Witness read(ByteInput in) {
-    return new Witness(in.readInt(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+    return new Witness(
+        in.readInt(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
   }
 }

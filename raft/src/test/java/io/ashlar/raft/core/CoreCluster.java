@@ -130,7 +130,11 @@ final class CoreCluster {
   void restart(int member) {
     Machine machine = machine(member);
     machine.core =
-        new RaftCore(CoreOptions.of(member), Cores.voters(machines.size()), machine.stored, new Random(member));
+        new RaftCore(
+            CoreOptions.of(member),
+            Cores.voters(machines.size()),
+            machine.stored,
+            new Random(member));
     machine.applied.clear();
   }
 

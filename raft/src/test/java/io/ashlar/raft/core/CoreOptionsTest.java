@@ -1,12 +1,10 @@
 package io.ashlar.raft.core;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
 class CoreOptionsTest {
-  
 
   @Test
   void settingsThatCannotWorkAreRejectedWithTheirValues() {

@@ -10,23 +10,23 @@ import java.util.Random;
 public final class Cores {
   private Cores() {}
 
-/** Returns voters with the ids from 1 on. */
-public static Membership voters(int count) {
-return membership("V".repeat(count));
-}
+  /** Returns voters with the ids from 1 on. */
+  public static Membership voters(int count) {
+    return membership("V".repeat(count));
+  }
 
-/** Returns members with the ids from 1 on, each by the initial of its status; a dot is a gap. */
-static Membership membership(String initials) {
-List<Member> members = new ArrayList<>();
-for (int id = 1; id <= initials.length(); id++) {
-for (Member.Status status : Member.Status.values()) {
-if (status.name().charAt(0) == initials.charAt(id - 1)) {
-members.add(new Member(id, "m" + id, "m" + id + ":1", status, ""));
-}
-}
-}
-return new Membership(1, 1, members);
-}
+  /** Returns members with the ids from 1 on, each by the initial of its status; a dot is a gap. */
+  static Membership membership(String initials) {
+    List<Member> members = new ArrayList<>();
+    for (int id = 1; id <= initials.length(); id++) {
+      for (Member.Status status : Member.Status.values()) {
+        if (status.name().charAt(0) == initials.charAt(id - 1)) {
+          members.add(new Member(id, "m" + id, "m" + id + ":1", status, ""));
+        }
+      }
+    }
+    return new Membership(1, 1, members);
+  }
 
   /** Returns a log in the notation of the paper's figures: one digit for the term of each entry. */
   static List<Entry> log(String terms) {
@@ -56,10 +56,10 @@ return new Membership(1, 1, members);
 
   static RaftCore leader(CoreOptions options, StoredState stored) {
     return leader(options, voters(3), stored);
-}
+  }
 
-static RaftCore leader(CoreOptions options, Membership membership, StoredState stored) {
-RaftCore core = new RaftCore(options, membership, stored, new Random(1));
+  static RaftCore leader(CoreOptions options, Membership membership, StoredState stored) {
+    RaftCore core = new RaftCore(options, membership, stored, new Random(1));
     tickUntil(core, Role.PRE_CANDIDATE);
     respond(core, true);
     persist(core);

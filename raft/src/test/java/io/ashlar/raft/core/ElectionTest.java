@@ -27,7 +27,8 @@ class ElectionTest {
     assertThat(output.persist()).isNull();
     assertThat(output.messages())
         .containsExactly(
-            new VoteRequest(1, 2, 1, 0, 0, true, false), new VoteRequest(1, 3, 1, 0, 0, true, false));
+            new VoteRequest(1, 2, 1, 0, 0, true, false),
+            new VoteRequest(1, 3, 1, 0, 0, true, false));
   }
 
   @Test
@@ -57,7 +58,8 @@ class ElectionTest {
   void membersWaitForDifferentTimes() {
     Set<Integer> waits = new HashSet<>();
     for (int self = 1; self <= 3; self++) {
-      RaftCore member = new RaftCore(CoreOptions.of(self), Cores.voters(3), StoredState.empty(), new Random(7));
+      RaftCore member =
+          new RaftCore(CoreOptions.of(self), Cores.voters(3), StoredState.empty(), new Random(7));
       int ticks = 0;
       for (; member.role() == Role.FOLLOWER; ticks++) {
         member.tick();

@@ -21,6 +21,7 @@ class QuorumTest {
     long[] numbers =
         java.util.Arrays.stream(reached.split(" ")).mapToLong(Long::parseLong).toArray();
 
-    assertThat(new Quorum(Cores.voters(numbers.length)).agreed(id -> numbers[id - 1])).isEqualTo(agreed);
+    assertThat(new Quorum(Cores.voters(numbers.length)).agreed(id -> numbers[id - 1]))
+        .isEqualTo(agreed);
   }
 }

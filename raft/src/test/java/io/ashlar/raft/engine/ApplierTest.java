@@ -34,7 +34,8 @@ class ApplierTest {
     for (int index = 1; index <= 3; index++) {
       entries.add(new Entry(index, 1, new byte[1]));
       Proposal.Call call = call(index);
-Object unused = call.result.thenAccept(response ->
+      Object unused =
+          call.result.thenAccept(response ->
               events.add(applier.gathersCalls() ? "call that waits" : "immediate call"));
       callers.add(call);
     }
@@ -49,15 +50,15 @@ Object unused = call.result.thenAccept(response ->
 
   private static CompletableFuture<ProposalResult> apply(Applier applier, long index) {
     Proposal.Call call = call(index);
-applier.apply(List.of(new Entry(index, 1, new byte[1])), List.of(call));
-return call.result;
-}
+    applier.apply(List.of(new Entry(index, 1, new byte[1])), List.of(call));
+    return call.result;
+  }
 
-private static Proposal.Call call(long index) {
-Proposal.Call call = new Proposal.Call(new byte[1], 1);
-call.index = index;
-call.term = 1;
-return call;
+  private static Proposal.Call call(long index) {
+    Proposal.Call call = new Proposal.Call(new byte[1], 1);
+    call.index = index;
+    call.term = 1;
+    return call;
   }
 
   /** The next commands may be on their way already. Their results would be wrong. */

@@ -1,11 +1,10 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Cores;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.CoreOptions;
+import io.ashlar.raft.core.Cores;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
@@ -33,7 +32,8 @@ class BacklogTest {
               .withMaxBatchBytes(500)
               .withMaxInflightEntries(4)
               .withMaxInflightBytes(1 << 20),
-          Cores.voters(2), StoredState.empty(),
+          Cores.voters(2),
+          StoredState.empty(),
           new Random(1));
   private final RaftCore follower =
       new RaftCore(CoreOptions.of(2), Cores.voters(2), StoredState.empty(), new Random(2));

@@ -17,7 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /** How a member explains its role in the log. */
 class RolesTest {
-  private final Roles roles = new Roles("alpha", id -> id == 1 ? "alpha" : "beta", new LeaderListeners("alpha", Runnable::run));
+  private final Roles roles =
+      new Roles(
+          "alpha", id -> id == 1 ? "alpha" : "beta", new LeaderListeners("alpha", Runnable::run));
   private final Logger logger = (Logger) LoggerFactory.getLogger(Roles.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 

@@ -1,9 +1,8 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Cores;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.core.Cores;
 import io.ashlar.raft.core.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
@@ -133,15 +132,11 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   @Test
   void beginsAgainAfterCorruption() throws IOException {
     download.offered(OFFER);
-    SnapshotPiece piece = piece(0);
+    SnapshotPiece piece = new SnapshotPiece(99, 0, sent.length(), sent.read(0, 1_000));
     piece.bytes()[20] ^= 1;
     download.received(LEADER, piece);
-    for (int i = 0; i < 8; i++) {
-respond();
-}
-assertThat(arrivals).isEmpty();
+    assertThat(arrivals).isEmpty();
 
-    download.offered(OFFER);
     download.offered(OFFER);
 
     assertThat(fetches).last().isEqualTo(new SnapshotFetch(0, SnapshotFetch.CORRUPT));

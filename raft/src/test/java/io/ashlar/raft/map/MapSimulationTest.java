@@ -1,11 +1,12 @@
 package io.ashlar.raft.map;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.raft.simulation.MutantsTest;
 import io.ashlar.raft.simulation.RaftSimulation;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The map, its leases and its locks in groups whose members crash and restore snapshots. */
 class MapSimulationTest {
@@ -23,7 +24,9 @@ class MapSimulationTest {
       case TRANSACT ->
           Transaction.when(Condition.valueIs(key, value))
               .then(Operation.delete(key))
-              .otherwise(Operation.get(key), new Operation(Operation.Kind.PUT, key, value, random.nextBoolean() ? 0 : lease))
+              .otherwise(
+                  Operation.get(key),
+                  new Operation(Operation.Kind.PUT, key, value, random.nextBoolean() ? 0 : lease))
               .encode();
       case GRANT -> MapFormat.encode(kind, "", random.nextInt(60_000), 0);
       default -> MapFormat.encode(kind, key, lease, random.nextInt(3));

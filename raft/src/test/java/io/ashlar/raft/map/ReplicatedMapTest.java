@@ -9,7 +9,6 @@ import io.ashlar.network.Cluster;
 import io.ashlar.raft.FencedResource;
 import io.ashlar.raft.LocalMembers;
 import io.ashlar.raft.NoLeaderException;
-import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -26,16 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -186,8 +178,6 @@ class ReplicatedMapTest {
         .assertLinearizable(recorder.history());
   }
 
-  
-
   @Test
   void aLockWhoseSessionEndsWhileItWaitsIsNotGranted() {
     String leader = awaitLeader();
@@ -227,8 +217,6 @@ class ReplicatedMapTest {
     report.use(Long.MAX_VALUE, text -> assertThat(text).hasToString("alpha, beta, gamma"));
   }
 
-  
-
   /** As {@link CompletableFuture#orTimeout} does. */
   @Test
   void callerThatNoLongerWaitsForALockLeavesTheLine() {
@@ -241,8 +229,6 @@ class ReplicatedMapTest {
 
     assertThat(result(clients.get("gamma").lock("door").acquire()).token()).isPositive();
   }
-
-  
 
   @Test
   void operationsWaitForALeader() {
@@ -259,8 +245,6 @@ class ReplicatedMapTest {
     assertThat(result(change)).isFalse();
   }
 
-  
-
   @Test
   void valueThatIsTooLongIsRejected() {
     ReplicatedMap client = clients.get("alpha");
@@ -270,8 +254,6 @@ class ReplicatedMapTest {
         .hasMessageContaining("must be from 1 to 8388608");
     assertThat(result(client.putAsync("key", new byte[1]))).isFalse();
   }
-
-  
 
   /** The change was tried for ten seconds after its caller had left. */
   @Test
@@ -284,7 +266,6 @@ class ReplicatedMapTest {
     ReplicatedMap fresh = ReplicatedMap.of(nodes.get("alpha"), stores.get("alpha"));
     Duration time = Duration.ofMillis(300);
 
-    
     assertThatThrownBy(() -> Deadline.after(time).call(() -> fresh.delete("color")))
         .isInstanceOfSatisfying(
             NoLeaderException.class, e -> assertThat(e.maybeExecuted()).isFalse());
@@ -323,11 +304,11 @@ class ReplicatedMapTest {
                 fake.compareAndSetAsync("key", null, null)))
         .allMatch(CompletableFuture::join);
     assertThat(fake.listAsync("")).isCompletedExceptionally();
-assertThat(fake.transactAsync(Transaction.when())).isCompletedExceptionally();
-assertThatThrownBy(() -> fake.entry("key")).hasMessageContaining("has no listings");
-assertThatThrownBy(() -> fake.watch("", 0)).hasMessageContaining("has no watches");
-assertThatThrownBy(() -> fake.lease(Duration.ZERO)).hasMessageContaining("has no leases");
-assertThatThrownBy(() -> fake.lock("door")).hasMessageContaining("has no locks");
+    assertThat(fake.transactAsync(Transaction.when())).isCompletedExceptionally();
+    assertThatThrownBy(() -> fake.entry("key")).hasMessageContaining("has no listings");
+    assertThatThrownBy(() -> fake.watch("", 0)).hasMessageContaining("has no watches");
+    assertThatThrownBy(() -> fake.lease(Duration.ZERO)).hasMessageContaining("has no leases");
+    assertThatThrownBy(() -> fake.lock("door")).hasMessageContaining("has no locks");
     fake.close();
   }
 }

@@ -18,7 +18,7 @@ class DocumentationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"docs/traps.md", "docs/scenarios.md"})
+  @ValueSource(strings = {"docs/traps.md", "docs/scenarios.md", "docs/operations.md"})
   void namesTestsThatExist(String page) {
     TestedTraps.assertTested(page, "src/test/java");
   }

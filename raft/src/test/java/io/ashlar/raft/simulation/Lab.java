@@ -36,7 +36,8 @@ final class Lab {
   /** The time that the course allows for an election. It includes new connections. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  private static final Tuning TUNING = new Tuning(UnaryOperator.identity(), 1 << 16, 200, 1 << 10, Long.MAX_VALUE);
+  private static final Tuning TUNING =
+      new Tuning(UnaryOperator.identity(), 1 << 16, 200, 1 << 10, Long.MAX_VALUE);
 
   private final Simulation simulation;
   private final SimulatedCluster cluster;

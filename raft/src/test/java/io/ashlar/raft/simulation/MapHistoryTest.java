@@ -1,16 +1,20 @@
 package io.ashlar.raft.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.testkit.Tier;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Outside clients of the map in groups whose members fail and change. */
 class MapHistoryTest {
-  private static final int SEEDS = Integer.getInteger("ashlar.raft.map.seeds", Tier.select(2, 20, 10_000));
+  private static final int SEEDS =
+      Integer.getInteger("ashlar.raft.map.seeds", Tier.select(2, 20, 10_000));
 
   private static RaftSimulation simulation() {
-    return RaftSimulation.withClients(MapStateMachine::new, (simulation, cluster) -> new MapClients(simulation, cluster.voters().isEmpty() ? cluster.names().subList(0, 3) : cluster.voters(), 4, 300)::assertLinearizable);
+    return RaftSimulation.withClients(
+        MapStateMachine::new,
+        (simulation, cluster) -> new MapClients(simulation, cluster, 4, 300)::assertLinearizable);
   }
 
   @Test

@@ -60,16 +60,14 @@ public class MutantsTest {
         new Mutant(
             "a candidate asks for votes before its own is durable",
             ELECTIONS,
-            "state.send(new VoteRequest(state.self(), member, term, lastIndex, lastTerm,"
-                + " preVote));",
-            "state.outbox.send(new VoteRequest("
-                + "state.self(), member, term, lastIndex, lastTerm, preVote), true);",
+            "state.send(request);",
+            "state.outbox.send(request, true);",
             "1"),
         new Mutant(
             "a vote is written and not forced",
             "storage/MemberStorage",
-            "  public void sync() {\n    log.sync(written);",
-            "  private long synced;\n  public void sync() {\n    long last = parts.getLast().greatestIndex;\n    if (last == synced && vote.term() > base.term()) return;\n    synced = last;\n    log.sync(written);",
+            "  public void sync() {\n",
+            "  private long synced;\n  public void sync() {\n    long last = parts.getLast().greatestIndex;\n    if (last == synced && vote.term() > base.term()) return;\n    synced = last;\n",
             "1"),
         new Mutant(
             "a vote is forgotten when a leader of the same term appears",
@@ -84,11 +82,71 @@ public class MutantsTest {
             "vote = 0;",
             "2"),
         new Mutant(
-            "a member with an empty disk takes part again",
-            "engine/Enrolment",
-            "} else if (known == null || handshake.enrolled()) {",
-            "} else if (record != null) {",
-            "EnrolmentTest.memberThatHasLostItsDiskTakesNoFurtherPart"),
+            "a member votes under its old incarnation",
+            "engine/MemberDirectory",
+            "MemberRecord.newId(settings.random())",
+            "MemberRecord.newId(new java.util.Random(cluster.self().hashCode()))",
+            "HealingTest.emptiedMemberDoesNotVoteUnderItsOldIncarnation"),
+        new Mutant(
+            "a change begins before the leader has committed in its term",
+            LEADER,
+            "return state.hasCommittedInTerm() && state.isMembershipCommitted();",
+            "return state.isMembershipCommitted();",
+            "core.MembershipTest.changeWaitsUntilTheLeaderHasCommittedInItsTerm"),
+        new Mutant(
+            "two changes are in flight",
+            LEADER,
+            "return state.hasCommittedInTerm() && state.isMembershipCommitted();",
+            "return state.hasCommittedInTerm();",
+            "core.MembershipTest.oneChangeIsInFlightAtATime"),
+        new Mutant(
+            "truncation keeps a membership",
+            "core/RaftLog",
+            "memberships.truncate(firstRemoved);",
+            "",
+            "core.MembershipTest.truncationBringsBackTheEarlierMembership"),
+        new Mutant(
+            "a snapshot lacks the membership",
+            "engine/ReplicatedState",
+            "    membership = next;",
+            "",
+            "1"),
+        new Mutant(
+            "one half decides in a joint membership",
+            "core/Quorum",
+            "return isJoint ?",
+            "return isJoint && agreed < 0 ?",
+            "core.MembershipTest.jointMembershipNeedsBothMajorities"),
+        new Mutant(
+            "a removed leader counts itself",
+            LEADER,
+            "long agreed = state.quorum().agreed(durableIndexes);",
+            "long agreed = state.quorum().agreed(durableIndexes);\n if (!state.membership().isVoter(state.self())) agreed = new Quorum(state.log.memberships.at(0)).agreed(durableIndexes);",
+            "core.MembershipTest.removedLeaderDoesNotCountItselfAndHandsOver"),
+        new Mutant(
+            "a removed member campaigns",
+            ELECTIONS,
+            "diskHangs || !isEligible || !state.mayCampaign()",
+            "diskHangs || !isEligible",
+            "core.MembershipTest.removedMemberDoesNotCampaign"),
+        new Mutant(
+            "a learner counts in the quorum",
+            "core/Quorum",
+            "filter(Member::isNewVoter)",
+            "filter(member -> member.status() != Member.Status.OUTGOING)",
+            "core.MembershipTest.learnersCountInNoQuorum"),
+        new Mutant(
+            "a twin replaces a member that others still hear",
+            "engine/Reconfiguration",
+            "peer.connected().contains(id)",
+            "false",
+            "HealingTest.twinDoesNotEvictALivingMember"),
+        new Mutant(
+            "a directory that was rolled back keeps its vote",
+            "wire/Progress",
+            "return id == seen.id()",
+            "return id == -1",
+            "HealingTest.rolledBackDirectoryLosesNoCommittedCommand"),
         new Mutant(
             "any message restarts the election timer",
             "core/RaftCore",
@@ -192,7 +250,7 @@ public class MutantsTest {
         new Mutant(
             "members that hear a leader vote for others",
             ELECTIONS,
-            "    } else if (state.hearsLeader()) {",
+            "    } else if (protectsLeader(request)) {",
             "    } else if (state.isLeader()) {",
             "2"),
         new Mutant(
@@ -259,22 +317,22 @@ public class MutantsTest {
             "42"),
         new Mutant(
             "a command that is sent again is executed again",
-            "map/Sessions",
-            ": session.results.get(command.sequence());",
-            ": null;",
+            "engine/Sessions",
+            "return resultOf(session, command.sequence());",
+            "return execute.apply(command.bytes());",
             "simulation.MapHistoryTest.firstSeeds"),
         new Mutant(
             "a snapshot lacks the sessions of clients",
-            "map/MapStateMachine",
-            "    sessions.save(writer);",
-            "    new Sessions().save(writer);",
-            "map.MapSimulationTest.firstSeeds"),
+            "engine/ReplicatedState",
+            "changedIndex, false, sessions);",
+            "changedIndex, false, new Sessions());",
+            "DurableStateMachineTest.restartNeitherRestoresNorReplays"),
         new Mutant(
             "a snapshot lacks the locks",
             "map/MapStateMachine",
-            "    locks.save(writer);",
-            "    new Locks().save(writer);",
-            "map.MapSimulationTest.firstSeeds"),
+            "    locks.write(head);",
+            "    new Locks().write(head);",
+            "map.LockTest.lockSurvivesARestartFromASnapshot"),
         new Mutant(
             "a snapshot discards entries that follow it",
             FOLLOWER,
@@ -301,13 +359,13 @@ public class MutantsTest {
             "9"),
         new Mutant(
             "a follower takes the result of another forwarded command",
-            "engine/Forwarding",
+            "client/Outstanding",
             "    lastNumber++;\n",
             "    lastNumber = (lastNumber + 1) % 4;\n",
             "1"),
         new Mutant(
             "a restarted follower numbers its forwarded commands from the beginning",
-            "engine/Forwarding",
+            "client/Outstanding",
             "this.lastNumber = firstNumber;",
             "this.lastNumber = 0;",
             "ScriptedLeaderTest.restartedFollowerNumbersItsCommandsDifferently"),
@@ -333,8 +391,8 @@ public class MutantsTest {
         new Mutant(
             "a new snapshot replaces the one that a follower is getting",
             "engine/SnapshotMaker",
-            "if (allowed && supported && ",
-            "if (supported && ",
+            "isDue = allowed && ",
+            "isDue = ",
             "engine.SnapshotMakerTest.waitsWhileAFollowerGetsTheLastSnapshot"),
         new Mutant(
             "a former leader forgets entries that it no longer has",
@@ -351,9 +409,9 @@ public class MutantsTest {
         new Mutant(
             "a leadership is announced before earlier commands are applied",
             "engine/Roles",
-            "    leadership.setLeader(members.name(next.leader()));",
-            "    leadership.setLeader(members.name(next.leader()));\n"
-                + "    if (next.role() == Role.LEADER) leadership.gained(next.term());",
+            "    if (next.role() == Role.CANDIDATE) {",
+            "    if (next.role() == Role.LEADER) leadership.gained(next.term());\n"
+                + "    if (next.role() == Role.CANDIDATE) {",
             "1"),
         new Mutant(
             "listeners do not learn that the leader has stepped down",
@@ -369,7 +427,7 @@ public class MutantsTest {
             "simulation.RaftSimulationTest.snapshotIsNotAcknowledgedBeforeTheLogNamesIt"),
         new Mutant(
             "an earlier deadline does not move the timer",
-            "engine/Timeouts",
+            "client/Timeouts",
             "timer == null || deadline - timerDeadline < -MIN_DELAY_NANOS",
             "timer == null",
             "1"));

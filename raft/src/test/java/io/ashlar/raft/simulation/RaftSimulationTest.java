@@ -34,10 +34,13 @@ class RaftSimulationTest {
                 "a call reached its deadline",
                 "a requested snapshot was made",
                 "a listener lost the leadership",
-                "a description named the leader")
+                "a description named the leader",
+                "the membership was changed",
+                "a disk was lost")
             .sweep(SweepPlan.ofProperties(1, Tier.select(10, 100, 10_000)));
 
     System.out.println(result);
+    assertThat(result.reached()).containsEntry("a disk was lost", result.runs());
     assertThat(result.elapsed()).isGreaterThan(Duration.ofMinutes(result.runs()));
   }
 

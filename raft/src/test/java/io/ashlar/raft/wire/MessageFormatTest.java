@@ -1,19 +1,18 @@
 package io.ashlar.raft.wire;
 
-import io.ashlar.raft.core.Cores;
-import io.ashlar.raft.core.TimeoutNow;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
+import io.ashlar.raft.core.Cores;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.ReadIndexRequest;
 import io.ashlar.raft.core.ReadIndexResponse;
 import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.core.TimeoutNow;
 import io.ashlar.raft.core.VoteDecision;
 import io.ashlar.raft.core.VoteRequest;
 import io.ashlar.raft.core.VoteResponse;
@@ -45,7 +44,7 @@ class MessageFormatTest {
     messages.add(new AppendResponse(2, 1, 5, false, 9, 4, 2, 0));
     messages.add(new SnapshotRequest(2, 1, 5, 1_000, 4, Cores.voters(3)));
     messages.add(new TimeoutNow(2, 1, 5));
-messages.add(new ReadIndexRequest(2, 1, 5, -77));
+    messages.add(new ReadIndexRequest(2, 1, 5, -77));
     messages.add(new ReadIndexResponse(2, 1, 5, -77, 12));
     return messages;
   }
@@ -130,14 +129,24 @@ messages.add(new ReadIndexRequest(2, 1, 5, -77));
 
   @Test
   void handshakeArrivesAsItWasSent() {
-    Handshake handshake = new Handshake(new Progress(7, 2, List.of(5L, 6L), 3, 9), Witness.NONE, "host:1", 1, List.of("alpha"), 4, Cores.voters(2), List.of(8));
+    Handshake handshake =
+        new Handshake(
+            new Progress(7, 2, List.of(5L, 6L), 3, 9),
+            Witness.NONE,
+            "host:1",
+            1,
+            List.of("alpha"),
+            4,
+            Cores.voters(2),
+            List.of(8));
 
     assertThat(Handshake.decode(handshake.encode())).isEqualTo(handshake);
   }
 
   @Test
   void rejectsOtherVersions() {
-    assertThatThrownBy(() -> Handshake.decode(new byte[] {4})).hasMessage("version 4 of the raft protocol was offered, 3 is supported");
+    assertThatThrownBy(() -> Handshake.decode(new byte[] {4}))
+        .hasMessage("version 4 of the raft protocol was offered, 3 is supported");
   }
 
   private static byte[] encode(MessageWriter writer, Message message) {
@@ -157,18 +166,31 @@ messages.add(new ReadIndexRequest(2, 1, 5, -77));
     return List.of(MessageFormat.decode(message.get(), message, 2, 1));
   }
 
-@Test
-void rejectsUnknownKindsAndMissingFields() {
-assertThatThrownBy(() -> EngineMessage.decode(ByteBuffer.wrap(new byte[] {1}))).hasMessageContaining("unknown kind");
-assertThatThrownBy(() -> Change.decode(new byte[] {9})).hasMessageContaining("unknown Type 9");
-assertThatThrownBy(() -> Change.decode(new byte[] {0, 0})).hasMessage("a field is missing");
-}
+  @Test
+  void rejectsUnknownKindsAndMissingFields() {
+    assertThatThrownBy(() -> MessageFormat.decodeOther(ByteBuffer.wrap(new byte[] {1})))
+        .hasMessageContaining("unknown kind");
+    assertThatThrownBy(() -> Change.decode(new byte[] {9})).hasMessageContaining("unknown Type 9");
+    assertThatThrownBy(() -> Change.decode(new byte[] {0, 0})).hasMessage("a field is missing");
+  }
 
-@Test
-void directoryIsBehindAWitnessOfALaterState() {
-Progress own = new Progress(7, 2, List.of(22L, 11L), 3, 9);
+  @Test
+  void directoryIsBehindAWitnessOfALaterState() {
+    Progress own = new Progress(7, 2, List.of(22L, 11L), 3, 9);
 
-assertThat(List.of(new Witness(7, 3, 33, 0, 0, 0), new Witness(7, 2, 99, 0, 0, 0), new Witness(7, 2, 22, 4, 0, 0), new Witness(7, 2, 22, 3, 10, 0), new Witness(7, 1, 11, 2, 0, 10))).allMatch(own::isBehind);
-assertThat(List.of(new Witness(8, 9, 9, 9, 9, 9), new Witness(7, 1, 11, 2, 50, 9), new Witness(7, 0, 5, 3, 9, 9))).noneMatch(own::isBehind);
-}
+    assertThat(
+            List.of(
+                new Witness(7, 3, 33, 0, 0, 0),
+                new Witness(7, 2, 99, 0, 0, 0),
+                new Witness(7, 2, 22, 4, 0, 0),
+                new Witness(7, 2, 22, 3, 10, 0),
+                new Witness(7, 1, 11, 2, 0, 10)))
+        .allMatch(own::isBehind);
+    assertThat(
+            List.of(
+                new Witness(8, 9, 9, 9, 9, 9),
+                new Witness(7, 1, 11, 2, 50, 9),
+                new Witness(7, 0, 5, 3, 9, 9)))
+        .noneMatch(own::isBehind);
+  }
 }

@@ -2,6 +2,7 @@ package io.ashlar.spring.rpc;
 
 import io.ashlar.rpc.RpcMetrics;
 import io.ashlar.rpc.RpcServer;
+import io.ashlar.spring.config.Bundles;
 import io.ashlar.spring.config.Section;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.BeanFactory;

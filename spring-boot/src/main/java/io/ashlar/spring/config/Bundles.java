@@ -1,4 +1,4 @@
-package io.ashlar.spring.rpc;
+package io.ashlar.spring.config;
 
 import io.ashlar.network.Tls;
 import org.springframework.beans.factory.BeanFactory;
@@ -6,10 +6,19 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Looks up the bundles of {@code spring.ssl.bundle}. */
-record Bundles(BeanFactory beans) {
-  /** Throws an {@link IllegalArgumentException} if there is no such bundle. */
-  Tls tls(String name) {
+/**
+ * Looks up the bundles of {@code spring.ssl.bundle}.
+ *
+ * @param beans the beans of the application
+ */
+public record Bundles(BeanFactory beans) {
+  /**
+   * {@return the certificates of a bundle}
+   *
+   * @param name the name of the bundle
+   * @throws IllegalArgumentException if there is no such bundle
+   */
+  public Tls tls(String name) {
     try {
       SslBundles bundles =
           beans.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);

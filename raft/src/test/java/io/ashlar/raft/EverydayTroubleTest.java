@@ -1,0 +1,271 @@
+package io.ashlar.raft;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.raft.map.MapStateMachine;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Slow disks, hanging callbacks and other releases. */
+class EverydayTroubleTest {
+  @TempDir Path directory;
+
+  @SuppressWarnings("unchecked")
+  private static <X extends Exception> byte[] throwUndeclared(Exception e) throws X {
+    throw (X) e;
+  }
+
+  @Test
+  void electionSucceedsOnSlowDisks() {
+    AtomicLong delay = new AtomicLong();
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options
+                .electionTimeout(Duration.ofMillis(150))
+                .executors(purpose ->
+                    task ->
+                        node.executor(purpose)
+                            .schedule(
+                                task,
+                                purpose.equals("disk") ? delay.get() : 0,
+                                TimeUnit.MILLISECONDS)));
+    String first = group.leader();
+    delay.set(400);
+
+    group.kill(first);
+
+    assertThat(group.leader()).isNotEqualTo(first);
+  }
+
+  @Test
+  void defaultTimeoutOutlastsAPauseOfTheLeader() {
+    VirtualGroup group = new VirtualGroup();
+    String leader = group.leader();
+    long term = group.node(leader).status().term();
+
+    group.simulation.node(leader).pause();
+    group.run(800);
+    group.simulation.node(leader).resume();
+    group.run(3_000);
+
+    assertThat(group.node(leader).status().term()).isEqualTo(term);
+  }
+
+  @Test
+  void leaderWithAHangingStateMachineIsReplaced() {
+    Set<String> hanging = new HashSet<>();
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options.executors(purpose ->
+                task -> {
+                  if (!purpose.equals("state") || !hanging.contains(node.name())) {
+                    node.executor(purpose).execute(task);
+                  }
+                }));
+    String leader = group.leader();
+    String follower = group.followers().get(0);
+    hanging.add(leader);
+
+    group.put(follower, "key", "value");
+
+    assertThat(group.describe(leader)).contains("follows", "makes no progress");
+  }
+
+  @Test
+  void forwardedCommandEndsWhenAnotherLeaderIsElected() {
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options.stateMachine(new TestCluster.Texts()).electionTimeout(Duration.ofMillis(150)));
+    RaftNode follower = group.node(group.followers().get(0));
+    group.simulation.node(group.leader()).pause();
+
+    CompletableFuture<ProposalResult> forwarded = follower.propose(new byte[1]);
+    group.run(1_200);
+
+    assertThat(forwarded.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
+  }
+
+  @Test
+  void proposalsAndReadsWaitForALeader() {
+    VirtualGroup group =
+        new VirtualGroup((node, options) -> options.stateMachine(new TestCluster.Texts()));
+    List.of("beta", "gamma").forEach(group::kill);
+    group.await(() -> group.node("alpha").status().leader().isEmpty());
+    CompletableFuture<ProposalResult> proposal = group.node("alpha").propose(new byte[1]);
+    CompletableFuture<Integer> read = group.node("alpha").read(() -> 1);
+    group.run(1_000);
+
+    group.restart("beta");
+
+    assertThat(group.result(proposal)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(group.result(read)).isEqualTo(1);
+  }
+
+  @Test
+  void leaderRejectsMalformedCommandsOfTheMap() {
+    VirtualGroup group = new VirtualGroup();
+    RaftNode follower = group.node(group.followers().get(0));
+
+    assertThat(group.result(follower.propose(new byte[256])))
+        .isInstanceOf(ProposalResult.Rejected.class);
+    assertThatThrownBy(() -> group.result(follower.client().executeAsync(new byte[] {99})))
+        .hasMessageContaining("malformed");
+    assertThatThrownBy(() -> group.result(follower.client().queryAsync(new byte[] {99})))
+        .hasMessageContaining("the query has failed");
+    group.put(follower.name(), "the session", "continues");
+    assertThatThrownBy(() -> new MapStateMachine().apply(1, new byte[] {99}))
+        .hasMessageContaining("of a newer release");
+  }
+
+  @Test
+  void checkedExceptionFailsAQueryAndStopsAMemberThatApplies() {
+    try (TestCluster cluster = new TestCluster(directory, "alone")) {
+      RaftNode node =
+          cluster.start(
+              "alone",
+              options ->
+                  options.stateMachine(
+                      (index, command) -> throwUndeclared(new IOException("full"))));
+      CompletableFuture<Throwable> failure = new CompletableFuture<>();
+      node.onFailure(
+              cause -> {
+                throw new IllegalStateException("harms no other listener");
+              })
+          .onFailure(failure::complete);
+
+      assertThatThrownBy(
+              () -> TestCluster.result(node.read(() -> throwUndeclared(new IOException("bad")))))
+          .hasRootCauseMessage("bad");
+      assertThatThrownBy(() -> node.client().query(new byte[1]))
+          .hasMessageContaining("has no queries");
+      assertThatThrownBy(() -> node.client().backup(directory.resolve("backup")))
+          .hasMessageContaining("has no snapshots");
+      assertThatThrownBy(() -> node.client().execute(new byte[1]))
+          .isInstanceOf(UnknownOutcomeException.class);
+
+      assertThat(TestCluster.result(failure)).hasMessage("full");
+    }
+  }
+
+  @Test
+  void blockedListenerDoesNotKeepAFormerLeaderWorking() {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta")) {
+      RaftNode leader = cluster.awaitLeader();
+      CompletableFuture<Boolean> begun = new CompletableFuture<>();
+      CompletableFuture<Boolean> ended = new CompletableFuture<>();
+      leader
+          .leadership()
+          .onGained(token -> released.join())
+          .lead(token -> {
+            try {
+              begun.complete(true);
+              new CountDownLatch(1).await();
+            } finally {
+              ended.complete(true);
+            }
+          });
+      TestCluster.result(begun);
+
+      cluster.stop(leader.name().equals("alpha") ? "beta" : "alpha");
+
+      assertThat(TestCluster.result(ended)).isTrue();
+      released.complete(true);
+    }
+  }
+
+  @Test
+  void interruptedTaskBeginsAgainWhileItsMemberLeads() throws InterruptedException {
+    try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+      CountDownLatch runs = new CountDownLatch(2);
+
+      cluster
+          .node("alone")
+          .leadership()
+          .lead(token -> {
+            runs.countDown();
+            Thread.currentThread().interrupt();
+            new CountDownLatch(1).await();
+          });
+
+      assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+  }
+
+  @Test
+  void callbackMayWaitForAnotherCommand() {
+    try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+      RaftClient client = cluster.node("alone").client();
+
+      CompletableFuture<byte[]> second =
+          client
+              .executeAsync(new byte[1])
+              .thenApply(first -> client.executeAsync(new byte[1]).join());
+
+      assertThat(TestCluster.result(second)).asString(UTF_8).isEqualTo("2 texts");
+    }
+  }
+
+  @Test
+  void metersOfTwoGroupsAreKeptApart() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (TestCluster orders = new TestCluster(directory.resolve("orders"), "a");
+        TestCluster jobs = new TestCluster(directory.resolve("jobs"), "a")) {
+      new RaftMetrics(orders.startIn("a", own -> own.withName("orders"))).bindTo(registry);
+      new RaftMetrics(jobs.startIn("a", own -> own.withName("jobs"))).bindTo(registry);
+
+      assertThat(registry.get("ashlar.raft.leader.known").gauges()).hasSize(2);
+    }
+  }
+
+  @Test
+  void soleMemberRejectsItsCorruptDirectory() throws IOException {
+    try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+      cluster.write("100");
+      long index = TestCluster.result(cluster.node("alone").snapshot());
+      cluster.stop("alone");
+      Files.writeString(
+          directory.resolve("alone/raft/snapshots/" + index + "/state/texts"), "900\n");
+
+      assertThatThrownBy(() -> cluster.start("alone"))
+          .hasMessageContaining("is missing or corrupt")
+          .hasMessageContaining("restore a backup");
+    }
+  }
+
+  @Test
+  void lagOfAFollowerAppearsInTheDescriptionAndTheMeters() {
+    VirtualGroup group = new VirtualGroup();
+    String leader = group.leader();
+    String away = group.followers().get(0);
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    group
+        .simulation
+        .node(leader)
+        .executor()
+        .execute(() -> new RaftMetrics(group.node(leader)).bindTo(registry));
+    group.kill(away);
+    group.put(leader, "key", "value");
+    group.run(1_000);
+
+    assertThat(group.describe(leader)).containsPattern(away + " .*, lag [1-9]");
+    assertThat(registry.get("ashlar.raft.follower.lag").tag("member", away).gauge().value())
+        .isPositive();
+    group.result(group.node(leader).client().changeAsync(MembershipChange.remove(away)));
+    assertThat(registry.get("ashlar.raft.follower.lag").gauges()).hasSize(2);
+  }
+}

@@ -1,0 +1,304 @@
+package io.ashlar.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.map.KeyValue;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Watch;
+import io.ashlar.raft.map.WatchLaggedException;
+import io.ashlar.raft.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The procedures of {@code docs/operations.md}. */
+class OperationsTest {
+  private static final byte[] VALUE = {1};
+
+  @TempDir Path directory;
+
+  private final Map<String, String> addresses = new TreeMap<>();
+  private final Map<String, RaftNode> nodes = new TreeMap<>();
+
+  @AfterEach
+  void stopAll() {
+    List.copyOf(nodes.keySet()).forEach(this::stop);
+  }
+
+  private String member(String name) {
+    return addresses.computeIfAbsent(name, key -> LocalMembers.members(name)[0]);
+  }
+
+  private String[] members(String names) {
+    return Stream.of(names.split(" ")).map(this::member).toArray(String[]::new);
+  }
+
+  private Cluster cluster(String name, String names) {
+    return Cluster.of(name, members(names)).withDirectory(directory.resolve(name));
+  }
+
+  private RaftNode start(String name, String names) {
+    nodes.put(
+        name,
+        RaftNode.builder(cluster(name, names))
+            .stateMachine(new MapStateMachine())
+            .serveClients()
+            .build());
+    return nodes.get(name);
+  }
+
+  private void startAll() {
+    Stream.of("a", "b", "c").forEach(name -> start(name, "a b c"));
+  }
+
+  private void stop(String name) {
+    nodes.remove(name).close();
+  }
+
+  private RaftClient connect(String names) {
+    return RaftClient.builder(Cluster.ofClient(members(names)))
+        .timeout(Duration.ofMinutes(1))
+        .build();
+  }
+
+  private void awaitReady(String name) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() ->
+            nodes.get(name).status().isVoter() && nodes.get(name).status().leader().isPresent());
+  }
+
+  @Test
+  void oneMemberGrowsToThreeAndFive() {
+    RaftNode first = start("a", "a");
+    ReplicatedMap.of(first.client()).put("key", VALUE);
+
+    for (String name : List.of("b", "c", "d", "e")) {
+      start(name, "a " + name);
+      first.client().add(member(name));
+    }
+    stop("a");
+    stop("b");
+
+    assertThat(nodes.get("e").client().members()).hasSize(5).allMatch(GroupMember::isVoter);
+    assertThat(ReplicatedMap.of(nodes.get("e").client()).get("key")).isEqualTo(VALUE);
+  }
+
+  @Test
+  void clientOutlivesTheReplacementOfAllMembers() {
+    startAll();
+    try (RaftClient client = connect("a")) {
+      ReplicatedMap.of(client).put("key", VALUE);
+      for (String pair : List.of("a x", "b y", "c z")) {
+        String[] names = pair.split(" ");
+        start(names[1], String.join(" ", nodes.keySet()) + " " + names[1]);
+        client.replace(names[0], member(names[1]));
+        stop(names[0]);
+      }
+      client.transferLeadership("y");
+
+      assertThat(ReplicatedMap.of(client).get("key")).isEqualTo(VALUE);
+      assertThat(client.members()).extracting(GroupMember::name).containsExactly("x", "y", "z");
+      assertThat(client.describe()).contains("is connected: y");
+    }
+  }
+
+  @Test
+  void impossibleChangesAreRejected() {
+    startAll();
+    RaftClient client = nodes.get("a").client();
+    awaitReady("c");
+    stop("c");
+    await().atMost(Duration.ofMinutes(1)).until(() -> !client.members().get(2).isConnected());
+
+    assertThatThrownBy(() -> client.remove("b")).hasMessageContaining("no live majority");
+    assertThatThrownBy(() -> client.remove("typo"))
+        .hasMessageContaining("is not among the members [a, b, c]");
+    assertThatThrownBy(() -> client.replace("typo", member("d")))
+        .hasMessageContaining("is not among");
+    assertThatThrownBy(() -> client.replace("a", member("b")))
+        .hasMessageContaining("remove a instead");
+    assertThatThrownBy(() -> client.replace("c", member("c")))
+        .hasMessageContaining("heals by itself");
+    assertThatThrownBy(() -> client.add("b=elsewhere:1"))
+        .hasMessageContaining("is a member already");
+    assertThatThrownBy(() -> client.add("d" + member("b").substring(1)))
+        .hasMessageContaining("another member has the address");
+    assertThatThrownBy(() -> client.add("d=x:1,e=y:1")).hasMessageContaining("must be one member");
+    assertThatThrownBy(() -> client.transferLeadership("c"))
+        .hasMessageContaining("no voter that responds");
+    assertThatThrownBy(client.changeAsync(MembershipChange.addLearner(member("b")))::join)
+        .hasMessageContaining("is a voter already");
+  }
+
+  @Test
+  void additionOfAMemberThatIsDownCanBeCancelledAndALearnerPromoted() {
+    VirtualGroup group = new VirtualGroup();
+    RaftClient client = group.node("beta").client();
+
+    assertThatThrownBy(
+            () -> group.result(client.changeAsync(MembershipChange.add("delta=delta:7100"))))
+        .hasCauseInstanceOf(UnknownOutcomeException.class)
+        .hasMessageContaining("remove it to cancel");
+    group.result(client.changeAsync(MembershipChange.remove("delta")));
+    group.result(client.changeAsync(MembershipChange.remove("gamma")));
+    group.run(3_000);
+    assertThat(group.describe("gamma")).contains("it was removed");
+    group.result(client.changeAsync(MembershipChange.addLearner("gamma=gamma:7100")));
+    group.run(3_000);
+    assertThat(group.describe("gamma")).contains("without a vote");
+    assertThat(group.node("gamma").members())
+        .last()
+        .extracting(GroupMember::role)
+        .isEqualTo(GroupMember.Role.LEARNER);
+    group.result(client.changeAsync(MembershipChange.add("gamma=gamma:7100")));
+
+    group.awaitVoters();
+  }
+
+  /** A release whose commands are their versions. */
+  private record Release(int version) implements StateMachine {
+    @Override
+    public int versionOf(byte[] command) {
+      return command[0];
+    }
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return command;
+    }
+  }
+
+  @Test
+  void newCommandsWaitUntilAllMembersAreUpgraded() {
+    Map<String, Integer> releases = new HashMap<>();
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options.stateMachine(new Release(releases.getOrDefault(node.name(), 1))));
+
+    for (String name : VirtualNodes.NAMES) {
+      assertThatThrownBy(
+              () -> group.result(group.node("beta").client().executeAsync(new byte[] {2})))
+          .hasMessageContaining("needs version 2");
+      releases.put(name, 2);
+      group.restart(name);
+      group.run(4_000);
+    }
+    assertThat(group.result(group.node("beta").client().executeAsync(new byte[] {2})))
+        .containsExactly(2);
+
+    releases.put("gamma", 1);
+    group.restart("gamma");
+    group.await(() -> group.node("gamma").failure().isPresent());
+    assertThat(group.describe("gamma")).contains("supports only 1: upgrade it");
+  }
+
+  /** Pods keep their names. One is recreated with its volume, and one without. */
+  @Test
+  void statefulSetRollsWithoutAFailedCommand() throws IOException {
+    startAll();
+    try (RaftClient client = connect("a b c")) {
+      ReplicatedMap map = ReplicatedMap.of(client);
+      List<CompletableFuture<Boolean>> writes = new ArrayList<>();
+      for (String name : List.of("c", "b", "a")) {
+        List.of("a", "b", "c").forEach(this::awaitReady);
+        for (int i = 0; i < 200; i++) {
+          writes.add(map.appendAsync("log", VALUE));
+        }
+        stop(name);
+        SnapshotStore.delete(name.equals("b") ? directory.resolve(name) : null);
+        start(name, "a b c");
+      }
+
+      writes.forEach(CompletableFuture::join);
+      assertThat(map.get("log")).hasSize(600);
+    }
+  }
+
+  @Test
+  void closeHandsOverAndFinishesOpenProposals() {
+    try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta", "gamma")) {
+      cluster.write("first");
+      RaftNode leader = cluster.awaitLeader();
+      List<CompletableFuture<ProposalResult>> open =
+          Stream.generate(() -> leader.propose(VALUE)).limit(500).toList();
+
+      cluster.stop(leader.name());
+
+      assertThat(open).allMatch(CompletableFuture::isDone);
+      long committed =
+          open.stream().filter(result -> result.join() instanceof ProposalResult.Committed).count();
+      assertThat(cluster.texts(cluster.awaitLeader().name()).size()).isGreaterThan((int) committed);
+      assertThat(committed).isPositive();
+    }
+  }
+
+  @Test
+  void restoredGroupHasTheBackupAndANewEpoch() throws IOException {
+    startAll();
+    Path file = directory.resolve("backup");
+    try (RaftClient client = connect("a b c");
+        ReplicatedMap map = ReplicatedMap.of(client)) {
+      map.put("kept", new byte[900_000]);
+      map.put("leased", VALUE, map.lease(Duration.ofHours(1)));
+      client.backup(file);
+      map.put("lost", VALUE);
+      long revision = map.entry("lost").revision();
+      long token = map.lock("door").acquire().join().token();
+      Watch watch = map.watch("", revision);
+      long clusterId = nodes.get("a").status().clusterId();
+      stopAll();
+      assertThatThrownBy(() -> RaftRecovery.restore(file, cluster("b", "a b c")))
+          .hasMessageContaining("move this directory away");
+      for (String name : List.of("a", "b", "c")) {
+        SnapshotStore.delete(directory.resolve(name));
+      }
+
+      RaftRecovery.restore(file, cluster("b", "a b c"));
+      startAll();
+
+      assertThat(map.list("").entries()).extracting(KeyValue::key).containsExactly("kept");
+      assertThatThrownBy(() -> watch.next(Duration.ofMinutes(1)))
+          .isInstanceOf(WatchLaggedException.class);
+      ReplicatedMap inside = ReplicatedMap.of(nodes.get("c").client());
+      assertThat(inside.lock("door").acquire().join().token()).isGreaterThan(token);
+      assertThat(inside.list("").revision()).isGreaterThan(revision);
+      assertThat(nodes.get("c").status().clusterId()).isNotEqualTo(clusterId);
+    }
+  }
+
+  @Test
+  void survivorRecoversAGroupThatHasLostItsMajority() throws IOException {
+    startAll();
+    ReplicatedMap map = ReplicatedMap.of(nodes.get("c").client());
+    map.put("in the snapshot", VALUE);
+    assertThat(map.get("in the snapshot")).isNotNull();
+    nodes.get("c").snapshot().join();
+    map.put("in the log", VALUE);
+    assertThat(map.get("in the log")).isNotNull();
+    stopAll();
+    SnapshotStore.delete(directory.resolve("a"));
+    SnapshotStore.delete(directory.resolve("b"));
+    assertThatThrownBy(() -> RaftRecovery.recover(cluster("a", "a b c"), new MapStateMachine()))
+        .hasMessageContaining("has no log");
+
+    RaftRecovery.recover(cluster("c", "a b c"), new MapStateMachine());
+    startAll();
+
+    assertThat(ReplicatedMap.of(nodes.get("a").client()).list("in the").entries()).hasSize(2);
+  }
+}

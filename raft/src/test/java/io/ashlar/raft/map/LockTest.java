@@ -1,0 +1,134 @@
+package io.ashlar.raft.map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.raft.MembershipChange;
+import io.ashlar.raft.RaftException;
+import io.ashlar.raft.VirtualGroup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Locks and their leases in virtual time. */
+class LockTest {
+  private final VirtualGroup group = new VirtualGroup();
+
+  @Test
+  void severalClientsDoNotShortenTheLease() {
+    String leader = group.leader();
+    FencedLock.Hold first = group.result(group.map(leader).lock("report").acquire());
+    List<CompletableFuture<FencedLock.Hold>> others =
+        Stream.generate(
+                () -> ReplicatedMap.of(group.node(leader).client()).lock("report").acquire())
+            .limit(12)
+            .toList();
+
+    group.run(40_000);
+
+    assertThat(first.isHeld()).isTrue();
+    assertThat(others).noneMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void requestsKeepTheirOrderAcrossAnElection() {
+    group.result(group.map("alpha").lock("report").acquire()).close();
+    List.of("beta", "gamma").forEach(group::kill);
+    List<Integer> order = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      int request = i;
+      Object unused =
+          group
+              .map("alpha")
+              .lock("report")
+              .acquire()
+              .thenAccept(hold -> {
+                order.add(request);
+                hold.close();
+              });
+      group.run(217);
+    }
+
+    group.restart("beta");
+
+    group.await(() -> order.size() == 12);
+    assertThat(order).isSorted();
+  }
+
+  @Test
+  void holderThatIsCutOffLearnsOfTheLossBeforeAnotherOneGetsTheLock() {
+    String leader = group.leader();
+    List<String> followers = group.followers();
+    FencedLock lock = group.map(followers.get(0)).lock("report", Duration.ofSeconds(2));
+    AtomicBoolean isLost = new AtomicBoolean();
+    FencedLock.Hold first =
+        group
+            .result(lock.acquire())
+            .onLost(() -> {
+              throw new IllegalStateException("harms no other listener");
+            })
+            .onLost(() -> isLost.set(true));
+    CompletableFuture<FencedLock.Hold> cutOff = lock.acquire();
+    CompletableFuture<FencedLock.Hold> next = group.map(leader).lock("report").acquire();
+    group.run(5_000);
+
+    group
+        .simulation
+        .network()
+        .partition(List.of(followers.get(0)), List.of(leader, followers.get(1)));
+
+    assertThat(group.result(next).token()).isGreaterThan(first.token());
+    assertThat(isLost).isTrue();
+    assertThat(first.isHeld()).isFalse();
+    assertThatThrownBy(cutOff::join).hasCauseInstanceOf(LeaseExpiredException.class);
+    assertThatThrownBy(() -> group.result(lock.acquire())).hasCauseInstanceOf(RaftException.class);
+  }
+
+  @Test
+  void lockSurvivesARestartFromASnapshot() {
+    FencedLock.Hold hold =
+        group.result(group.map("alpha").lock("report", Duration.ofMinutes(1)).acquire());
+    group.run(500);
+    group.result(group.node("beta").snapshot());
+
+    group.restart("beta");
+    group.result(
+        group
+            .node("alpha")
+            .client()
+            .changeAsync(MembershipChange.transferLeadership(group.leader())));
+    group.run(2_000);
+    group.result(
+        group.node("alpha").client().changeAsync(MembershipChange.transferLeadership("beta")));
+
+    assertThat(
+            group
+                .result(
+                    group
+                        .map("beta")
+                        .transactAsync(Transaction.when(Condition.isHeld("report", hold.token()))))
+                .succeeded())
+        .isTrue();
+  }
+
+  @Test
+  void watchContinuesAcrossAnElectionAndIdleSessionsAreReplaced() {
+    String follower = group.followers().get(0);
+    Watch watch = group.map(follower).watch("key", 0);
+    group.put(follower, "key1", "a");
+    assertThat(group.result(watch.nextAsync())).hasSize(1);
+    group.run(65_000);
+
+    group.kill(group.leader());
+    group.leader();
+    group.put(follower, "key2", "b");
+
+    assertThat(group.result(watch.nextAsync()))
+        .extracting(event -> event.entry().key())
+        .containsExactly("key2");
+  }
+}

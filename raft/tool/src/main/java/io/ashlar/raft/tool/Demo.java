@@ -1,0 +1,63 @@
+package io.ashlar.raft.tool;
+
+import io.ashlar.raft.RaftException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** A prompt that disturbs a group under load, and prints how long writes stood still. */
+record Demo(LocalGroup group, PrintWriter out) {
+  private static final String HELP =
+      "Commands: kill b, start b, wipe b, add d, remove d, members, quit";
+
+  void run(BufferedReader in) throws IOException {
+    out.println("Starting a, b and c, and a client that writes without a pause.");
+    Duration unused = group.awaitWrites(100);
+    printMembers();
+    out.println(HELP);
+    for (String line = prompt(in); line != null && !line.equals("quit"); line = prompt(in)) {
+      try {
+        execute(line.split("\\s+", -1));
+      } catch (IllegalArgumentException | IllegalStateException | RaftException e) {
+        out.println(e.getMessage());
+      }
+    }
+  }
+
+  private @Nullable String prompt(BufferedReader in) throws IOException {
+    out.print("> ");
+    out.flush();
+    String line = in.readLine();
+    return line == null ? null : line.strip();
+  }
+
+  private void execute(String[] words) throws IOException {
+    switch (words.length == 2 ? words[0] : String.join(" ", words) + ".") {
+      case "kill" -> group.kill(words[1]);
+      case "start" -> group.start(words[1]);
+      case "wipe" -> group.wipe(words[1]);
+      case "add" -> group.client().add(group.launch(words[1]));
+      case "remove" -> {
+        group.client().remove(words[1]);
+        group.retire(words[1]);
+      }
+      case "members." -> {}
+      default -> throw new IllegalArgumentException(HELP);
+    }
+    if (2 * group.running() <= group.size()) {
+      throw new IllegalStateException(
+          "No majority runs. Writes stand still until you start a member.");
+    }
+    Duration longest = group.awaitWrites(100);
+    out.println(
+        "Writes stood still for %d ms. Acknowledged %d, lost %d, failed %d."
+            .formatted(longest.toMillis(), group.acknowledged(), group.lost(), group.failed()));
+    printMembers();
+  }
+
+  private void printMembers() {
+    group.client().members().forEach(member -> out.println("  " + RaftTool.lineOf(member)));
+  }
+}

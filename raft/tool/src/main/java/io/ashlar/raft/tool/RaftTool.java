@@ -1,0 +1,243 @@
+package io.ashlar.raft.tool;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.GroupMember;
+import io.ashlar.raft.RaftClient;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.RaftRecovery;
+import io.ashlar.raft.map.KeyValue;
+import io.ashlar.raft.map.Listing;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Watch;
+import io.ashlar.raft.map.WatchEvent;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The command line. Exit codes: 0 for success, 1 for a failure or an absent key, 2 for wrong usage.
+ */
+@Command(
+    name = "raft",
+    mixinStandardHelpOptions = true,
+    scope = CommandLine.ScopeType.INHERIT,
+    description = "Runs and uses a replicated map.")
+public final class RaftTool {
+  private static final String SELF = "The name of this member.";
+  private static final String DIRECTORY = "The directory of this member.";
+
+  private final BufferedReader in;
+  private final PrintWriter out;
+
+  private RaftTool(BufferedReader in, PrintWriter out) {
+    this.in = in;
+    this.out = out;
+  }
+
+  /**
+   * Runs a command and exits.
+   *
+   * @param arguments see {@code --help}
+   */
+  public static void main(String[] arguments) {
+    if (arguments.length > 0 && !arguments[0].equals("server")) {
+      System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
+    }
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
+    System.exit(
+        run(
+            new BufferedReader(new InputStreamReader(System.in, UTF_8)),
+            new PrintWriter(System.out, true, UTF_8),
+            new PrintWriter(System.err, true, UTF_8),
+            arguments));
+  }
+
+  static int run(BufferedReader in, PrintWriter out, PrintWriter err, String... arguments) {
+    return new CommandLine(new RaftTool(in, out))
+        .setOut(out)
+        .setErr(err)
+        .setExecutionExceptionHandler((failure, command, parsed) -> {
+          err.println(failure.getMessage());
+          return 1;
+        })
+        .execute(arguments);
+  }
+
+  @Command(description = "Runs a member until it is stopped or fails.")
+  int server(
+      @Mixin ClusterOptions group,
+      @Option(names = "--self", required = true, description = SELF) String self,
+      @Option(names = "--directory", required = true, description = DIRECTORY) Path directory,
+      @Option(names = "--listen", description = "The local host:port, if it differs.")
+          Optional<String> listen,
+      @Option(
+              names = "--administrators",
+              defaultValue = "",
+              description = "Certificate names that may administer remotely.")
+          String administrators) {
+    Cluster cluster = group.ofMember(self, directory);
+    CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    try (RaftNode node =
+        RaftNode.builder(listen.map(cluster::withListenAddress).orElse(cluster))
+            .stateMachine(new MapStateMachine())
+            .serveClients()
+            .administrators(administrators.split(",", -1))
+            .build()) {
+      Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+      node.onFailure(failure::complete);
+      out.println(self + " has failed: " + failure.get());
+      return 1;
+    } catch (InterruptedException | ExecutionException e) {
+      return 0;
+    }
+  }
+
+  @Command(description = "Prints a value.")
+  int get(@Mixin ClusterOptions group, @Parameters(paramLabel = "KEY") String key) {
+    try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
+      Optional<byte[]> value = Optional.ofNullable(map.get(key));
+      value.ifPresent(bytes -> out.println(new String(bytes, UTF_8)));
+      return value.isPresent() ? 0 : 1;
+    }
+  }
+
+  @Command(description = "Sets a value.")
+  void put(
+      @Mixin ClusterOptions group,
+      @Parameters(paramLabel = "KEY") String key,
+      @Parameters(paramLabel = "VALUE") String value) {
+    try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
+      map.put(key, value.getBytes(UTF_8));
+    }
+  }
+
+  @Command(description = "Prints the keys with a prefix, and then their changes.")
+  void watch(
+      @Mixin ClusterOptions group,
+      @Parameters(paramLabel = "PREFIX") String prefix,
+      @Option(names = "--changes", description = "Ends after so many changes.")
+          Optional<Long> changes) {
+    try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
+      Listing listing = map.list(prefix);
+      listing.entries().forEach(entry -> print(new WatchEvent(entry, false)));
+      Watch watch = map.watch(prefix, listing.revision());
+      for (long left = changes.orElse(Long.MAX_VALUE); left > 0; ) {
+        List<WatchEvent> events = watch.next(Duration.ofMinutes(1));
+        events.forEach(this::print);
+        left -= events.size();
+      }
+    }
+  }
+
+  private void print(WatchEvent event) {
+    KeyValue entry = event.entry();
+    out.println(
+        entry.revision()
+            + " "
+            + entry.key()
+            + (event.isDeletion() ? " deleted" : " = " + new String(entry.value(), UTF_8)));
+  }
+
+  @Command(description = "Lists the members, after an optional change.")
+  void members(
+      @Mixin ClusterOptions group,
+      @Option(names = "--add", description = "A new member, as d=host4:7100.") Optional<String> add,
+      @Option(names = "--remove", description = "A member that leaves; with --add, in exchange.")
+          Optional<String> remove,
+      @Option(names = "--leader", description = "The member that is to lead.")
+          Optional<String> leader) {
+    try (RaftClient client = RaftClient.connect(group.ofClient())) {
+      if (add.isPresent() && remove.isPresent()) {
+        client.replace(remove.get(), add.get());
+      } else {
+        add.ifPresent(client::add);
+        remove.ifPresent(client::remove);
+      }
+      leader.ifPresent(client::transferLeadership);
+      client.members().forEach(member -> out.println(lineOf(member)));
+    }
+  }
+
+  static String lineOf(GroupMember member) {
+    return "%s %s %s %s lag %d"
+        .formatted(
+            member.name(),
+            member.address(),
+            member.role().name().toLowerCase(Locale.ROOT),
+            member.isConnected() ? "connected" : "disconnected",
+            member.lag());
+  }
+
+  @Command(description = "Prints the state of each member; fails if there is no leader.")
+  int status(
+      @Mixin ClusterOptions group,
+      @Option(names = "--voter", description = "Also fails unless this member votes.")
+          Optional<String> voter) {
+    try (RaftClient client = RaftClient.connect(group.ofClient())) {
+      List<GroupMember> members = client.members();
+      out.println(client.describe());
+      Predicate<GroupMember> isNamed = member -> voter.equals(Optional.of(member.name()));
+      return voter.isEmpty()
+              || members.stream()
+                  .filter(isNamed)
+                  .anyMatch(member -> member.isVoter() && member.isConnected())
+          ? 0
+          : 1;
+    }
+  }
+
+  @Command(description = "Writes a backup while the group runs.")
+  void backup(@Mixin ClusterOptions group, @Parameters(paramLabel = "FILE") Path file) {
+    try (RaftClient client = RaftClient.connect(group.ofClient())) {
+      out.println(file + " covers revision " + client.backup(file));
+    }
+  }
+
+  @Command(description = "Creates the directory of one member of a new group from a backup.")
+  void restore(
+      @Mixin ClusterOptions group,
+      @Option(names = "--self", required = true, description = SELF) String self,
+      @Option(names = "--directory", required = true, description = DIRECTORY) Path directory,
+      @Parameters(paramLabel = "FILE") Path file) {
+    RaftRecovery.restore(file, group.ofMember(self, directory));
+    printNextStep();
+  }
+
+  @Command(description = "Makes a stopped survivor the founder of a new group.")
+  void recover(
+      @Mixin ClusterOptions group,
+      @Option(names = "--self", required = true, description = SELF) String self,
+      @Option(names = "--directory", required = true, description = DIRECTORY) Path directory) {
+    RaftRecovery.recover(group.ofMember(self, directory), new MapStateMachine());
+    printNextStep();
+  }
+
+  private void printNextStep() {
+    out.println("Done. Empty the directories of the other members, and start all members.");
+  }
+
+  @Command(description = "Starts three processes under load, and a prompt to disturb them.")
+  void demo() throws IOException {
+    try (LocalGroup group = new LocalGroup(Files.createTempDirectory("raft-demo"))) {
+      new Demo(group, out).run(in);
+    }
+  }
+}

@@ -1,0 +1,11 @@
+/** The command-line tool of the replicated map. See {@link io.ashlar.raft.tool.RaftTool}. */
+module io.ashlar.raft.tool {
+  requires info.picocli;
+  requires io.ashlar.raft;
+  requires static org.jspecify;
+
+  exports io.ashlar.raft.tool;
+
+  opens io.ashlar.raft.tool to
+      info.picocli;
+}

@@ -1,0 +1,151 @@
+package io.ashlar.raft.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.conventions.FreePorts;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.BufferedReader;
+import java.io.PrintWriter;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands, over mutual TLS. Servers are threads of this process. */
+class RaftToolTest {
+  @TempDir Path directory;
+
+  private final String a = "a=localhost:" + FreePorts.next();
+  private final String b = "b=localhost:" + FreePorts.next();
+  private final List<Thread> servers = new ArrayList<>();
+  private final StringWriter out = new StringWriter();
+
+  @BeforeEach
+  void issueCertificates() throws Exception {
+    X509Bundle authority =
+        new CertificateBuilder()
+            .ecp256()
+            .subject("CN=authority")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    Files.writeString(directory.resolve("ca"), authority.getRootCertificatePEM());
+    for (String name : List.of("a", "b", "client")) {
+      X509Bundle own =
+          new CertificateBuilder()
+              .ecp256()
+              .subject("CN=" + name)
+              .addSanDnsName("localhost")
+              .buildIssuedBy(authority);
+      Files.writeString(directory.resolve(name + ".crt"), own.getCertificatePathPEM());
+      Files.writeString(directory.resolve(name + ".key"), own.getPrivateKeyPEM());
+    }
+  }
+
+  @AfterEach
+  void stopServers() throws InterruptedException {
+    for (Thread server : servers) {
+      server.interrupt();
+      server.join();
+    }
+    servers.clear();
+  }
+
+  private int runAs(String name, String... words) {
+    String tls =
+        "--tls=%1$s.crt,%1$s.key,%2$s".formatted(directory.resolve(name), directory.resolve("ca"));
+    return execute(Stream.concat(Stream.of(words), Stream.of(tls)).toArray(String[]::new));
+  }
+
+  private int execute(String... words) {
+    PrintWriter writer = new PrintWriter(out, true);
+    return RaftTool.run(new BufferedReader(Reader.nullReader()), writer, writer, words);
+  }
+
+  private int run(String... words) {
+    return runAs(
+        "client",
+        Stream.concat(Stream.of(words), Stream.of("--members=" + a)).toArray(String[]::new));
+  }
+
+  private void serve(String name, String members) {
+    Thread server =
+        new Thread(() ->
+            runAs(
+                name,
+                "server",
+                "--self",
+                name,
+                "--members",
+                members,
+                "--directory",
+                directory.resolve(name).toString()));
+    server.start();
+    servers.add(server);
+  }
+
+  @Test
+  void putsGetsAndWatches() {
+    serve("a", a);
+    assertThat(run("put", "color", "red")).as("%s", out).isZero();
+    CompletableFuture<Integer> watch =
+        CompletableFuture.supplyAsync(
+            () -> run("watch", "col", "--changes=1"), task -> new Thread(task).start());
+    await().atMost(Duration.ofMinutes(1)).until(() -> out.toString().contains("color = red"));
+
+    run("put", "color", "blue");
+
+    assertThat(watch.join()).isZero();
+    assertThat(run("get", "color")).isZero();
+    assertThat(run("get", "size")).isOne();
+    assertThat(out.toString()).contains("color = blue");
+  }
+
+  @Test
+  void changesMembers() {
+    serve("a", a);
+    serve("b", a + "," + b);
+
+    assertThat(run("status", "--voter=b")).isOne();
+    assertThat(run("members", "--add", b, "--leader", "b")).as("%s", out).isZero();
+    assertThat(run("status", "--voter=b")).isZero();
+    assertThat(run("members", "--remove", "x", "--add", "y=localhost:1")).isOne();
+    assertThat(out.toString()).contains("leader connected", "x is not among the members");
+  }
+
+  @Test
+  void backsUpRestoresAndRecovers() throws InterruptedException {
+    String backup = directory.resolve("backup").toString();
+    String own = "--directory=" + directory.resolve("a");
+    serve("a", a);
+    run("put", "color", "red");
+    assertThat(run("backup", backup)).as("%s", out).isZero();
+    stopServers();
+
+    assertThat(run("recover", "--self=a", own)).isZero();
+    assertThat(run("restore", "--self=a", own, backup)).isOne();
+    assertThat(run("restore", "--self=a", own + "2", backup)).isZero();
+    serve("a", a);
+
+    assertThat(run("get", "color")).isZero();
+    assertThat(run("status")).isZero();
+  }
+
+  @Test
+  void wrongUsageIsExplained() {
+    assertThat(execute("get")).isEqualTo(2);
+    assertThat(execute("get", "key", "--members", a, "--tls=one")).isOne();
+    assertThat(execute("server", "--help")).isZero();
+    assertThat(out.toString()).contains("must be CERTIFICATE,KEY,AUTHORITY", "--directory");
+  }
+}
