@@ -686,8 +686,19 @@ sharding:
 raft:
   commands-1024:
     rate:
-      - {kind: ratio, peer: jraft, floor: 3.0, target: 5.0}
-      - {kind: ratio, peer: ratis, floor: 3.0, target: 5.0}
+      - {kind: ratio, peer: jraft, floor: 3.5, target: 6.0}
+      - {kind: ratio, peer: aeron, floor: 1.5, target: 3.0}
+  commands-64k:
+    rate:
+      - {kind: ratio, peer: ratis, floor: 2.0, target: 4.0}
+  map-puts:
+    rate:
+      - {kind: ratio, peer: etcd, floor: 5.0, target: 20.0}
+  replace:
+    time:
+      - {kind: absolute, floor: 30, target: 10}
+    p99-ratio:
+      - {kind: absolute, floor: 3.0, target: 1.3}
   # Half of the latency of JRaft, and a quarter.
   command-latency:
     p50:

@@ -41,6 +41,8 @@
     <ribbon.version>2.7.18</ribbon.version>
     <finagle.version>24.2.0</finagle.version>
     <rsocket.version>1.1.5</rsocket.version>
+    <aeron.version>1.47.4</aeron.version>
+    <jetcd.version>0.8.5</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
     <ratis.version>3.3.0</ratis.version>
     <hazelcast.version>5.7.0</hazelcast.version>
@@ -311,6 +313,32 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+      <version>${aeron.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <!-- The adapter compiles without them; its fork resolves them on its own. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <!-- The adapter compiles without them; its fork resolves them on its own. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <version>${jraft.version}</version>
@@ -457,7 +485,10 @@
             <exclude>io/ashlar/benchmarks/suites/log/ArtemisLog*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/spring/SpringSubject*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/spring/SpringConformance.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/raft/AeronCluster*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/raft/EtcdCluster*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/raft/JraftCluster*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/raft/ServingMember*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/raft/RatisCluster*.class</exclude>
             <!-- Runs only on the servers that ./bench starts; each workload checks its own work. -->
             <exclude>io/ashlar/benchmarks/suites/messaging/*.class</exclude>

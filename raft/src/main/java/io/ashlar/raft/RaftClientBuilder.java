@@ -97,4 +97,6 @@ public final class RaftClientBuilder {
     RemoteRoute route = new RemoteRoute(peers.build(), ticker, executor, timeout.toNanos());
     return new RaftClient(route.caller(), route::close);
   }
+
+
 }

@@ -1,5 +1,8 @@
 package io.ashlar.raft;
 
+import java.io.IOException;
+import java.nio.file.Files;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
@@ -53,7 +56,8 @@ public final class RaftNodeBuilder {
   /**
    * Sets the state that the members replicate. Default: none, which is enough to elect a leader.
    *
-   * @param stateMachine applies the commands on this member
+   * @param stateMachine applies the commands on this member. A new object for each node, because a
+   *     start applies the log again
    * @return this builder
    */
   public RaftNodeBuilder stateMachine(StateMachine stateMachine) {
@@ -263,9 +267,14 @@ public final class RaftNodeBuilder {
   /** The state of a group that only elects a leader. Its empty snapshots keep the log short. */
   private static final class NoState implements StateMachine {
     @Override
-    public byte[] apply(long index, byte[] command) {
-      return new byte[0];
-    }
+    public int versionOf(byte[] command) {
+throw missing();
+}
+
+@Override
+public byte[] apply(long index, byte[] command) {
+throw missing();
+}
 
     @Override
     public SnapshotTask snapshot(Path folder) {
@@ -273,6 +282,16 @@ public final class RaftNodeBuilder {
     }
 
     @Override
-    public void restore(Path folder) {}
+    public void restore(Path folder) throws IOException {
+try (Stream<Path> files = Files.list(folder)) {
+if (files.findAny().isPresent()) {
+throw missing();
+}
+}
+}
+
+private static IllegalStateException missing() {
+return new IllegalStateException("this member has no state machine: set RaftNodeBuilder.stateMachine");
+}
   }
 }

@@ -1,5 +1,10 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.map.Operation;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Transaction;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -123,7 +128,7 @@ class EverydayTroubleTest {
     assertThat(group.result(follower.propose(new byte[256])))
         .isInstanceOf(ProposalResult.Rejected.class);
     assertThatThrownBy(() -> group.result(follower.client().executeAsync(new byte[] {99})))
-        .hasMessageContaining("malformed");
+        .hasMessageContaining("rejects the command");
     assertThatThrownBy(() -> group.result(follower.client().queryAsync(new byte[] {99})))
         .hasMessageContaining("the query has failed");
     group.put(follower.name(), "the session", "continues");
@@ -242,7 +247,7 @@ class EverydayTroubleTest {
           directory.resolve("alone/raft/snapshots/" + index + "/state/texts"), "900\n");
 
       assertThatThrownBy(() -> cluster.start("alone"))
-          .hasMessageContaining("is missing or corrupt")
+          .hasStackTraceContaining("is missing or corrupt")
           .hasMessageContaining("restore a backup");
     }
   }
@@ -268,4 +273,51 @@ class EverydayTroubleTest {
     group.result(group.node(leader).client().changeAsync(MembershipChange.remove(away)));
     assertThat(registry.get("ashlar.raft.follower.lag").gauges()).hasSize(2);
   }
+
+@Test
+void memberWithoutAStateMachineNeitherAcceptsCommandsNorDropsAState() {
+try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+cluster.write("100");
+TestCluster.result(cluster.node("alone").snapshot());
+}
+Cluster alone = Cluster.of("alone", LocalMembers.members("alone"));
+try (RaftNode node = RaftNode.builder(alone.withDirectory(directory.resolve("alone"))).build()) {
+CompletableFuture<Throwable> failure = new CompletableFuture<>();
+node.onFailure(failure::complete);
+assertThat(TestCluster.result(failure)).hasMessageContaining("no state machine");
+}
+try (RaftNode node = RaftNode.builder(alone).inMemory().build()) {
+assertThatThrownBy(() -> ReplicatedMap.of(node.client()).put("key", new byte[1])).hasMessageContaining("no state machine");
+}
+}
+
+@Test
+void mapThatIsUsedAgainDoesNotApplyTheLogTwice() {
+MapStateMachine store = new MapStateMachine();
+VirtualGroup group = new VirtualGroup((node, options) -> options.stateMachine(node.name().equals("alpha") ? store : new MapStateMachine()));
+group.put("alpha", "key", "value");
+group.get("alpha", "key");
+
+group.restart("alpha");
+
+group.await(() -> group.node("alpha").failure().isPresent());
+assertThat(group.describe("alpha")).contains("create a new MapStateMachine");
+}
+
+@Test
+void chainedBranchesOfATransactionAddUp() {
+VirtualGroup group = new VirtualGroup();
+
+group.result(group.map("alpha").transactAsync(Transaction.when().then(Operation.put("first", new byte[] {'1'})).then(Operation.put("second", new byte[] {'2'}))));
+
+assertThat(group.get("beta", "first") + group.get("beta", "second")).isEqualTo("12");
+}
+
+@Test
+void fileThatIsNoBackupIsNamed() throws IOException {
+Path file = Files.writeString(directory.resolve("notes"), "not a backup");
+Cluster alone = Cluster.of("alone", "alone=localhost:1").withDirectory(directory);
+
+assertThatThrownBy(() -> RaftRecovery.restore(file, alone)).hasMessageContaining(file + " is no intact backup");
+}
 }

@@ -188,8 +188,10 @@ final class Session {
       guarded(() -> local.handler.admit(peer, remoteHandshake.clone(), pairing));
     } else if (local.audience == Audience.MEMBERS) {
       pairing.reject("the channel is for members only");
-    } else {
+    } else if (peer.isClient()) {
       pairing.reject("administration needs loopback or a listed certificate");
+    } else {
+      pairing.own = Verdict.NONE; // Another member that serves administrators, too.
     }
   }
 

@@ -37,7 +37,7 @@ final class ClientCall implements Timeouts.Call {
   }
 
   long size() {
-    return bytes.length + OVERHEAD_BYTES;
+    return (long) bytes.length + OVERHEAD_BYTES;
   }
 
   @Override

@@ -98,7 +98,8 @@ public record Membership(long clusterId, int version, List<Member> members) {
   }
 
   /** {@return the content of a log entry, as specified in {@code docs/formats/raft.md}} */
-  public byte[] encode() {
+  @SuppressWarnings("EnumOrdinal") // the order of the constants is part of the format
+public byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.writeLong(clusterId);

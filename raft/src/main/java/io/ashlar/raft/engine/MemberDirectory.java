@@ -74,8 +74,7 @@ record MemberDirectory(
     } catch (CorruptionException e) {
       if (settings.cluster().members().size() == 1) {
         throw new CorruptionException(
-            e.getMessage()
-                + ". No other member is configured to heal from: list the others, or restore a backup",
+            own + " is corrupt, and no other member is configured to heal from: list the others, or restore a backup with RaftRecovery",
             e);
       }
       LOG.warn(

@@ -287,7 +287,7 @@ public final class NodeRuntime {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    if (!isInLoop() && !engine.applier().isCurrent()) {
+    if (!isInLoop() && !engine.applier().isCurrent() && failure() == null) {
       CompletableFuture<Boolean> drained = new CompletableFuture<>();
       caller().schedule(() -> engine.drain(drained), 0);
       drained

@@ -111,7 +111,7 @@ final class Proposals {
   }
 
   private static long size(Proposal call) {
-    return call.command.length + 128;
+    return call.command.length + 128L;
   }
 
   void submit(Proposal next) {
@@ -148,8 +148,10 @@ final class Proposals {
               + ", and the group has version "
               + version
               + " until all members are upgraded";
-    } catch (Throwable e) {
-      return "the command is malformed: " + e;
+    } catch (OutOfMemoryError e) {
+return "the leader is out of memory: enlarge its heap, or lower maxLogBytes";
+} catch (Throwable e) {
+      return "the state machine rejects the command: " + e;
     }
   }
 

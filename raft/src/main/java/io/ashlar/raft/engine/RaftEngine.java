@@ -315,7 +315,10 @@ final class RaftEngine implements Network.Inputs {
   /** Called by any thread. */
   CompletableFuture<Long> snapshot() {
     try {
-      return CompletableFuture.supplyAsync(snapshots::make, loop).thenCompose(made -> made);
+      CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
+CompletableFuture<Long> made = inLoop.thenCompose(now -> snapshots.make());
+loop.execute(() -> inLoop.complete(true));
+return made;
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(new IllegalStateException(name + " " + NO_LOOP, e));
     }
@@ -523,7 +526,8 @@ final class RaftEngine implements Network.Inputs {
     if (end == null) {
       observer.failed(cause);
       LOG.error("{} stops and must be restarted", settings.label(), cause);
-      end("has failed: " + cause, cause);
+      Throwable reason = cause.getCause();
+end("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
     }
   }
 

@@ -117,7 +117,9 @@ final class Reconfiguration {
                     peer.address(),
                     member.status(),
                     member.replaces()));
-      } else if (present.find(peer.id()) == null
+      } else if (!member.isVoter() && present.isVoter(peer.id())) {
+next = without(next, member::equals); // The voter is back, and its successor was a twin.
+} else if (present.find(peer.id()) == null
           && isSilent(member.id())
           && isNewest(present, member)) {
         Member.Status status = member.isVoter() ? Member.Status.STAGING : member.status();

@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.storage.log.CorruptionException;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.StateMachine;
@@ -74,7 +76,9 @@ public final class Restoration {
       Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
       finish(store, state, old.membership(), Math.max(old.mark().index(), old.mark().term()));
       install();
-    } catch (IOException e) {
+    } catch (CorruptionException e) {
+throw new CorruptionException(backup + " is no intact backup, use another one: " + e.getMessage(), e);
+} catch (IOException e) {
       throw new StorageException("cannot restore " + backup + " to " + own, e);
     }
   }

@@ -124,7 +124,7 @@ final class Sessions {
       out.writeLong(session.lastSequence);
       out.writeInt(session.results.size());
       for (Reply reply : session.results) {
-        out.writeByte(reply.status().ordinal());
+        out.writeByte(Fields.number(reply.status()));
         out.writeLong(reply.index());
         out.writeInt(reply.bytes().length);
         out.write(reply.bytes());

@@ -15,7 +15,10 @@ final class ChangeHistory {
   /** A poll responds after scanning so much, so that an idle watch keeps up with the history. */
   private static final int BATCH_BYTES = 1 << 18;
 
-  private static final byte[] LAGGED = {0};
+  // The first byte of a response.
+static final byte LAGGED = 0;
+static final byte CHANGES = 1;
+static final byte TOO_LARGE = 2;
 
   /** Sorted by revision. Those before {@link #start} are null. */
   private final List<@Nullable WatchEvent> events = new ArrayList<>();
@@ -61,7 +64,7 @@ final class ChangeHistory {
       @Override
       public byte @Nullable [] get() {
         if (cursor < floor) {
-          return LAGGED;
+          return new byte[] {LAGGED};
         }
         List<WatchEvent> found = new ArrayList<>();
         for (int i = firstAfter(cursor); i < events.size(); i++) {
@@ -95,7 +98,7 @@ final class ChangeHistory {
 
   private static byte[] encode(long cursor, List<WatchEvent> found, long maxBytes) {
     ByteOutput out = new ByteOutput(256);
-    out.writeByte(1);
+    out.writeByte(CHANGES);
     out.writeVarint(cursor);
     Fields.writeAll(
         out,
@@ -104,6 +107,6 @@ final class ChangeHistory {
           event.entry().write(out);
           out.writeByte(event.isDeletion() ? 1 : 0);
         });
-    return out.size() > maxBytes ? LAGGED : out.toByteArray();
+    return out.size() > maxBytes ? new byte[] {TOO_LARGE} : out.toByteArray();
   }
 }

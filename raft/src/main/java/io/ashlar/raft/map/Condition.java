@@ -57,7 +57,7 @@ public final class Condition {
   }
 
   void write(ByteOutput out) {
-    out.writeByte(kind.ordinal());
+    out.writeByte(Fields.number(kind));
     out.writeText(key);
     out.writeArray(value);
     out.writeVarint(number);

@@ -111,9 +111,9 @@ final class MapClient implements ReplicatedMap {
   private CompletableFuture<byte[]> apply(Supplier<Transaction> transaction) {
     return call(Request.Kind.SESSION, () -> transaction.get().encode(), caller.timeLeftNanos())
         .thenApply(reply -> {
-          if (reply[0] == MapFormat.Verdict.NO_LEASE.ordinal()) {
+          if (reply[0] == Fields.number(MapFormat.Verdict.NO_LEASE)) {
             throw new LeaseExpiredException("the lease of a key has ended; nothing was changed");
-          } else if (reply[0] == MapFormat.Verdict.TOO_LONG.ordinal()) {
+          } else if (reply[0] == Fields.number(MapFormat.Verdict.TOO_LONG)) {
             throw new IllegalArgumentException(
                 "a value would exceed " + Request.MAX_BYTES + " bytes");
           }
@@ -137,7 +137,7 @@ final class MapClient implements ReplicatedMap {
   private static TransactionResult resultOf(byte[] reply) {
     Listing read = entries(reply, 2);
     return new TransactionResult(
-        reply[0] == MapFormat.Verdict.SUCCEEDED.ordinal(), read.revision(), read.entries());
+        reply[0] == Fields.number(MapFormat.Verdict.SUCCEEDED), read.revision(), read.entries());
   }
 
   @Override

@@ -47,7 +47,7 @@ final class MapFormat {
 
     byte[] encode(Enum<?> operation) {
       ByteOutput out = new ByteOutput(64);
-      out.writeByte(operation.ordinal());
+      out.writeByte(Fields.number(operation));
       out.writeText(name);
       out.writeText(after);
       out.writeVarint(first);

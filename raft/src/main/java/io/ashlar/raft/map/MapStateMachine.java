@@ -50,6 +50,7 @@ public final class MapStateMachine implements TimedStateMachine {
   private final Locks locks = new Locks();
   private final ChangeHistory history = new ChangeHistory();
   private long revision;
+private long appliedIndex;
 
   /** A lease. */
   private static final class Grant {
@@ -91,6 +92,10 @@ public final class MapStateMachine implements TimedStateMachine {
   /** An unknown command stops this member: skipping it would make the replicas differ. */
   @Override
   public byte[] apply(long index, byte[] command) {
+if (index <= appliedIndex) {
+throw new IllegalStateException("this map contains entry " + index + " already: create a new MapStateMachine for each RaftNode");
+}
+appliedIndex = index;
     ByteInput in = Fields.input(command);
     MapFormat.Command kind = commandOf(in);
     return kind == MapFormat.Command.TRANSACT
@@ -129,9 +134,9 @@ public final class MapStateMachine implements TimedStateMachine {
     for (Operation operation : branch) {
       KeyValue old = operation.kind == Operation.Kind.APPEND ? values.get(operation.key) : null;
       if (operation.lease != 0 && !leases.containsKey(operation.lease)) {
-        return new byte[] {(byte) MapFormat.Verdict.NO_LEASE.ordinal()};
+        return new byte[] {Fields.number(MapFormat.Verdict.NO_LEASE)};
       } else if (old != null && old.value().length + operation.value.length > Request.MAX_BYTES) {
-        return new byte[] {(byte) MapFormat.Verdict.TOO_LONG.ordinal()};
+        return new byte[] {Fields.number(MapFormat.Verdict.TOO_LONG)};
       }
     }
     List<KeyValue> found = new ArrayList<>();
@@ -148,7 +153,7 @@ public final class MapStateMachine implements TimedStateMachine {
       }
     }
     ByteOutput out = new ByteOutput(16);
-    out.writeByte((holds ? MapFormat.Verdict.SUCCEEDED : MapFormat.Verdict.FAILED).ordinal());
+    out.writeByte(Fields.number(holds ? MapFormat.Verdict.SUCCEEDED : MapFormat.Verdict.FAILED));
     out.writeByte(existed ? 1 : 0);
     writeEntries(out, found);
     return out.toByteArray();
@@ -342,7 +347,8 @@ public final class MapStateMachine implements TimedStateMachine {
       int entries = in.readInt();
       ByteInput head = Fields.input(in.readNBytes(in.readInt()));
       revision = head.readVarint();
-      history.clear(revision);
+      appliedIndex = 0;
+history.clear(revision);
       leases.clear();
       for (long left = head.readVarint(); left > 0; left--) {
         long id = head.readVarint();

@@ -69,7 +69,7 @@ public final class Operation {
   }
 
   void write(ByteOutput out) {
-    out.writeByte(kind.ordinal());
+    out.writeByte(Fields.number(kind));
     out.writeText(key);
     out.writeArray(value);
     out.writeVarint(lease);

@@ -1,5 +1,7 @@
 package io.ashlar.raft.map;
 
+import java.util.stream.Stream;
+
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.raft.wire.Fields;
@@ -36,26 +38,30 @@ public final class Transaction {
   }
 
   /**
-   * {@return this transaction with the branch for conditions that hold}
+   * {@return this transaction with further operations for conditions that hold}
    *
    * @param operations applied in order
    */
   public Transaction then(Operation... operations) {
-    return new Transaction(conditions, List.of(operations), failure);
+    return new Transaction(conditions, concat(success, operations), failure);
   }
 
   /**
-   * {@return this transaction with the branch for a condition that fails}
+   * {@return this transaction with further operations for a condition that fails}
    *
    * @param operations applied in order
    */
   public Transaction otherwise(Operation... operations) {
-    return new Transaction(conditions, success, List.of(operations));
-  }
+    return new Transaction(conditions, success, concat(failure, operations));
+}
+
+private static List<Operation> concat(List<Operation> branch, Operation[] more) {
+return branch.isEmpty() ? List.of(more) : Stream.concat(branch.stream(), List.of(more).stream()).toList();
+}
 
   byte[] encode() {
     ByteOutput out = new ByteOutput(64 + (success.isEmpty() ? 0 : success.get(0).value.length));
-    out.writeByte(MapFormat.Command.TRANSACT.ordinal());
+    out.writeByte(Fields.number(MapFormat.Command.TRANSACT));
     Fields.writeAll(out, conditions, condition -> condition.write(out));
     Fields.writeAll(out, success, operation -> operation.write(out));
     Fields.writeAll(out, failure, operation -> operation.write(out));

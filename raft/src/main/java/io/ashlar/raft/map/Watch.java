@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * connections.
  *
  * <p>A watch buffers about 1 MiB, and members keep the last 16 MiB of all changes. A watch that
- * falls behind both ends with a {@link WatchLaggedException}. Thread-safe.
+ * falls behind both ends with a {@link WatchLaggedException}. So does the watch of an outside client if one revision changes about 1 MB. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final int MAX_QUEUED_BYTES = 1 << 20;
@@ -78,14 +78,15 @@ public final class Watch implements AutoCloseable {
   }
 
   private void decode(ByteInput in) {
-    if (in.readByte() == 0) {
+    int status = in.readByte();
+if (status != ChangeHistory.CHANGES) {
       end =
           new WatchLaggedException(
               "the changes of \""
                   + prefix
                   + "\" after revision "
                   + cursor
-                  + " are no longer known: list it again");
+                  + (status == ChangeHistory.LAGGED ? " are no longer known" : " are too large for one response") + ": list it again");
       return;
     }
     cursor = in.readVarint();

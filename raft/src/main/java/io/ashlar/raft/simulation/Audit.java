@@ -1,5 +1,8 @@
 package io.ashlar.raft.simulation;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
@@ -42,7 +45,7 @@ final class Audit {
   private final List<AuditedMember> members = new ArrayList<>();
 
   /** All incarnations by their ids, including those whose disks are lost. */
-  private final Map<Integer, AuditedMember> incarnations = new HashMap<>();
+  private final Map<Integer, Deque<AuditedMember>> incarnations = new HashMap<>();
 
   /** The newest membership that any member has applied. */
   private Membership membership = Membership.NONE;
@@ -111,8 +114,9 @@ final class Audit {
       member.durableTerm = stored.term();
       member.durableVote = stored.vote();
     }
-    member.id = id;
-    incarnations.putIfAbsent(id, member);
+    if (member.id != id) {
+register(member, id);
+}
     require(
         Invariant.DURABLE_PROMISES,
         member.recover(stored),
@@ -137,9 +141,17 @@ final class Audit {
   /** A running member has taken a new id. */
   void reincarnated(int number, int id) {
     simulation.reached("a directory that was rolled back was detected");
-    member(number).id = id;
-    incarnations.put(id, member(number));
-  }
+    register(member(number), id);
+}
+
+private void register(AuditedMember member, int id) {
+member.id = id;
+incarnations.computeIfAbsent(id, key -> new ArrayDeque<>()).push(member);
+}
+
+private Deque<AuditedMember> disksOf(int id) {
+return incarnations.getOrDefault(id, new ArrayDeque<>());
+}
 
   /** Returns the newest committed membership. */
   Membership membership() {
@@ -156,8 +168,7 @@ final class Audit {
     List<Member> all = voters.members().stream().filter(half).toList();
     long holders =
         all.stream()
-            .map(voter -> incarnations.get(voter.id()))
-            .filter(disk -> disk != null && disk.durableLog.agrees(committed, index))
+            .filter(voter -> disksOf(voter.id()).stream().anyMatch(disk -> disk.durableLog.agrees(committed, index)))
             .count();
     require(
         Invariant.QUORUM,
@@ -333,7 +344,7 @@ final class Audit {
       durable = vote.preVote() || member.hasVoted(vote.term(), vote.to());
       onMoment.accept(Moment.VOTES, number);
     } else if (message instanceof AppendResponse response && response.accepted()) {
-      AuditedMember leader = Objects.requireNonNull(incarnations.get(response.to()));
+      AuditedMember leader = disksOf(response.to()).element();
       durable &=
           leader.leads != response.term() || member.durableLog.agrees(leader.log, response.index());
     }
@@ -446,11 +457,14 @@ final class Audit {
 
   /** A member has returned its status. */
   void reported(int number, NodeStatus status) {
+// The followers' disks may be faster. The audit sees that commit with the leader's next output.
+boolean isAheadOfItsDisk = status.isLeader() && status.commitIndex() > member(number).durableLog.last();
     require(
         Invariant.TRUTHFUL_STATUS,
         (!status.isLeader() || isLeader(number, status.term()))
             && status.appliedIndex() <= status.commitIndex()
-            && status.commitIndex() <= Math.min(status.lastIndex(), committed.last()),
+            && status.commitIndex() <= status.lastIndex()
+&& (status.commitIndex() <= committed.last() || isAheadOfItsDisk),
         () -> "member " + number + " reports " + status);
   }
 

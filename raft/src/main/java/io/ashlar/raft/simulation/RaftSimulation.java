@@ -322,15 +322,17 @@ public final class RaftSimulation {
       case 3 -> minority.forEach(cluster::hangDisk);
       default -> minority.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
     }
-    if (failure == 4 && random.nextBoolean()) {
+    boolean hasSlowDisks = failure == 4 && random.nextBoolean();
+Duration patience = hasSlowDisks ? RECOVERY.multipliedBy(12) : RECOVERY;
+if (hasSlowDisks) {
       majority.forEach(name -> cluster.member(cluster.numberOf(name)).setDiskDelay(400));
     }
     long before = cluster.acknowledged();
-    boolean progress = simulation.runUntil(() -> cluster.acknowledged() >= before + 10, RECOVERY);
+    boolean progress = simulation.runUntil(() -> cluster.acknowledged() >= before + 10, patience);
     long last = cluster.lastAcknowledged();
-    if (!progress || !simulation.runUntil(() -> haveApplied(cluster, majority, last), RECOVERY)) {
+    if (!progress || !simulation.runUntil(() -> haveApplied(cluster, majority, last), patience)) {
       throw new AssertionError(
-          majority + " can reach each other, but made no progress for " + RECOVERY);
+          majority + " can reach each other, but made no progress for " + patience);
     }
     if (isCutOff
         && !simulation.runUntil(

@@ -25,7 +25,7 @@ public record Change(Type type, String name, String address, String replaces, bo
   /** Returns the bytes of a request. */
   public byte[] encode() {
     ByteOutput out = new ByteOutput(64);
-    out.writeByte(type.ordinal());
+    out.writeByte(Fields.number(type));
     out.writeText(name);
     out.writeText(address);
     out.writeText(replaces);

@@ -27,7 +27,7 @@ public final class EntryFormat {
   static void encode(Entry entry, ByteBuffer out) {
     byte[] command = entry.command();
     out.putLong(entry.term())
-        .putInt(entry.type().ordinal() << LENGTH_BITS | command.length)
+        .putInt(Fields.number(entry.type()) << LENGTH_BITS | command.length)
         .put(command);
   }
 

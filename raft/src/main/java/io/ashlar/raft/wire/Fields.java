@@ -36,7 +36,13 @@ public final class Fields {
     return new ByteInput(bytes, 0, bytes.length);
   }
 
-  /** Returns the constant with a number. */
+  /** Returns the number of a constant whose order is part of the format. */
+@SuppressWarnings("EnumOrdinal")
+public static byte number(Enum<?> constant) {
+return (byte) constant.ordinal();
+}
+
+/** Returns the constant with a number. */
   public static <E extends Enum<E>> E constant(E[] all, int number) {
     if (number < 0 || number >= all.length) {
       throw new CodecException(

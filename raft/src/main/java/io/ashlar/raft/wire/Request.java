@@ -46,7 +46,7 @@ public record Request(long number, Kind type, byte[] bytes) implements EngineMes
 
   @Override
   public void encode(IntFunction<ByteBuffer> out) {
-    out.apply(Long.BYTES + 1 + bytes.length).putLong(number).put((byte) type.ordinal()).put(bytes);
+    out.apply(Long.BYTES + 1 + bytes.length).putLong(number).put(Fields.number(type)).put(bytes);
   }
 
   static Request decode(ByteBuffer body) {

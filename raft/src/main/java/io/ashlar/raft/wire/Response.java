@@ -19,7 +19,7 @@ public record Response(long number, Reply reply) implements EngineMessage {
   public void encode(IntFunction<ByteBuffer> out) {
     out.apply(2 * Long.BYTES + 1 + reply.bytes().length)
         .putLong(number)
-        .put((byte) reply.status().ordinal())
+        .put(Fields.number(reply.status()))
         .putLong(reply.index())
         .put(reply.bytes());
   }

@@ -98,7 +98,13 @@ public final class AshlarCluster implements Cluster {
             });
   }
 
-  @Override
+  /** Its rate is flat after three seconds. */
+@Override
+public double warmUpFactor() {
+return 0.5;
+}
+
+@Override
   public void close() {
     members.keySet().forEach(RaftNode::close);
   }

@@ -62,8 +62,8 @@ public final class ClusterConformance implements Conformance {
   }
 
   /** The answer to a single request, as a future. */
-  private static final class Single implements Cluster.Answer {
-    private final CompletableFuture<Long> result = new CompletableFuture<>();
+  static final class Single implements Cluster.Answer {
+    final CompletableFuture<Long> result = new CompletableFuture<>();
 
     @Override
     public void counted(long value) {

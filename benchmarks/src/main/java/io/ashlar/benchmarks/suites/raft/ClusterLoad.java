@@ -32,7 +32,7 @@ final class ClusterLoad {
   private final Duration measuring;
 
   ClusterLoad() {
-    this(Duration.ofSeconds(10), Duration.ofSeconds(4));
+    this(Duration.ofSeconds(10), Duration.ofSeconds(3));
   }
 
   ClusterLoad(Duration warmUp, Duration measuring) {
@@ -40,12 +40,14 @@ final class ClusterLoad {
     this.measuring = measuring;
   }
 
-  Map<String, Double> commands(String adapter) {
+  Map<String, Double> commands(String adapter, int bytes, int inFlight) {
+    byte[] command = new byte[bytes];
     return measure(
         adapter,
         cluster -> {
-          double unused = Requests.rate(commandsOf(cluster), WINDOW, warmUpOf(cluster));
-          return Map.of(RATE, Requests.rate(commandsOf(cluster), WINDOW, measuring));
+          Consumer<Cluster.Answer> request = answer -> cluster.command(command, answer);
+          double unused = Requests.rate(request, inFlight, warmUpOf(cluster));
+          return Map.of(RATE, Requests.rate(request, inFlight, measuring));
         });
   }
 
@@ -117,9 +119,31 @@ final class ClusterLoad {
 
     @Override
     public Map<String, Double> count(String adapter) {
-      return new ClusterLoad().commands(adapter);
+      return new ClusterLoad().commands(adapter, Cluster.COMMAND_BYTES, WINDOW);
     }
   }
+
+/** Durable commands of 64 KiB, 64 in flight. */
+public static final class LargeCommands implements Counting {
+/** Called by name. */
+public LargeCommands() {}
+
+@Override
+public Map<String, Double> count(String adapter) {
+return new ClusterLoad().commands(adapter, 64 << 10, 64);
+}
+}
+
+/** Puts of an outside client, 256 in flight. */
+public static final class MapPuts implements Counting {
+/** Called by name. */
+public MapPuts() {}
+
+@Override
+public Map<String, Double> count(String adapter) {
+return new ClusterLoad().commands(adapter, Cluster.COMMAND_BYTES, 256);
+}
+}
 
   /** Durable commands, one after the other. */
   public static final class Latency implements Counting {

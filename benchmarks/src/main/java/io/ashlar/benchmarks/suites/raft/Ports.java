@@ -18,11 +18,15 @@ final class Ports {
 
   /** Returns a port for each member. */
   static int[] free() {
+return free(Cluster.MEMBERS);
+}
+
+static int[] free(int count) {
     return new Random()
         .ints(LOWEST, HIGHEST)
         .distinct()
         .filter(Ports::isFree)
-        .limit(Cluster.MEMBERS)
+        .limit(count)
         .toArray();
   }
 

@@ -44,7 +44,10 @@ public final class RaftTool {
   private static final String SELF = "The name of this member.";
   private static final String DIRECTORY = "The directory of this member.";
 
-  private final BufferedReader in;
+  /** What the JVM puts in place of bytes that it cannot decode. */
+private static final int UNDECODABLE = 0xFFFD;
+
+private final BufferedReader in;
   private final PrintWriter out;
 
   private RaftTool(BufferedReader in, PrintWriter out) {
@@ -71,7 +74,11 @@ public final class RaftTool {
   }
 
   static int run(BufferedReader in, PrintWriter out, PrintWriter err, String... arguments) {
-    return new CommandLine(new RaftTool(in, out))
+    if (String.join(" ", arguments).indexOf(UNDECODABLE) >= 0) {
+err.println("an argument is not valid in the encoding of this locale: set LC_ALL=C.UTF-8");
+return CommandLine.ExitCode.USAGE;
+}
+return new CommandLine(new RaftTool(in, out)).setExpandAtFiles(false)
         .setOut(out)
         .setErr(err)
         .setExecutionExceptionHandler((failure, command, parsed) -> {
