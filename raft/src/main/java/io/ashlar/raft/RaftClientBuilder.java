@@ -97,6 +97,4 @@ public final class RaftClientBuilder {
     RemoteRoute route = new RemoteRoute(peers.build(), ticker, executor, timeout.toNanos());
     return new RaftClient(route.caller(), route::close);
   }
-
-
 }

@@ -1,8 +1,5 @@
 package io.ashlar.raft;
 
-import java.io.IOException;
-import java.nio.file.Files;
-
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
@@ -10,6 +7,8 @@ import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.RaftSettings;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.resilience.Deadline;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -268,13 +267,13 @@ public final class RaftNodeBuilder {
   private static final class NoState implements StateMachine {
     @Override
     public int versionOf(byte[] command) {
-throw missing();
-}
+      throw missing();
+    }
 
-@Override
-public byte[] apply(long index, byte[] command) {
-throw missing();
-}
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      throw missing();
+    }
 
     @Override
     public SnapshotTask snapshot(Path folder) {
@@ -283,15 +282,16 @@ throw missing();
 
     @Override
     public void restore(Path folder) throws IOException {
-try (Stream<Path> files = Files.list(folder)) {
-if (files.findAny().isPresent()) {
-throw missing();
-}
-}
-}
+      try (Stream<Path> files = Files.list(folder)) {
+        if (files.findAny().isPresent()) {
+          throw missing();
+        }
+      }
+    }
 
-private static IllegalStateException missing() {
-return new IllegalStateException("this member has no state machine: set RaftNodeBuilder.stateMachine");
-}
+    private static IllegalStateException missing() {
+      return new IllegalStateException(
+          "this member has no state machine: set RaftNodeBuilder.stateMachine");
+    }
   }
 }

@@ -1,15 +1,14 @@
 package io.ashlar.raft;
 
-import io.ashlar.network.Cluster;
-import io.ashlar.raft.map.Operation;
-import io.ashlar.raft.map.ReplicatedMap;
-import io.ashlar.raft.map.Transaction;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.Operation;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Transaction;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -274,50 +273,61 @@ class EverydayTroubleTest {
     assertThat(registry.get("ashlar.raft.follower.lag").gauges()).hasSize(2);
   }
 
-@Test
-void memberWithoutAStateMachineNeitherAcceptsCommandsNorDropsAState() {
-try (TestCluster cluster = TestCluster.started(directory, "alone")) {
-cluster.write("100");
-TestCluster.result(cluster.node("alone").snapshot());
-}
-Cluster alone = Cluster.of("alone", LocalMembers.members("alone"));
-try (RaftNode node = RaftNode.builder(alone.withDirectory(directory.resolve("alone"))).build()) {
-CompletableFuture<Throwable> failure = new CompletableFuture<>();
-node.onFailure(failure::complete);
-assertThat(TestCluster.result(failure)).hasMessageContaining("no state machine");
-}
-try (RaftNode node = RaftNode.builder(alone).inMemory().build()) {
-assertThatThrownBy(() -> ReplicatedMap.of(node.client()).put("key", new byte[1])).hasMessageContaining("no state machine");
-}
-}
+  @Test
+  void memberWithoutAStateMachineNeitherAcceptsCommandsNorDropsAState() {
+    try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+      cluster.write("100");
+      TestCluster.result(cluster.node("alone").snapshot());
+    }
+    Cluster alone = Cluster.of("alone", LocalMembers.members("alone"));
+    try (RaftNode node =
+        RaftNode.builder(alone.withDirectory(directory.resolve("alone"))).build()) {
+      CompletableFuture<Throwable> failure = new CompletableFuture<>();
+      node.onFailure(failure::complete);
+      assertThat(TestCluster.result(failure)).hasMessageContaining("no state machine");
+    }
+    try (RaftNode node = RaftNode.builder(alone).inMemory().build()) {
+      assertThatThrownBy(() -> ReplicatedMap.of(node.client()).put("key", new byte[1]))
+          .hasMessageContaining("no state machine");
+    }
+  }
 
-@Test
-void mapThatIsUsedAgainDoesNotApplyTheLogTwice() {
-MapStateMachine store = new MapStateMachine();
-VirtualGroup group = new VirtualGroup((node, options) -> options.stateMachine(node.name().equals("alpha") ? store : new MapStateMachine()));
-group.put("alpha", "key", "value");
-group.get("alpha", "key");
+  @Test
+  void mapThatIsUsedAgainDoesNotApplyTheLogTwice() {
+    MapStateMachine store = new MapStateMachine();
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options.stateMachine(node.name().equals("alpha") ? store : new MapStateMachine()));
+    group.put("alpha", "key", "value");
+    group.get("alpha", "key");
 
-group.restart("alpha");
+    group.restart("alpha");
 
-group.await(() -> group.node("alpha").failure().isPresent());
-assertThat(group.describe("alpha")).contains("create a new MapStateMachine");
-}
+    group.await(() -> group.node("alpha").failure().isPresent());
+    assertThat(group.describe("alpha")).contains("create a new MapStateMachine");
+  }
 
-@Test
-void chainedBranchesOfATransactionAddUp() {
-VirtualGroup group = new VirtualGroup();
+  @Test
+  void chainedBranchesOfATransactionAddUp() {
+    VirtualGroup group = new VirtualGroup();
 
-group.result(group.map("alpha").transactAsync(Transaction.when().then(Operation.put("first", new byte[] {'1'})).then(Operation.put("second", new byte[] {'2'}))));
+    group.result(
+        group
+            .map("alpha")
+            .transactAsync(
+                Transaction.when()
+                    .then(Operation.put("first", new byte[] {'1'}))
+                    .then(Operation.put("second", new byte[] {'2'}))));
 
-assertThat(group.get("beta", "first") + group.get("beta", "second")).isEqualTo("12");
-}
+    assertThat(group.get("beta", "first") + group.get("beta", "second")).isEqualTo("12");
+  }
 
-@Test
-void fileThatIsNoBackupIsNamed() throws IOException {
-Path file = Files.writeString(directory.resolve("notes"), "not a backup");
-Cluster alone = Cluster.of("alone", "alone=localhost:1").withDirectory(directory);
+  @Test
+  void fileThatIsNoBackupIsNamed() throws IOException {
+    Path file = Files.writeString(directory.resolve("notes"), "not a backup");
+    Cluster alone = Cluster.of("alone", "alone=localhost:1").withDirectory(directory);
 
-assertThatThrownBy(() -> RaftRecovery.restore(file, alone)).hasMessageContaining(file + " is no intact backup");
-}
+    assertThatThrownBy(() -> RaftRecovery.restore(file, alone))
+        .hasMessageContaining(file + " is no intact backup");
+  }
 }

@@ -123,9 +123,7 @@ class RaftNodeTest {
     }
   }
 
-  /**
-   * An event loop that answered them all before it did anything else would never elect a leader.
-   */
+  /** An event loop that served them all before it did anything else would never elect a leader. */
   @Test
   void callersThatTryAgainWithoutAPauseDoNotPreventAnElection() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {

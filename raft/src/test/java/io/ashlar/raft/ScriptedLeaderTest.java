@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The follower alpha. The test plays its leader beta, message by message. */
 class ScriptedLeaderTest {
-  /** The kind of the message with which a follower answers. */
+  /** The kind of the message with which a follower responds. */
   private static final byte APPEND_RESPONSE = 19;
 
   @TempDir Path directory;

@@ -39,7 +39,7 @@ public final class Backup {
         }
         long index = verify(partial);
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        SnapshotStore.force(file.toAbsolutePath().getParent());
+        SnapshotStore.fsync(file.toAbsolutePath().getParent());
         return index;
       } finally {
         Files.deleteIfExists(partial);
@@ -59,7 +59,7 @@ public final class Backup {
         out.write(piece.bytes());
         offset += piece.bytes().length;
         if (offset == piece.total()) {
-          SnapshotStore.force(file);
+          SnapshotStore.fsync(file);
           return true;
         }
       }

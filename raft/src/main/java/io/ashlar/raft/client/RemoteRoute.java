@@ -174,7 +174,9 @@ public final class RemoteRoute implements Route {
       Announcement view = views.get(link.name());
       text.append("\n  ").append(link).append(view == null ? "" : ": " + view.summary());
     }
-    return text.indexOf("no channel for clients") < 0 ? text.toString() : text + "\n  Members need RaftNodeBuilder.serveClients()";
+    return text.indexOf("no channel for clients") < 0
+        ? text.toString()
+        : text + "\n  Members need RaftNodeBuilder.serveClients()";
   }
 
   private void chooseTarget() {

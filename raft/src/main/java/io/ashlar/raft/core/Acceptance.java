@@ -7,8 +7,8 @@ import java.util.List;
  * Figure 2).
  *
  * <p>A follower confirms entries when its disk holds them. Requests of one turn share one
- * confirmation. A heartbeat is answered immediately with what is durable by then, so that a busy
- * disk does not look like a lost follower.
+ * confirmation. A heartbeat is acknowledged immediately with what is durable by then, so that a
+ * busy disk does not look like a lost follower.
  */
 final class Acceptance {
   private final MemberState state;
@@ -21,8 +21,8 @@ final class Acceptance {
   private boolean dueForEntries;
   private boolean dueAtOnce;
 
-  /** The newest round of reads that was answered. */
-  private long answeredRound;
+  /** The newest round of reads that was acknowledged. */
+  private long respondedRound;
 
   Acceptance(MemberState state) {
     this.state = state;
@@ -53,7 +53,7 @@ final class Acceptance {
   /** Recognizes the sender as leader, unless its term is over (paper, section 5.1). */
   private boolean acceptsLeader(Message message) {
     if (message.term() < state.term()) {
-      // The response carries the newer term, so the old leader resigns.
+      // The response carries the newer term, so the old leader steps down.
       state.send(new AppendResponse(state.self(), message.from(), state.term(), false, 0, 0, 0, 0));
       return false;
     } else if (message.term() == state.term()
@@ -150,7 +150,7 @@ final class Acceptance {
     dueIndex = Math.max(dueIndex, index);
     dueRound = Math.max(dueRound, round);
     dueForEntries |= forEntries;
-    dueAtOnce |= !forEntries || round != answeredRound;
+    dueAtOnce |= !forEntries || round != respondedRound;
   }
 
   /** Sends the confirmation of this turn. */
@@ -159,7 +159,7 @@ final class Acceptance {
       long durable = Math.min(dueIndex, state.disk.durableIndex());
       if (dueAtOnce || durable == dueIndex) {
         confirm(durable);
-        answeredRound = dueRound;
+        respondedRound = dueRound;
       }
       if (dueForEntries && durable < dueIndex) {
         confirm(dueIndex);

@@ -1,7 +1,7 @@
 package io.ashlar.raft.core;
 
 /**
- * A follower's answer to an {@link AppendRequest} or a {@link SnapshotRequest} (paper, section
+ * A follower's response to an {@link AppendRequest} or a {@link SnapshotRequest} (paper, section
  * 5.3).
  *
  * @param from the follower

@@ -11,7 +11,7 @@ package io.ashlar.raft.core;
  *     election
  * @param maxElectionTicks the longest such time; members draw theirs at random (paper, section 5.2)
  * @param heartbeatTicks the time between two heartbeats of a leader
- * @param maxDiskTicks the longest time that a leader waits for its own disk before it resigns
+ * @param maxDiskTicks the longest time that a leader waits for its own disk before it steps down
  * @param maxBatchBytes the largest sum of entries in one message; a single larger entry still fits
  * @param maxInflightEntries how many entries may be on their way to one follower
  * @param maxInflightBytes how many bytes may be on their way to one follower

@@ -28,7 +28,7 @@ final class Elections {
     isEligible = eligible;
   }
 
-  /** Returns how a member answered the last candidacy, null if it did not. */
+  /** Returns how a member responded to the last candidacy, null if it did not. */
   @Nullable VoteDecision decision(int member) {
     return ballot.decision(member);
   }
@@ -97,7 +97,7 @@ final class Elections {
     }
   }
 
-  /** Answers a candidate. */
+  /** Responds to a candidate. */
   void onRequest(VoteRequest request) {
     if (!request.preVote() && request.term() > state.term() && !protectsLeader(request)) {
       state.follow(

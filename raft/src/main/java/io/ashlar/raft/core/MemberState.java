@@ -233,7 +233,7 @@ final class MemberState {
   }
 
   /**
-   * Raises that number, so that answers to later requests can be told from those to earlier ones.
+   * Raises that number, so that responses to later requests can be told from those to earlier ones.
    */
   long nextRound() {
     return ++round;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param silentTicks how many ticks have passed since the last message from it, -1 if none came
  * @param matchIndex the last entry of this leader that the other member is known to hold; 0 if this
  *     member does not lead
- * @param lastDecision how the other member answered this member's last candidacy, null if it has
- *     not answered
+ * @param lastDecision how the other member responded to this member's last candidacy, null if it
+ *     has not responded
  */
 public record MemberStatus(
     int member, long silentTicks, long matchIndex, @Nullable VoteDecision lastDecision) {}

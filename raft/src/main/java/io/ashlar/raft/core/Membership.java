@@ -99,7 +99,7 @@ public record Membership(long clusterId, int version, List<Member> members) {
 
   /** {@return the content of a log entry, as specified in {@code docs/formats/raft.md}} */
   @SuppressWarnings("EnumOrdinal") // the order of the constants is part of the format
-public byte[] encode() {
+  public byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.writeLong(clusterId);

@@ -15,7 +15,7 @@ final class Outbox {
     (atOnce ? messages : messagesAfterPersist).add(message);
   }
 
-  void answerRead(long ticket, long index) {
+  void serveRead(long ticket, long index) {
     reads.add(new ReadReady(ticket, index));
   }
 

@@ -11,9 +11,9 @@ package io.ashlar.raft.core;
  * leader returns to the last entry that both have.
  *
  * <p>One lost request makes the follower reject everything that was sent after it. Only the first
- * of these rejections counts: the others answer requests of an earlier round. Otherwise each would
- * cause a new stream of entries, and a network that changes the order of messages would be flooded.
- * The window is small after a loss and doubles with each confirmation, as in TCP.
+ * of these rejections counts: the others respond to requests of an earlier round. Otherwise each
+ * would cause a new stream of entries, and a network that changes the order of messages would be
+ * flooded. The window is small after a loss and doubles with each confirmation, as in TCP.
  */
 final class PeerProgress {
   private enum Phase {
@@ -36,14 +36,14 @@ final class PeerProgress {
   private long inflightBytes;
   private int window;
 
-  /** Rejections of requests before this round are answered already. */
+  /** Rejections of requests before this round are handled already. */
   private long firstRound;
 
   /** Whether a probe is on its way. */
   private boolean waiting;
 
   private boolean isReachable = true;
-  private long answeredAt;
+  private long respondedAt;
   private long sentCommit;
   private long sentRound;
   private long sentSnapshotAt = Long.MIN_VALUE;
@@ -55,7 +55,7 @@ final class PeerProgress {
     this.log = state.log;
     this.next = log.lastIndex() + 1;
     this.window = options.maxInflightEntries();
-    this.answeredAt = state.now();
+    this.respondedAt = state.now();
   }
 
   long match() {
@@ -66,12 +66,12 @@ final class PeerProgress {
     return next;
   }
 
-  long answeredAt() {
-    return answeredAt;
+  long respondedAt() {
+    return respondedAt;
   }
 
   void onResponse(long now) {
-    answeredAt = now;
+    respondedAt = now;
     isReachable = true;
   }
 

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * A change that a member must make durable.
  *
  * <p>The engine writes these in order and confirms each one, or the last of several, by {@link
- * RaftCore#onPersisted}. If a write or a force fails, the member must stop: the kernel may have
- * dropped the data, so that a second force succeeds without writing them.
+ * RaftCore#onPersisted}. If a write or an fsync fails, the member must stop: the kernel may have
+ * dropped the data, so that a second fsync succeeds without writing them.
  *
  * @param number 1 for the first write of this core, then 2 and so on
  * @param term the member's term

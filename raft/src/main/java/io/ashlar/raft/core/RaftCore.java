@@ -270,7 +270,7 @@ public final class RaftCore {
   }
 
   /**
-   * Asks for the index that the state machine must have applied before it may answer a linearizable
+   * Asks for the index that the state machine must have applied before it may serve a linearizable
    * read. The response comes in {@link Output#reads}, on leaders and followers alike.
    *
    * @param ticket returned with the response

@@ -1,7 +1,7 @@
 package io.ashlar.raft.core;
 
 /**
- * A follower asks the leader up to which index it must apply the log before it may answer reads
+ * A follower asks the leader up to which index it must apply the log before it may serve reads
  * (thesis, section 6.4).
  *
  * @param from the follower

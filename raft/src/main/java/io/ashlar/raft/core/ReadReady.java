@@ -1,7 +1,7 @@
 package io.ashlar.raft.core;
 
 /**
- * The response to {@link RaftCore#readIndex}: the state machine may answer the read once it has
+ * The response to {@link RaftCore#readIndex}: the state machine may serve the read once it has
  * applied the given index.
  *
  * @param ticket the caller's number of the read
@@ -12,7 +12,7 @@ public record ReadReady(long ticket, long index) {
   public static final long REJECTED = -1;
 
   /**
-   * Returns whether the read may be answered at all.
+   * Returns whether the read may be served at all.
    *
    * @return false if no leader has confirmed it
    */

@@ -82,7 +82,7 @@ final class Reads {
     }
   }
 
-  /** The leader answers. */
+  /** The leader responds. */
   void onResponse(ReadIndexResponse response) {
     for (Batch batch : waiting) {
       if (batch.number == response.batch() && batch.member == state.self()) {
@@ -93,15 +93,15 @@ final class Reads {
     }
   }
 
-  /** A member answered a request of this leader, and so still followed it when it did. */
+  /** A member responded to a request of this leader, and so still followed it when it did. */
   void onConfirmed(int member, long newRound) {
     if (!waiting.isEmpty() && newRound > confirmed.getOrDefault(member, 0L)) {
       confirmed.put(member, newRound);
-      answerConfirmed();
+      serveConfirmed();
     }
   }
 
-  private void answerConfirmed() {
+  private void serveConfirmed() {
     long agreed =
         state
             .quorum()
@@ -119,7 +119,7 @@ final class Reads {
       return;
     }
     for (long ticket : batch.tickets) {
-      state.outbox.answerRead(ticket, index);
+      state.outbox.serveRead(ticket, index);
     }
   }
 
@@ -131,7 +131,7 @@ final class Reads {
     if (waiting.isEmpty()) {
       return;
     } else if (state.isLeader()) {
-      answerConfirmed(); // The quorum may have become smaller.
+      serveConfirmed(); // The quorum may have become smaller.
     } else if (state.now() - waiting.element().since > state.options.maxElectionTicks()) {
       rejectAll(waiting); // The request or its response may be lost.
     }
@@ -163,7 +163,7 @@ final class Reads {
         waiting.add(batch);
       }
       unasked.clear();
-      answerConfirmed();
+      serveConfirmed();
     }
     return asked;
   }

@@ -106,7 +106,7 @@ final class Replication {
     return state.hasCommittedInTerm() && state.isMembershipCommitted();
   }
 
-  /** Takes the next step of a change: leaves a joint membership, or the group. */
+  /** Continues a change: leaves a joint membership, or the group. */
   private void continueChange() {
     if (!isSettled()) {
       return;
@@ -206,7 +206,7 @@ final class Replication {
   }
 
   private boolean isResponsive(@Nullable PeerProgress peer) {
-    return peer != null && state.now() - peer.answeredAt() <= state.options.maxElectionTicks();
+    return peer != null && state.now() - peer.respondedAt() <= state.options.maxElectionTicks();
   }
 
   void onResponse(AppendResponse response) {

@@ -6,8 +6,8 @@ package io.ashlar.raft.core;
  *
  * <p>This message holds no data. The leader's engine sends its snapshot in whatever pieces it likes
  * and this message after them; the follower's engine stores the snapshot and only then hands this
- * message to its core. The leader repeats the message until it is answered, so an engine ignores it
- * while the same snapshot is under way. The response is an {@link AppendResponse}.
+ * message to its core. The leader repeats the message until it has a response, so an engine ignores
+ * it while the same snapshot is under way. The response is an {@link AppendResponse}.
  *
  * @param from the leader
  * @param to the follower

@@ -1,6 +1,6 @@
 package io.ashlar.raft.core;
 
-/** How a member answered a candidate, and why. */
+/** How a member responded to a candidate, and why. */
 public enum VoteDecision {
   /** The voter agrees. */
   GRANTED("granted its vote"),

@@ -1,13 +1,13 @@
 package io.ashlar.raft.core;
 
 /**
- * A voter's answer to a {@link VoteRequest}.
+ * A voter's response to a {@link VoteRequest}.
  *
  * @param from the voter
  * @param to the candidate
  * @param term the voter's term; for a granted pre-vote, the term that the candidate asked about
  * @param decision whether the vote was granted, and if not, the reason
- * @param preVote whether this answers a pre-vote
+ * @param preVote whether this responds to a pre-vote
  */
 public record VoteResponse(int from, int to, long term, VoteDecision decision, boolean preVote)
     implements Message {

@@ -42,7 +42,7 @@
  * <ol>
  *   <li>The leader adds it to its log. It sends it to the followers while it writes it to its disk.
  *   <li>Each follower writes it to its disk and confirms it.
- *   <li>Once a majority of the disks has it, the leader applies it and answers the client.
+ *   <li>Once a majority of the disks has it, the leader applies it and responds to the client.
  *   <li>The followers learn that with the next message of the leader, and apply it, too.
  * </ol>
  *
@@ -78,10 +78,10 @@
  *
  * <h2>Reads</h2>
  *
- * <p>A leader can be replaced without knowing it, and would then return old values. So it answers a
+ * <p>A leader can be replaced without knowing it, and would then return old values. So it serves a
  * read in three steps (thesis, section 6.4). It notes its commit index. It asks a majority whether
  * it still leads. It waits until its state machine has applied the log up to the noted index. A
- * follower asks the leader for the index and takes the last step itself. A new leader answers no
+ * follower asks the leader for the index and takes the last step itself. A new leader serves no
  * reads before it has committed its first entry: until then, it does not know what earlier leaders
  * have committed.
  *
@@ -104,8 +104,8 @@
  * <p>The basic algorithm is safe in every network, but some networks keep it from making progress.
  * A member that hears no leader, while the others do, would raise the term again and again. So a
  * member first asks whether it would win, in a pre-vote (thesis, section 9.6), and members that
- * hear a leader reject (section 4.2.3). A leader that no majority answers resigns (section 6.2),
- * and so does one whose disk hangs.
+ * hear a leader reject (section 4.2.3). A leader that no majority acknowledges steps down (section
+ * 6.2), and so does one whose disk hangs.
  *
  * <p>When a leader's process dies, its connections break, and all followers notice it at the same
  * time. They need not wait for their timeouts, but must not divide the votes either. So they take
@@ -118,7 +118,7 @@
  * <tr><th>Rule</th><th>Class</th><th>Section</th></tr>
  * <tr><td>A newer term makes a follower of every member</td><td>{@code MemberState.follow}</td>
  *     <td>5.1</td></tr>
- * <tr><td>Answers of older terms count for nothing</td><td>{@code RaftCore.step}</td>
+ * <tr><td>Responses of older terms count for nothing</td><td>{@code RaftCore.step}</td>
  *     <td>5.1</td></tr>
  * <tr><td>One vote in a term, remembered by the disk</td><td>{@code Elections}</td><td>5.2</td></tr>
  * <tr><td>Timeouts are random; only three events restart them</td><td>{@code ElectionTimer}</td>
@@ -135,7 +135,7 @@
  *     <td>5.3, end</td></tr>
  * <tr><td>A leader only appends to its log, and begins with an empty entry</td>
  *     <td>{@code Replication.begin}</td><td>5.3, 8</td></tr>
- * <tr><td>A leader without a majority or a working disk resigns</td>
+ * <tr><td>A leader without a majority or a working disk steps down</td>
  *     <td>{@code Replication.tick}</td><td>thesis, 6.2</td></tr>
  * <tr><td>Only entries of the leader's term are committed by counting</td>
  *     <td>{@code Replication.advanceCommit}</td><td>5.4.2</td></tr>

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A state machine that has thrown an exception is never used again. Its state lacks a command,
  * so every later result, query and snapshot would be wrong.
  *
- * <p>Many callers propose their next command as soon as one is answered, in the thread that answers
- * them. A turn of the event loop for each would send each command alone. So these calls wait until
- * all callers of the same task are answered, and then share a turn: one message to each follower
- * and one write.
+ * <p>Many callers propose their next command as soon as one has a response, in the thread that
+ * delivers them. A turn of the event loop for each would send each command alone. So these calls
+ * wait until all callers of the same task have their responses, and then share a turn: one message
+ * to each follower and one write.
  */
 final class Applier {
   private final ReplicatedState state;
@@ -36,14 +36,14 @@ final class Applier {
   private final Runnable onCalls;
   private final EngineObserver observer;
 
-  /** The tasks that are not finished, whose callers {@link #close} answers. For any thread. */
+  /** The tasks that are not finished, whose callers {@link #close} fails. For any thread. */
   private final Queue<Task> open = new ConcurrentLinkedQueue<>();
 
   /** Why the state machine is not used any more. For any thread. */
   private volatile @Nullable String end;
 
-  /** The thread that answers callers at the moment. Read by any thread. */
-  private volatile @Nullable Thread answering;
+  /** The thread that responds to callers at the moment. Read by any thread. */
+  private volatile @Nullable Thread responding;
 
   /** Whether the callers have made further calls. Confined to the thread of the state machine. */
   private boolean hasCalls;
@@ -61,8 +61,8 @@ final class Applier {
     void run();
 
     /**
-     * Answers those that wait for the work, which is not done any more. Can be called after {@link
-     * #run} has begun, and by any thread.
+     * Fails the callers that wait for abandoned work. Can be called after {@link #run} has begun,
+     * and by any thread.
      *
      * @param reason that the state machine has failed, or that this member is closed
      */
@@ -108,7 +108,7 @@ final class Applier {
 
   /** Returns whether {@link #onCalls} will follow the present call. Called by any thread. */
   boolean gathersCalls() {
-    if (Thread.currentThread() != answering) {
+    if (Thread.currentThread() != responding) {
       return false;
     }
     hasCalls = true;
@@ -117,7 +117,7 @@ final class Applier {
 
   /** Returns whether the calling thread is running the state machine or its callbacks. */
   boolean isCurrent() {
-    return Thread.currentThread() == answering;
+    return Thread.currentThread() == responding;
   }
 
   /** Runs a task after all that were added before. Called by any thread. */
@@ -133,7 +133,7 @@ final class Applier {
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
   private void run(Task task) {
-    answering = Thread.currentThread();
+    responding = Thread.currentThread();
     try {
       String reason = end;
       if (reason == null) {
@@ -142,7 +142,7 @@ final class Applier {
         task.reject(reason);
       }
     } finally {
-      answering = null;
+      responding = null;
       finishedTasks++;
       open.remove(task);
     }
@@ -153,8 +153,8 @@ final class Applier {
   }
 
   /**
-   * Answers a caller in the thread of the state machine, where its further stages cannot delay the
-   * event loop. Called by any thread.
+   * Responds to a caller in the thread of the state machine, where its further stages cannot delay
+   * the event loop. Called by any thread.
    */
   void respond(Runnable response) {
     execute(
@@ -172,7 +172,7 @@ final class Applier {
   }
 
   /**
-   * Uses the state machine no more, and answers all callers that still wait. Called by the thread
+   * Uses the state machine no more, and fails all callers that still wait. Called by the thread
    * that closes this member, when the one of the state machine has ended or hangs.
    */
   void close(String reason) {
@@ -189,7 +189,7 @@ final class Applier {
 
   /** Returns the stack of the thread of the state machine. Called by any thread. */
   String stack() {
-    Thread thread = answering;
+    Thread thread = responding;
     return thread == null
         ? ""
         : Stream.of(thread.getStackTrace())
@@ -232,7 +232,7 @@ final class Applier {
       int next = 0;
       for (Entry entry : entries) {
         if (end != null) {
-          return; // closed meanwhile, which has answered the callers
+          return; // closed meanwhile, which has failed the callers
         }
         Reply result;
         try {

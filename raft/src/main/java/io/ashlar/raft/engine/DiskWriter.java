@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes to the disk in a thread of its own, in order.
  *
- * <p>While one force is in progress, further changes wait. Then all of them are written and made
- * durable by the next force. So the number of forces does not depend on the load, and no change
- * waits for a timer. The next force begins without a detour through the event loop, which may be
+ * <p>While one fsync is in progress, further changes wait. Then all of them are written and made
+ * durable by the next fsync. So the number of fsyncs does not depend on the load, and no change
+ * waits for a timer. The next fsync begins without a detour through the event loop, which may be
  * busy with the messages of the last one.
  *
  * <p>Confined to the event loop, except for {@link #writeAll}.
@@ -46,7 +46,7 @@ final class DiskWriter {
    *
    * @param thread runs one task at a time
    * @param loop the event loop
-   * @param onDurable is called in the event loop after the callbacks of each force
+   * @param onDurable is called in the event loop after the callbacks of each fsync
    * @param onFailure is called in the event loop if the disk fails. Nothing is written afterwards
    */
   DiskWriter(

@@ -74,7 +74,8 @@ record MemberDirectory(
     } catch (CorruptionException e) {
       if (settings.cluster().members().size() == 1) {
         throw new CorruptionException(
-            own + " is corrupt, and no other member is configured to heal from: list the others, or restore a backup with RaftRecovery",
+            own
+                + " is corrupt, and no other member is configured to heal from: list the others, or restore a backup with RaftRecovery",
             e);
       }
       LOG.warn(
@@ -84,7 +85,7 @@ record MemberDirectory(
           e.getMessage());
       SnapshotStore.delete(aside);
       Files.move(own, aside, StandardCopyOption.ATOMIC_MOVE);
-      SnapshotStore.force(parent);
+      SnapshotStore.fsync(parent);
       return read(settings, own, false);
     }
   }

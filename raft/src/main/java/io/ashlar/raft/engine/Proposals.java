@@ -149,8 +149,8 @@ final class Proposals {
               + version
               + " until all members are upgraded";
     } catch (OutOfMemoryError e) {
-return "the leader is out of memory: enlarge its heap, or lower maxLogBytes";
-} catch (Throwable e) {
+      return "the leader is out of memory: enlarge its heap, or lower maxLogBytes";
+    } catch (Throwable e) {
       return "the state machine rejects the command: " + e;
     }
   }

@@ -316,9 +316,9 @@ final class RaftEngine implements Network.Inputs {
   CompletableFuture<Long> snapshot() {
     try {
       CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
-CompletableFuture<Long> made = inLoop.thenCompose(now -> snapshots.make());
-loop.execute(() -> inLoop.complete(true));
-return made;
+      CompletableFuture<Long> made = inLoop.thenCompose(now -> snapshots.make());
+      loop.execute(() -> inLoop.complete(true));
+      return made;
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(new IllegalStateException(name + " " + NO_LOOP, e));
     }
@@ -527,7 +527,7 @@ return made;
       observer.failed(cause);
       LOG.error("{} stops and must be restarted", settings.label(), cause);
       Throwable reason = cause.getCause();
-end("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
+      end("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
     }
   }
 

@@ -49,7 +49,7 @@ final class Reconfiguration {
     isDue = true;
   }
 
-  /** Takes the next step, if there is one. Called at each tick. */
+  /** Appends the next membership, if one is due. Called at each tick. */
   void tick() {
     if (isDue && core.canChangeMembership()) {
       Membership present = core.membership();
@@ -118,8 +118,8 @@ final class Reconfiguration {
                     member.status(),
                     member.replaces()));
       } else if (!member.isVoter() && present.isVoter(peer.id())) {
-next = without(next, member::equals); // The voter is back, and its successor was a twin.
-} else if (present.find(peer.id()) == null
+        next = without(next, member::equals); // The voter is back, and its successor was a twin.
+      } else if (present.find(peer.id()) == null
           && isSilent(member.id())
           && isNewest(present, member)) {
         Member.Status status = member.isVoter() ? Member.Status.STAGING : member.status();

@@ -1,7 +1,5 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.storage.log.CorruptionException;
-
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.StateMachine;
@@ -16,6 +14,7 @@ import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.raft.wire.EncodedEntries;
+import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,8 +76,9 @@ public final class Restoration {
       finish(store, state, old.membership(), Math.max(old.mark().index(), old.mark().term()));
       install();
     } catch (CorruptionException e) {
-throw new CorruptionException(backup + " is no intact backup, use another one: " + e.getMessage(), e);
-} catch (IOException e) {
+      throw new CorruptionException(
+          backup + " is no intact backup, use another one: " + e.getMessage(), e);
+    } catch (IOException e) {
       throw new StorageException("cannot restore " + backup + " to " + own, e);
     }
   }
@@ -147,6 +147,6 @@ throw new CorruptionException(backup + " is no intact backup, use another one: "
 
   private void install() throws IOException {
     Files.move(draft, own, StandardCopyOption.ATOMIC_MOVE);
-    SnapshotStore.force(own.toAbsolutePath().getParent());
+    SnapshotStore.fsync(own.toAbsolutePath().getParent());
   }
 }

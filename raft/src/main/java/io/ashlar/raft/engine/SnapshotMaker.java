@@ -179,7 +179,7 @@ final class SnapshotMaker {
     });
   }
 
-  /** Makes no snapshots any more, and answers those that wait for one. */
+  /** Makes no snapshots any more, and fails the requests that wait for one. */
   void end(String reason) {
     end = new IllegalStateException(reason);
     if (running != null) {

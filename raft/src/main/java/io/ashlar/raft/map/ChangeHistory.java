@@ -16,9 +16,9 @@ final class ChangeHistory {
   private static final int BATCH_BYTES = 1 << 18;
 
   // The first byte of a response.
-static final byte LAGGED = 0;
-static final byte CHANGES = 1;
-static final byte TOO_LARGE = 2;
+  static final byte LAGGED = 0;
+  static final byte CHANGES = 1;
+  static final byte TOO_LARGE = 2;
 
   /** Sorted by revision. Those before {@link #start} are null. */
   private final List<@Nullable WatchEvent> events = new ArrayList<>();

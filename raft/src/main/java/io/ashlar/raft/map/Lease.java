@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps keys and locks alive for as long as this client reaches the group. It is renewed in the
- * background, three times in each time to live. The holder gives it up before the group does, unless the group is {@linkplain io.ashlar.raft.RaftRecovery restored}.
- * Thread-safe.
+ * background, three times in each time to live. The holder gives it up before the group does,
+ * unless the group is {@linkplain io.ashlar.raft.RaftRecovery restored}. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);

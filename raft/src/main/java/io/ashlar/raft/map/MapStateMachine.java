@@ -50,7 +50,7 @@ public final class MapStateMachine implements TimedStateMachine {
   private final Locks locks = new Locks();
   private final ChangeHistory history = new ChangeHistory();
   private long revision;
-private long appliedIndex;
+  private long appliedIndex;
 
   /** A lease. */
   private static final class Grant {
@@ -92,10 +92,13 @@ private long appliedIndex;
   /** An unknown command stops this member: skipping it would make the replicas differ. */
   @Override
   public byte[] apply(long index, byte[] command) {
-if (index <= appliedIndex) {
-throw new IllegalStateException("this map contains entry " + index + " already: create a new MapStateMachine for each RaftNode");
-}
-appliedIndex = index;
+    if (index <= appliedIndex) {
+      throw new IllegalStateException(
+          "this map contains entry "
+              + index
+              + " already: create a new MapStateMachine for each RaftNode");
+    }
+    appliedIndex = index;
     ByteInput in = Fields.input(command);
     MapFormat.Command kind = commandOf(in);
     return kind == MapFormat.Command.TRANSACT
@@ -348,7 +351,7 @@ appliedIndex = index;
       ByteInput head = Fields.input(in.readNBytes(in.readInt()));
       revision = head.readVarint();
       appliedIndex = 0;
-history.clear(revision);
+      history.clear(revision);
       leases.clear();
       for (long left = head.readVarint(); left > 0; left--) {
         long id = head.readVarint();

@@ -1,11 +1,10 @@
 package io.ashlar.raft.map;
 
-import java.util.stream.Stream;
-
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.raft.wire.Fields;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Comparisons and two branches, applied atomically under one revision. Immutable.
@@ -53,11 +52,13 @@ public final class Transaction {
    */
   public Transaction otherwise(Operation... operations) {
     return new Transaction(conditions, success, concat(failure, operations));
-}
+  }
 
-private static List<Operation> concat(List<Operation> branch, Operation[] more) {
-return branch.isEmpty() ? List.of(more) : Stream.concat(branch.stream(), List.of(more).stream()).toList();
-}
+  private static List<Operation> concat(List<Operation> branch, Operation[] more) {
+    return branch.isEmpty()
+        ? List.of(more)
+        : Stream.concat(branch.stream(), List.of(more).stream()).toList();
+  }
 
   byte[] encode() {
     ByteOutput out = new ByteOutput(64 + (success.isEmpty() ? 0 : success.get(0).value.length));

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * connections.
  *
  * <p>A watch buffers about 1 MiB, and members keep the last 16 MiB of all changes. A watch that
- * falls behind both ends with a {@link WatchLaggedException}. So does the watch of an outside client if one revision changes about 1 MB. Thread-safe.
+ * falls behind both ends with a {@link WatchLaggedException}. So does the watch of an outside
+ * client if one revision changes about 1 MB. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final int MAX_QUEUED_BYTES = 1 << 20;
@@ -79,14 +80,17 @@ public final class Watch implements AutoCloseable {
 
   private void decode(ByteInput in) {
     int status = in.readByte();
-if (status != ChangeHistory.CHANGES) {
+    if (status != ChangeHistory.CHANGES) {
       end =
           new WatchLaggedException(
               "the changes of \""
                   + prefix
                   + "\" after revision "
                   + cursor
-                  + (status == ChangeHistory.LAGGED ? " are no longer known" : " are too large for one response") + ": list it again");
+                  + (status == ChangeHistory.LAGGED
+                      ? " are no longer known"
+                      : " are too large for one response")
+                  + ": list it again");
       return;
     }
     cursor = in.readVarint();

@@ -1,8 +1,5 @@
 package io.ashlar.raft.simulation;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
@@ -21,13 +18,14 @@ import io.ashlar.raft.core.VoteRequest;
 import io.ashlar.raft.core.VoteResponse;
 import io.ashlar.raft.simulation.Ambush.Moment;
 import io.ashlar.testkit.simulation.Simulation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
@@ -115,8 +113,8 @@ final class Audit {
       member.durableVote = stored.vote();
     }
     if (member.id != id) {
-register(member, id);
-}
+      register(member, id);
+    }
     require(
         Invariant.DURABLE_PROMISES,
         member.recover(stored),
@@ -142,16 +140,16 @@ register(member, id);
   void reincarnated(int number, int id) {
     simulation.reached("a directory that was rolled back was detected");
     register(member(number), id);
-}
+  }
 
-private void register(AuditedMember member, int id) {
-member.id = id;
-incarnations.computeIfAbsent(id, key -> new ArrayDeque<>()).push(member);
-}
+  private void register(AuditedMember member, int id) {
+    member.id = id;
+    incarnations.computeIfAbsent(id, key -> new ArrayDeque<>()).push(member);
+  }
 
-private Deque<AuditedMember> disksOf(int id) {
-return incarnations.getOrDefault(id, new ArrayDeque<>());
-}
+  private Deque<AuditedMember> disksOf(int id) {
+    return incarnations.getOrDefault(id, new ArrayDeque<>());
+  }
 
   /** Returns the newest committed membership. */
   Membership membership() {
@@ -168,7 +166,9 @@ return incarnations.getOrDefault(id, new ArrayDeque<>());
     List<Member> all = voters.members().stream().filter(half).toList();
     long holders =
         all.stream()
-            .filter(voter -> disksOf(voter.id()).stream().anyMatch(disk -> disk.durableLog.agrees(committed, index)))
+            .filter(voter ->
+                disksOf(voter.id()).stream()
+                    .anyMatch(disk -> disk.durableLog.agrees(committed, index)))
             .count();
     require(
         Invariant.QUORUM,
@@ -410,7 +410,7 @@ return incarnations.getOrDefault(id, new ArrayDeque<>());
     }
   }
 
-  /** A read is answered by a state machine that has applied the log up to an index. */
+  /** A read is served by a state machine that has applied the log up to an index. */
   void read(int number, long committedBefore, long index) {
     require(
         Invariant.FRESH_READS,
@@ -457,14 +457,15 @@ return incarnations.getOrDefault(id, new ArrayDeque<>());
 
   /** A member has returned its status. */
   void reported(int number, NodeStatus status) {
-// The followers' disks may be faster. The audit sees that commit with the leader's next output.
-boolean isAheadOfItsDisk = status.isLeader() && status.commitIndex() > member(number).durableLog.last();
+    // The followers' disks may be faster. The audit sees that commit with the leader's next output.
+    boolean isAheadOfItsDisk =
+        status.isLeader() && status.commitIndex() > member(number).durableLog.last();
     require(
         Invariant.TRUTHFUL_STATUS,
         (!status.isLeader() || isLeader(number, status.term()))
             && status.appliedIndex() <= status.commitIndex()
             && status.commitIndex() <= status.lastIndex()
-&& (status.commitIndex() <= committed.last() || isAheadOfItsDisk),
+            && (status.commitIndex() <= committed.last() || isAheadOfItsDisk),
         () -> "member " + number + " reports " + status);
   }
 
@@ -480,7 +481,7 @@ boolean isAheadOfItsDisk = status.isLeader() && status.commitIndex() > member(nu
     return leaders.getOrDefault(term, 0) == number;
   }
 
-  /** Returns how many requests the members have sent. Answers do not count. */
+  /** Returns how many requests the members have sent. Responses do not count. */
   long requests() {
     return requests;
   }

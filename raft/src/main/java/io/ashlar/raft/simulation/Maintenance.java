@@ -63,11 +63,12 @@ final class Maintenance {
     }
     List<Runnable> plans =
         new ArrayList<>(
-            List.of(this::planChange, () -> planDamage("a disk was lost", SnapshotStore::delete)));
+            List.of(
+                this::planChange, () -> planCorruption("a disk was lost", SnapshotStore::delete)));
     plans.add(
         switch (mishap) {
-          case 1 -> () -> planDamage("a snapshot was corrupted", this::flipBit);
-          case 2 -> () -> planDamage("a directory was partly deleted", this::deletePart);
+          case 1 -> () -> planCorruption("a snapshot was corrupted", this::flipBit);
+          case 2 -> () -> planCorruption("a directory was partly deleted", this::deletePart);
           case 3 -> this::planRollback;
           case 4 -> this::planSwap;
           default -> this::planSlowDisk;
@@ -135,7 +136,7 @@ final class Maintenance {
     cluster.node(number).restart();
   }
 
-  private void planDamage(String situation, MemberProcess.DirectoryChange change) {
+  private void planCorruption(String situation, MemberProcess.DirectoryChange change) {
     chooseVictim();
     then(() -> {
       simulation.reached(situation);

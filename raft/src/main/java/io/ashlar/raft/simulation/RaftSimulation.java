@@ -323,8 +323,8 @@ public final class RaftSimulation {
       default -> minority.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
     }
     boolean hasSlowDisks = failure == 4 && random.nextBoolean();
-Duration patience = hasSlowDisks ? RECOVERY.multipliedBy(12) : RECOVERY;
-if (hasSlowDisks) {
+    Duration patience = hasSlowDisks ? RECOVERY.multipliedBy(12) : RECOVERY;
+    if (hasSlowDisks) {
       majority.forEach(name -> cluster.member(cluster.numberOf(name)).setDiskDelay(400));
     }
     long before = cluster.acknowledged();

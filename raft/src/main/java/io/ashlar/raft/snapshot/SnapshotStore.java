@@ -146,12 +146,12 @@ public final class SnapshotStore {
     if (Files.isDirectory(folder)) {
       // The log may name this one, and it may be read now. Both have the same state.
       delete(unfinished);
-      force(directory);
+      fsync(directory);
       return open(manifest.index());
     }
     Files.write(unfinished.resolve(MANIFEST), manifest.encode());
     for (Path path : inside(unfinished)) {
-      force(path);
+      fsync(path);
     }
     Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
     forceName(folder);
@@ -164,7 +164,7 @@ public final class SnapshotStore {
    */
   private static void forceName(Path folder) throws IOException {
     try {
-      force(folder.toAbsolutePath().getParent());
+      fsync(folder.toAbsolutePath().getParent());
     } catch (IOException e) {
       try {
         delete(folder);
@@ -194,8 +194,8 @@ public final class SnapshotStore {
     return (int) checksum.getValue();
   }
 
-  /** Makes a file, or the names in a folder, durable. Windows cannot force a folder. */
-  public static void force(@Nullable Path path) throws IOException {
+  /** Makes a file, or the names in a folder, durable. Windows cannot fsync a folder. */
+  public static void fsync(@Nullable Path path) throws IOException {
     boolean isFolder = path == null || Files.isDirectory(path);
     if (path == null || (isFolder && path.getFileSystem().getSeparator().equals("\\"))) {
       return;

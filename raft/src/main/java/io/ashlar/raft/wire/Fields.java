@@ -37,12 +37,12 @@ public final class Fields {
   }
 
   /** Returns the number of a constant whose order is part of the format. */
-@SuppressWarnings("EnumOrdinal")
-public static byte number(Enum<?> constant) {
-return (byte) constant.ordinal();
-}
+  @SuppressWarnings("EnumOrdinal")
+  public static byte number(Enum<?> constant) {
+    return (byte) constant.ordinal();
+  }
 
-/** Returns the constant with a number. */
+  /** Returns the constant with a number. */
   public static <E extends Enum<E>> E constant(E[] all, int number) {
     if (number < 0 || number >= all.length) {
       throw new CodecException(

@@ -69,7 +69,7 @@ class DurabilityTest {
   }
 
   @Test
-  void heartbeatIsAnsweredWhileTheDiskWorks() {
+  void heartbeatIsAcknowledgedWhileTheDiskWorks() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(1, "1"));
     follower.step(new AppendRequest(1, 2, 1, 1, 1, List.of(Cores.entry(2, 1)), 0, 0));
     follower.drain();

@@ -196,7 +196,7 @@ class ElectionTest {
   }
 
   @Test
-  void leaderWithoutAMajorityResigns() {
+  void leaderWithoutAMajorityStepsDown() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
 
@@ -208,7 +208,7 @@ class ElectionTest {
   }
 
   @Test
-  void leaderWhoseDiskHangsResigns() {
+  void leaderWhoseDiskHangsStepsDown() {
     RaftCore leader = Cores.leader(3, StoredState.empty());
     leader.propose(new byte[1]);
     leader.drain();

@@ -26,7 +26,7 @@ class ApplierTest {
 
   /** A turn of the event loop for each of these calls would send each command alone. */
   @Test
-  void callsThatCallersMakeWhenTheyAreAnsweredShareATurn() {
+  void callsFromCallbacksShareAnIteration() {
     List<String> events = new ArrayList<>();
     Applier applier = applier((index, command) -> command, Runnable::run, events);
     List<Entry> entries = new ArrayList<>();
@@ -86,7 +86,7 @@ class ApplierTest {
 
   /** The thread was interrupted because it took too long, and its queue was dropped. */
   @Test
-  void callersOfAHangingStateMachineAreAnsweredWhenTheMemberIsClosed() {
+  void callersOfAHangingStateMachineGetAResponseWhenTheMemberIsClosed() {
     Applier applier = applier((index, command) -> command, task -> {}, new ArrayList<>());
     CompletableFuture<ProposalResult> command = apply(applier, 1);
     CompletableFuture<String> rejection = new CompletableFuture<>();

@@ -44,7 +44,7 @@ class RolesTest {
     roles.change(new RoleChange(Role.PRE_CANDIDATE, 0, 0, "no leader for 43 ticks"));
     roles.change(new RoleChange(Role.CANDIDATE, 1, 0, "a majority would vote for it"));
     roles.change(new RoleChange(Role.LEADER, 1, 1, "a majority voted for it"));
-    roles.change(new RoleChange(Role.FOLLOWER, 1, 0, "no majority answers"));
+    roles.change(new RoleChange(Role.FOLLOWER, 1, 0, "no majority responds"));
     roles.change(new RoleChange(Role.FOLLOWER, 2, 2, "member 2 leads"));
 
     assertThat(log.list)
@@ -53,7 +53,7 @@ class RolesTest {
             "alpha asks whether it would get votes in term 0: no leader for 21 ticks",
             "alpha asks for votes in term 1: a majority would vote for it",
             "alpha leads in term 1: a majority voted for it",
-            "alpha waits for a leader in term 1: no majority answers",
+            "alpha waits for a leader in term 1: no majority responds",
             "alpha follows beta in term 2: beta leads");
   }
 

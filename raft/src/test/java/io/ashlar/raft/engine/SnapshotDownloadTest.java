@@ -59,7 +59,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     arrivals.add(request);
   }
 
-  /** Answers the newest request, as the leader does. */
+  /** Responds to the newest request, as the leader does. */
   private void respond() throws IOException {
     SnapshotFetch fetch = fetches.get(fetches.size() - 1);
     long id = sent.manifest().id();
@@ -70,7 +70,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     return new SnapshotPiece(sent.manifest().id(), offset, sent.length(), sent.read(offset, PIECE));
   }
 
-  private void answerUntilItHasArrived() throws IOException {
+  private void respondUntilItHasArrived() throws IOException {
     for (int i = 0; arrivals.isEmpty(); i++) {
       assertThat(i).isLessThan(100);
       respond();
@@ -81,7 +81,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   void handsTheOfferToTheAlgorithmWithWhatTheSnapshotCovers() throws IOException {
     download.offered(OFFER);
 
-    answerUntilItHasArrived();
+    respondUntilItHasArrived();
 
     assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 42, 5, Cores.voters(3)));
   }
@@ -99,7 +99,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
 
     assertThat(fetches).hasSize(4).last().isEqualTo(lost);
     assertThat(lost).isEqualTo(new SnapshotFetch(99, 2 * PIECE));
-    answerUntilItHasArrived();
+    respondUntilItHasArrived();
   }
 
   @Test
@@ -114,7 +114,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     download.received(OTHER, piece(PIECE));
 
     assertThat(fetches).hasSize(2);
-    answerUntilItHasArrived();
+    respondUntilItHasArrived();
   }
 
   @Test
@@ -124,7 +124,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     respond();
     sent = snapshot(50, 100);
 
-    answerUntilItHasArrived();
+    respondUntilItHasArrived();
 
     assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 50, 5, Cores.voters(3)));
   }
@@ -140,7 +140,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     download.offered(OFFER);
 
     assertThat(fetches).last().isEqualTo(new SnapshotFetch(0, SnapshotFetch.CORRUPT));
-    answerUntilItHasArrived();
+    respondUntilItHasArrived();
   }
 
   /** Each attempt would otherwise leave a whole snapshot behind, until the disk is full. */

@@ -38,9 +38,9 @@ public class MutantsTest {
             LEADER,
             "agreed > state.commitIndex() && state.log.termAt(agreed) == state.term()",
             "agreed > state.commitIndex()",
-            "52"),
+            "core.CommitTest.entryOfAnOlderTermIsNotCommittedByCounting"),
         new Mutant(
-            "entries are confirmed before they are durable",
+            "entries are acknowledged before they are durable",
             STATE,
             "outbox.send(message, disk.isStateDurable() && index <= disk.durableIndex());",
             "outbox.send(message, disk.isStateDurable());",
@@ -64,7 +64,7 @@ public class MutantsTest {
             "state.outbox.send(request, true);",
             "1"),
         new Mutant(
-            "a vote is written and not forced",
+            "a vote is written without an fsync",
             "storage/MemberStorage",
             "  public void sync() {\n",
             "  private long synced;\n  public void sync() {\n    long last = parts.getLast().greatestIndex;\n    if (last == synced && vote.term() > base.term()) return;\n    synced = last;\n",
@@ -84,8 +84,8 @@ public class MutantsTest {
         new Mutant(
             "a member votes under its old incarnation",
             "engine/MemberDirectory",
-            "MemberRecord.newId(settings.random())",
-            "MemberRecord.newId(new java.util.Random(cluster.self().hashCode()))",
+            "newRecord(settings)).withStart(settings.random().nextLong());",
+            "newRecord(settings).withId(settings.cluster().self().charAt(0))).withStart(0);",
             "HealingTest.emptiedMemberDoesNotVoteUnderItsOldIncarnation"),
         new Mutant(
             "a change begins before the leader has committed in its term",
@@ -110,7 +110,7 @@ public class MutantsTest {
             "engine/ReplicatedState",
             "    membership = next;",
             "",
-            "1"),
+            "2"),
         new Mutant(
             "one half decides in a joint membership",
             "core/Quorum",
@@ -154,13 +154,13 @@ public class MutantsTest {
             "    state.hear(message.from());\n    state.timer.restart();",
             "core.ElectionTest.rejectedCandidateDoesNotRestartTheTimer"),
         new Mutant(
-            "answers of older terms count",
+            "responses of older terms count",
             "core/RaftCore",
             "    return message.term() == state.term();",
             "    return true;",
             "core.CommitTest.responseOfAnOlderTermCountsForNothing"),
         new Mutant(
-            "answers to pre-votes count as votes",
+            "responses to pre-votes count as votes",
             ELECTIONS,
             "    } else if (response.preVote()",
             "    } else if (state.role() == Role.PRE_CANDIDATE",
@@ -175,7 +175,7 @@ public class MutantsTest {
                 + "      }",
             "1"),
         new Mutant(
-            "a follower confirms its whole log",
+            "a follower acknowledges its whole log",
             FOLLOWER,
             "long known = Math.max(request.lastIndex(), state.commitIndex());",
             "long known = state.log.lastIndex();",
@@ -185,14 +185,14 @@ public class MutantsTest {
             FOLLOWER,
             "Math.min(request.commitIndex(), request.lastIndex())",
             "Math.min(request.commitIndex(), state.log.lastIndex())",
-            "2"),
+            "3"),
         new Mutant(
             "a heartbeat commits entries that were not compared",
             FOLLOWER,
             "Math.min(request.commitIndex(), request.lastIndex())",
             "Math.min(request.commitIndex(),"
                 + " request.entries().isEmpty() ? state.log.lastIndex() : request.lastIndex())",
-            "2"),
+            "3"),
         new Mutant(
             "the next index of a follower falls below its first entry",
             PEER,
@@ -206,13 +206,13 @@ public class MutantsTest {
             "long term = granted ? request.term() : 0;",
             "core.ElectionTest.candidateLearnsANewerTermFromARejection"),
         new Mutant(
-            "a leader without a majority never resigns",
+            "a leader without a majority never steps down",
             LEADER,
             "} else if (!hearsMajority()) {",
             "} else if (peers.isEmpty() && !hearsMajority()) {",
-            "11"),
+            "core.ElectionTest.leaderWithoutAMajorityStepsDown"),
         new Mutant(
-            "a finished write confirms entries that were replaced meanwhile",
+            "a finished write acknowledges entries that were replaced meanwhile",
             "core/DiskProgress",
             "index = Math.min(index, later.firstIndex - 1);",
             "index = Math.min(index, later.lastIndex);",
@@ -274,17 +274,17 @@ public class MutantsTest {
         new Mutant(
             "entries are acknowledged without an fsync", DISK, "        storage.sync();", "", "1"),
         new Mutant(
-            "a failed force is ignored",
+            "a failed fsync is ignored",
             DISK,
             "        storage.sync();",
             "try { storage.sync(); } catch (RuntimeException ignored) {}",
-            "2"),
+            "3"),
         new Mutant(
             "a leader whose disk hangs does not step down",
             LEADER,
             "if (state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks()) {",
             "if (state.disk.waitingTicks(state.now()) < 0) {",
-            "7"),
+            "core.ElectionTest.leaderWhoseDiskHangsStepsDown"),
         new Mutant(
             "entries are applied before the own disk holds them",
             STATE,
@@ -292,11 +292,11 @@ public class MutantsTest {
             "return commitIndex;",
             "1"),
         new Mutant(
-            "a read is confirmed by answers to earlier requests",
+            "a read is confirmed by responses to earlier requests",
             "core/Reads",
             "        batch.round = asked;",
             "        batch.round = asked - 1;",
-            "26"),
+            "core.ReadIndexTest.leaderRespondsOnceAMajorityStillFollowsIt"),
         new Mutant(
             "a read does not wait until its index is applied",
             "engine/Queries",
@@ -314,7 +314,7 @@ public class MutantsTest {
             FOLLOWER,
             "if (request.index() > state.commitIndex()) {",
             "if (request.index() > 0) {",
-            "42"),
+            "core.SnapshotTest.snapshotOlderThanTheCommitIndexChangesNothing"),
         new Mutant(
             "a command that is sent again is executed again",
             "engine/Sessions",
@@ -374,11 +374,11 @@ public class MutantsTest {
             "storage/MemberStorage",
             "parts.getFirst().greatestIndex <= base.index()",
             "parts.getFirst().greatestIndex <= base.index() + 10",
-            "39"),
+            "storage.MemberStorageTest.segmentWithEntriesAfterTheSnapshotStays"),
         new Mutant(
             "a second snapshot of an entry replaces the first",
             "snapshot/SnapshotStore",
-            "      delete(unfinished);\n      force(directory);\n"
+            "      delete(unfinished);\n      fsync(directory);\n"
                 + "      return open(manifest.index());\n",
             "      delete(folder);\n",
             "snapshot.SnapshotStoreTest.secondSnapshotOfAnEntryDoesNotReplaceTheFirst"),
@@ -399,9 +399,9 @@ public class MutantsTest {
             "core/RaftCore",
             "      if (state.isLeader()) {\n        replication.onForgotten();\n      }",
             "      replication.onForgotten();",
-            "22"),
+            "core.SnapshotTest.formerLeaderMayForgetEntries"),
         new Mutant(
-            "a leader answers reads before it has committed an entry",
+            "a leader serves reads before it has committed an entry",
             STATE,
             "return log.termAt(commitIndex) == term;",
             "return true;",

@@ -84,6 +84,6 @@ class RaftSimulationTest {
     SimulationResult result =
         Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x7a2933c78447584dL);
+    assertThat(result.traceHash()).isEqualTo(8848854921849055406L);
   }
 }

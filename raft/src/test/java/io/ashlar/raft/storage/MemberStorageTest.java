@@ -209,6 +209,23 @@ class MemberStorageTest {
     }
   }
 
+  @Test
+  void segmentWithEntriesAfterTheSnapshotStays() throws IOException {
+    try (MemberStorage storage = MemberStorage.open(directory, 4_000)) {
+      storage.write(ALPHA);
+      for (int index = 1; index <= 50; index++) {
+        persist(
+            storage, new Persist(index, 1, 2, null, List.of(new Entry(index, 1, new byte[1_000]))));
+      }
+      storage.sync();
+      storage.write(new SnapshotMark(20, 1));
+      storage.release();
+    }
+    try (MemberStorage storage = MemberStorage.open(directory, 4_000)) {
+      assertThat(storage.stored().entries()).hasSize(30);
+    }
+  }
+
   private long segments() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.toString().endsWith(".log")).count();

@@ -1,16 +1,5 @@
 package io.ashlar.benchmarks.suites.raft;
 
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.archive.ArchiveThreadingMode;
@@ -22,6 +11,16 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.aeron.samples.cluster.ClusterConfig;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -29,8 +28,9 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Aeron Cluster with shared threads and an fsync of each write to its archive. Commands enter at the
- * leader through shared memory. A read is a command, because Aeron has no other linearizable one.
+ * Aeron Cluster with shared threads and an fsync of each write to its archive. Commands enter at
+ * the leader through shared memory. A read is a command, because Aeron has no other linearizable
+ * one.
  */
 public final class AeronCluster implements Cluster {
   private static final byte[] READ = new byte[1];
@@ -57,7 +57,13 @@ public final class AeronCluster implements Cluster {
     private volatile boolean leads;
 
     @Override
-    public void onSessionMessage(ClientSession session, long time, DirectBuffer buffer, int offset, int length, Header header) {
+    public void onSessionMessage(
+        ClientSession session,
+        long time,
+        DirectBuffer buffer,
+        int offset,
+        int length,
+        Header header) {
       response.putLong(0, length == READ.length ? value : ++value);
       while (session.offer(response, 0, Long.BYTES) < 0 && !session.isClosing()) {
         Thread.yield();
@@ -95,24 +101,52 @@ public final class AeronCluster implements Cluster {
     Map<Counter, String> drivers = new LinkedHashMap<>();
     for (int id = 0; id < MEMBERS; id++) {
       Counter counter = new Counter();
-      ClusterConfig config = ClusterConfig.create(0, id, hosts, hosts, port, folder.toFile(), counter);
-      config.mediaDriverContext().threadingMode(ThreadingMode.SHARED).sharedIdleStrategy(idle()).dirDeleteOnStart(true).dirDeleteOnShutdown(true)
-          .termBufferSparseFile(true).mtuLength(8_192).ipcTermBufferLength(4 << 20);
-      config.archiveContext().threadingMode(ArchiveThreadingMode.SHARED).idleStrategySupplier(AeronCluster::idle).fileSyncLevel(1).catalogFileSyncLevel(1);
-      config.consensusModuleContext().fileSyncLevel(1).idleStrategySupplier(AeronCluster::idle).isIpcIngressAllowed(true)
-          .ingressChannel("aeron:udp?term-length=1m").logChannel("aeron:udp?term-length=4m");
-      open.add(0, ClusteredMediaDriver.launch(config.mediaDriverContext(), config.archiveContext(), config.consensusModuleContext()));
-      open.add(0, ClusteredServiceContainer.launch(config.clusteredServiceContext().idleStrategySupplier(AeronCluster::idle)));
+      ClusterConfig config =
+          ClusterConfig.create(0, id, hosts, hosts, port, folder.toFile(), counter);
+      config
+          .mediaDriverContext()
+          .threadingMode(ThreadingMode.SHARED)
+          .sharedIdleStrategy(idle())
+          .dirDeleteOnStart(true)
+          .dirDeleteOnShutdown(true)
+          .termBufferSparseFile(true)
+          .mtuLength(8_192)
+          .ipcTermBufferLength(4 << 20);
+      config
+          .archiveContext()
+          .threadingMode(ArchiveThreadingMode.SHARED)
+          .idleStrategySupplier(AeronCluster::idle)
+          .fileSyncLevel(1)
+          .catalogFileSyncLevel(1);
+      config
+          .consensusModuleContext()
+          .fileSyncLevel(1)
+          .idleStrategySupplier(AeronCluster::idle)
+          .isIpcIngressAllowed(true)
+          .ingressChannel("aeron:udp?term-length=1m")
+          .logChannel("aeron:udp?term-length=4m");
+      open.add(
+          0,
+          ClusteredMediaDriver.launch(
+              config.mediaDriverContext(),
+              config.archiveContext(),
+              config.consensusModuleContext()));
+      open.add(
+          0,
+          ClusteredServiceContainer.launch(
+              config.clusteredServiceContext().idleStrategySupplier(AeronCluster::idle)));
       drivers.put(counter, config.mediaDriverContext().aeronDirectoryName());
     }
     var client =
         io.aeron.cluster.client.AeronCluster.connect(
             new io.aeron.cluster.client.AeronCluster.Context()
-                .aeronDirectoryName(drivers.get(Cluster.awaitLeader(drivers.keySet(), counter -> counter.leads)))
+                .aeronDirectoryName(
+                    drivers.get(Cluster.awaitLeader(drivers.keySet(), counter -> counter.leads)))
                 .ingressChannel("aeron:ipc")
                 .egressChannel("aeron:ipc")
                 .messageTimeoutNs(TimeUnit.SECONDS.toNanos(20))
-                .egressListener((session, time, buffer, offset, length, header) -> sent.remove().counted(buffer.getLong(offset))));
+                .egressListener((session, time, buffer, offset, length, header) ->
+                    sent.remove().counted(buffer.getLong(offset))));
     Thread thread = new Thread(() -> serve(client), "client");
     thread.start();
     open.add(0, client);

@@ -99,12 +99,12 @@ public final class AshlarCluster implements Cluster {
   }
 
   /** Its rate is flat after three seconds. */
-@Override
-public double warmUpFactor() {
-return 0.5;
-}
+  @Override
+  public double warmUpFactor() {
+    return 0.5;
+  }
 
-@Override
+  @Override
   public void close() {
     members.keySet().forEach(RaftNode::close);
   }

@@ -123,27 +123,27 @@ final class ClusterLoad {
     }
   }
 
-/** Durable commands of 64 KiB, 64 in flight. */
-public static final class LargeCommands implements Counting {
-/** Called by name. */
-public LargeCommands() {}
+  /** Durable commands of 64 KiB, 64 in flight. */
+  public static final class LargeCommands implements Counting {
+    /** Called by name. */
+    public LargeCommands() {}
 
-@Override
-public Map<String, Double> count(String adapter) {
-return new ClusterLoad().commands(adapter, 64 << 10, 64);
-}
-}
+    @Override
+    public Map<String, Double> count(String adapter) {
+      return new ClusterLoad().commands(adapter, 64 << 10, 64);
+    }
+  }
 
-/** Puts of an outside client, 256 in flight. */
-public static final class MapPuts implements Counting {
-/** Called by name. */
-public MapPuts() {}
+  /** Puts of an outside client, 256 in flight. */
+  public static final class MapPuts implements Counting {
+    /** Called by name. */
+    public MapPuts() {}
 
-@Override
-public Map<String, Double> count(String adapter) {
-return new ClusterLoad().commands(adapter, Cluster.COMMAND_BYTES, 256);
-}
-}
+    @Override
+    public Map<String, Double> count(String adapter) {
+      return new ClusterLoad().commands(adapter, Cluster.COMMAND_BYTES, 256);
+    }
+  }
 
   /** Durable commands, one after the other. */
   public static final class Latency implements Counting {

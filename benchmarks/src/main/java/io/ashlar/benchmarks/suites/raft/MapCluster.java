@@ -1,14 +1,13 @@
 package io.ashlar.benchmarks.suites.raft;
 
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.testkit.process.ChildJvm;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-
-import io.ashlar.testkit.process.ChildJvm;
 
 /** The replicated map in three processes with its defaults, and an outside client. */
 public final class MapCluster implements Cluster {
@@ -31,12 +30,16 @@ public final class MapCluster implements Cluster {
 
   @Override
   public void command(byte[] command, Answer answer) {
-    Puts.report(Objects.requireNonNull(map).putAsync(Puts.key(puts), command).thenApply(existed -> 0L), answer);
+    Puts.report(
+        Objects.requireNonNull(map).putAsync(Puts.key(puts), command).thenApply(existed -> 0L),
+        answer);
   }
 
   @Override
   public void read(Answer answer) {
-    Puts.report(Objects.requireNonNull(map).listAsync("key").thenApply(all -> (long) all.entries().size()), answer);
+    Puts.report(
+        Objects.requireNonNull(map).listAsync("key").thenApply(all -> (long) all.entries().size()),
+        answer);
   }
 
   @Override

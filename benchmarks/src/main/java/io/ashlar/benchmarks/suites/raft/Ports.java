@@ -18,10 +18,10 @@ final class Ports {
 
   /** Returns a port for each member. */
   static int[] free() {
-return free(Cluster.MEMBERS);
-}
+    return free(Cluster.MEMBERS);
+  }
 
-static int[] free(int count) {
+  static int[] free(int count) {
     return new Random()
         .ints(LOWEST, HIGHEST)
         .distinct()

@@ -30,9 +30,11 @@ public final class Puts implements Conformance {
 
   @Override
   public void check(String adapter) {
-    try (TemporaryFolder folder = TemporaryFolder.create(); Cluster cluster = Cluster.named(adapter)) {
+    try (TemporaryFolder folder = TemporaryFolder.create();
+        Cluster cluster = Cluster.named(adapter)) {
       cluster.start(folder.path());
-      double unused = Requests.rate(answer -> cluster.command(new byte[1], answer), 100, Duration.ZERO);
+      double unused =
+          Requests.rate(answer -> cluster.command(new byte[1], answer), 100, Duration.ZERO);
       ClusterConformance.Single keys = new ClusterConformance.Single();
       cluster.read(keys);
       if (keys.result.join() != 100) {

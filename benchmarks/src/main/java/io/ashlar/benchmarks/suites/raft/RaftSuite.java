@@ -1,11 +1,5 @@
 package io.ashlar.benchmarks.suites.raft;
 
-import java.io.File;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Subject;
@@ -14,8 +8,13 @@ import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.jmh.Contender;
 import io.ashlar.benchmarks.harness.jmh.CountCase;
 import io.ashlar.benchmarks.harness.jmh.Versions;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The cases of the raft module. */
 public final class RaftSuite {
@@ -27,9 +26,9 @@ public final class RaftSuite {
   private final Contender ours;
   private final Contender jraft;
   private final Contender ratis;
-private final Contender aeron;
-private final Contender map;
-private final Contender etcd;
+  private final Contender aeron;
+  private final Contender map;
+  private final Contender etcd;
 
   private RaftSuite(Versions versions) {
     ours =
@@ -49,11 +48,24 @@ private final Contender etcd;
                 "ratis", "Apache Ratis over gRPC", versions.of(NAME, "ratis", "ratis-server")),
             RatisCluster.class.getName(),
             "ratis");
-aeron = new Contender(Subject.peer("aeron", "Aeron Cluster, shared threads", versions.of(NAME, "aeron", "aeron-all")), "io.ashlar.benchmarks.suites.raft.AeronCluster", "aeron");
-map = new Contender(ours.subject(), MapCluster.class.getName(), "ashlar");
-boolean hasEtcd = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)).anyMatch(folder -> Files.isExecutable(Path.of(folder, "etcd")));
-etcd = new Contender(Subject.peer("etcd", "etcd through jetcd", versions.of(NAME, "etcd", "jetcd-core")), "io.ashlar.benchmarks.suites.raft.EtcdCluster", "etcd",
-hasEtcd ? Optional.empty() : Optional.of("etcd is not installed: apt-get install etcd-server"));
+    aeron =
+        new Contender(
+            Subject.peer(
+                "aeron", "Aeron Cluster, shared threads", versions.of(NAME, "aeron", "aeron-all")),
+            "io.ashlar.benchmarks.suites.raft.AeronCluster",
+            "aeron");
+    map = new Contender(ours.subject(), MapCluster.class.getName(), "ashlar");
+    boolean hasEtcd =
+        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "etcd")));
+    etcd =
+        new Contender(
+            Subject.peer("etcd", "etcd through jetcd", versions.of(NAME, "etcd", "jetcd-core")),
+            "io.ashlar.benchmarks.suites.raft.EtcdCluster",
+            "etcd",
+            hasEtcd
+                ? Optional.empty()
+                : Optional.of("etcd is not installed: apt-get install etcd-server"));
   }
 
   /** The suite, with the versions that are on the class paths of its forks. */
@@ -69,15 +81,41 @@ hasEtcd ? Optional.empty() : Optional.of("etcd is not installed: apt-get install
   private List<Case> cases() {
     return List.of(
         count(
-            "commands-1024",
-            "durable commands of 256 bytes, 1,024 in flight, three members in one JVM",
-            ClusterLoad.Commands.class,
+                "commands-1024",
+                "durable commands of 256 bytes, 1,024 in flight, three members in one JVM",
+                ClusterLoad.Commands.class,
+                List.of(Metric.higherIsBetter(ClusterLoad.RATE, "ops/s"), FORCE),
+                List.of(ours, jraft, aeron))
+            .withFlags(
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"),
+        count(
+            "commands-64k",
+            "durable commands of 64 KiB, 64 in flight, three members in one JVM",
+            ClusterLoad.LargeCommands.class,
             List.of(Metric.higherIsBetter(ClusterLoad.RATE, "ops/s"), FORCE),
-            List.of(ours, jraft, aeron)).withFlags("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.util.zip=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"),
-count("commands-64k", "durable commands of 64 KiB, 64 in flight, three members in one JVM", ClusterLoad.LargeCommands.class, List.of(Metric.higherIsBetter(ClusterLoad.RATE, "ops/s"), FORCE), List.of(ours, ratis)),
-new CountCase(NAME, "map-puts", "puts of 256 bytes, 256 in flight, three processes and an outside client", ClusterLoad.MapPuts.class.getName(), Puts.class.getName(), "fork", List.of(), List.of(Metric.higherIsBetter(ClusterLoad.RATE, "ops/s"), FORCE), List.of(map, etcd)),
-count("replace", "a member with 1 GiB of state is replaced at half load, heaps of 512 MB", Replacement.class,
-List.of(Metric.lowerIsBetter(Replacement.TIME, "s"), Metric.lowerIsBetter(Replacement.RATIO, "x"), Metric.lowerIsBetter(Replacement.STEADY, "us"), Metric.higherIsBetter(Replacement.LOAD, "ops/s")), List.of(ours)),
+            List.of(ours, ratis)),
+        new CountCase(
+            NAME,
+            "map-puts",
+            "puts of 256 bytes, 256 in flight, three processes and an outside client",
+            ClusterLoad.MapPuts.class.getName(),
+            Puts.class.getName(),
+            "fork",
+            List.of(),
+            List.of(Metric.higherIsBetter(ClusterLoad.RATE, "ops/s"), FORCE),
+            List.of(map, etcd)),
+        count(
+            "replace",
+            "a member with 1 GiB of state is replaced at half load, heaps of 512 MB",
+            Replacement.class,
+            List.of(
+                Metric.lowerIsBetter(Replacement.TIME, "s"),
+                Metric.lowerIsBetter(Replacement.RATIO, "x"),
+                Metric.lowerIsBetter(Replacement.STEADY, "us"),
+                Metric.higherIsBetter(Replacement.LOAD, "ops/s")),
+            List.of(ours)),
         count(
             "command-latency",
             "durable commands of 256 bytes, one after the other, three members in one JVM",

@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks.suites.raft;
 
-import org.HdrHistogram.Histogram;
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
 import io.ashlar.raft.GroupMember;
@@ -8,6 +7,7 @@ import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftClient;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.testkit.process.ChildJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -26,13 +26,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-import io.ashlar.testkit.process.ChildJvm;
-
 /**
- * Replaces a follower with a large state while an outside client writes at half of the maximum rate.
- * Writes start on a schedule, so a stall counts for each write that it delays.
+ * Replaces a follower with a large state while an outside client writes at half of the maximum
+ * rate. Writes start on a schedule, so a stall counts for each write that it delays.
  */
 public final class Replacement implements Counting {
   static final String TIME = "time";
@@ -61,13 +60,18 @@ public final class Replacement implements Counting {
   @Override
   public Map<String, Double> count(String adapter) {
     int[] ports = Ports.free(4);
-    String[] all = IntStream.range(0, 4).mapToObj(i -> "m" + i + "=localhost:" + ports[i]).toArray(String[]::new);
+    String[] all =
+        IntStream.range(0, 4)
+            .mapToObj(i -> "m" + i + "=localhost:" + ports[i])
+            .toArray(String[]::new);
     String[] founders = Arrays.copyOf(all, 3);
     List<ChildJvm> processes = new ArrayList<>();
     try (TemporaryFolder folder = TemporaryFolder.create()) {
       prepare(folder.path());
       for (String member : all) {
-        processes.add(ServingMember.start(member, processes.size() < 3 ? founders : all, folder.path(), "store"));
+        processes.add(
+            ServingMember.start(
+                member, processes.size() < 3 ? founders : all, folder.path(), "store"));
       }
       processes.forEach(process -> process.awaitAcknowledged(1));
       try (RaftClient client = RaftClient.connect(io.ashlar.network.Cluster.ofClient(founders))) {
@@ -100,10 +104,13 @@ public final class Replacement implements Counting {
 
   private CompletableFuture<Long> write(RaftClient client) {
     long key = keys + writes.getAndIncrement() % HOT_KEYS;
-    return client.executeAsync(Arrays.copyOf(key(key), Cluster.COMMAND_BYTES)).thenApply(result -> key);
+    return client
+        .executeAsync(Arrays.copyOf(key(key), Cluster.COMMAND_BYTES))
+        .thenApply(result -> key);
   }
 
-  private Map<String, Double> measure(RaftClient client, List<ChildJvm> founders, String successor) {
+  private Map<String, Double> measure(
+      RaftClient client, List<ChildJvm> founders, String successor) {
     Consumer<Cluster.Answer> request = answer -> Puts.report(write(client), answer);
     // The leader must have forgotten its first entries, or it would send no snapshot.
     do {
@@ -114,17 +121,33 @@ public final class Replacement implements Counting {
     founders.forEach(process -> process.awaitAcknowledged(2));
     Deadline end = Deadline.after(phase);
     long steady = p99(client, load, end::hasPassed);
-    String follower = client.members().stream().filter(member -> member.role() == GroupMember.Role.FOLLOWER).findFirst().orElseThrow().name();
+    String follower =
+        client.members().stream()
+            .filter(member -> member.role() == GroupMember.Role.FOLLOWER)
+            .findFirst()
+            .orElseThrow()
+            .name();
 
     long begin = System.nanoTime();
-    CompletableFuture<Long> replaced = client.changeAsync(MembershipChange.replace(follower, successor)).thenApply(done -> System.nanoTime() - begin);
+    CompletableFuture<Long> replaced =
+        client
+            .changeAsync(MembershipChange.replace(follower, successor))
+            .thenApply(done -> System.nanoTime() - begin);
     long during = p99(client, load, replaced::isDone);
 
     client.transferLeadership("m3");
     if (client.query(key(keys - 1)).length != VALUE_BYTES) {
       throw new AssertionError("the new member lacks the state");
     }
-    return Map.of(TIME, replaced.join() / 1e9, RATIO, (double) during / steady, STEADY, steady / 1e3, LOAD, load);
+    return Map.of(
+        TIME,
+        replaced.join() / 1e9,
+        RATIO,
+        (double) during / steady,
+        STEADY,
+        steady / 1e3,
+        LOAD,
+        load);
   }
 
   private long p99(RaftClient client, double perSecond, BooleanSupplier isOver) {
@@ -133,12 +156,16 @@ public final class Replacement implements Counting {
     CompletableFuture<?> last = write(client);
     AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
     for (long count = 0; !isOver.getAsBoolean(); LockSupport.parkNanos(500_000)) {
-      for (long due; (due = begin + (long) (count * 1e9 / perSecond)) <= System.nanoTime(); count++) {
+      for (long due;
+          (due = begin + (long) (count * 1e9 / perSecond)) <= System.nanoTime();
+          count++) {
         long intended = due;
-        last = write(client).whenComplete((key, failure) -> {
-          failed.compareAndSet(null, failure);
-          latencies.recordValue(System.nanoTime() - intended);
-        });
+        last =
+            write(client)
+                .whenComplete((key, failure) -> {
+                  failed.compareAndSet(null, failure);
+                  latencies.recordValue(System.nanoTime() - intended);
+                });
       }
     }
     last.join();

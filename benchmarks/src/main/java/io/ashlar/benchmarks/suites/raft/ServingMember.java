@@ -1,10 +1,13 @@
 package io.ashlar.benchmarks.suites.raft;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.testkit.process.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,10 +16,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.ashlar.testkit.process.ChildJvm;
-import io.ashlar.raft.snapshot.SnapshotStore;
 
 /** A process with one member that serves clients. Each line of its input requests a snapshot. */
 final class ServingMember {
@@ -38,7 +37,8 @@ final class ServingMember {
   public static void main(String[] arguments) throws IOException {
     Path folder = Path.of(arguments[2]);
     RaftNode node =
-        RaftNode.builder(io.ashlar.network.Cluster.of(arguments[0], arguments[1]).withDirectory(folder))
+        RaftNode.builder(
+                io.ashlar.network.Cluster.of(arguments[0], arguments[1]).withDirectory(folder))
             .stateMachine(arguments[3].equals("map") ? new MapStateMachine() : new Store(folder))
             .serveClients()
             .build();

@@ -1,10 +1,9 @@
 package io.ashlar.benchmarks.suites.raft;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;
@@ -59,7 +58,8 @@ class RaftSuiteTest {
   void loadsGiveTheMetricsOfTheirCases() {
     String adapter = AshlarCluster.class.getName();
 
-    assertThat(SHORT.commands(adapter, Cluster.COMMAND_BYTES, 16)).containsOnlyKeys(metrics("commands-1024"));
+    assertThat(SHORT.commands(adapter, Cluster.COMMAND_BYTES, 16))
+        .containsOnlyKeys(metrics("commands-1024"));
     assertThat(SHORT.reads(adapter)).containsOnlyKeys(metrics("reads-1024"));
     Map<String, Double> latency = SHORT.latency(adapter);
     assertThat(latency).containsOnlyKeys(metrics("command-latency"));
@@ -75,25 +75,28 @@ class RaftSuiteTest {
   }
 
   @Test
-void mapInThreeProcessesKeepsEachPut() {
-assertThatCode(() -> new Puts().check(MapCluster.class.getName())).doesNotThrowAnyException();
-assertThatThrownBy(() -> new Puts().check(Forgetful.class.getName())).hasMessageContaining("cannot read");
-assertThatThrownBy(() -> new Puts().check(Seven.class.getName())).hasMessageContaining("has 7 keys");
-}
+  void mapInThreeProcessesKeepsEachPut() {
+    assertThatCode(() -> new Puts().check(MapCluster.class.getName())).doesNotThrowAnyException();
+    assertThatThrownBy(() -> new Puts().check(Forgetful.class.getName()))
+        .hasMessageContaining("cannot read");
+    assertThatThrownBy(() -> new Puts().check(Seven.class.getName()))
+        .hasMessageContaining("has 7 keys");
+  }
 
-/** Has seven keys, whatever was put. */
-public static final class Seven extends Counter {
-public Seven() {
-super(0);
-}
-}
+  /** Has seven keys, whatever was put. */
+  public static final class Seven extends Counter {
+    public Seven() {
+      super(0);
+    }
+  }
 
-@Test
-void replacedMemberGetsTheState() {
-assertThat(new Replacement(1 << 20, Duration.ofMillis(200)).count("")).containsOnlyKeys(metrics("replace"));
-}
+  @Test
+  void replacedMemberGetsTheState() {
+    assertThat(new Replacement(1 << 20, Duration.ofMillis(200)).count(""))
+        .containsOnlyKeys(metrics("replace"));
+  }
 
-@Test
+  @Test
   void casesNameExistingClasses() {
     for (Case measured : SUITE.cases()) {
       String counting = ((CountCase) measured).counting();

@@ -45,9 +45,9 @@ public final class RaftTool {
   private static final String DIRECTORY = "The directory of this member.";
 
   /** What the JVM puts in place of bytes that it cannot decode. */
-private static final int UNDECODABLE = 0xFFFD;
+  private static final int UNDECODABLE = 0xFFFD;
 
-private final BufferedReader in;
+  private final BufferedReader in;
   private final PrintWriter out;
 
   private RaftTool(BufferedReader in, PrintWriter out) {
@@ -75,10 +75,11 @@ private final BufferedReader in;
 
   static int run(BufferedReader in, PrintWriter out, PrintWriter err, String... arguments) {
     if (String.join(" ", arguments).indexOf(UNDECODABLE) >= 0) {
-err.println("an argument is not valid in the encoding of this locale: set LC_ALL=C.UTF-8");
-return CommandLine.ExitCode.USAGE;
-}
-return new CommandLine(new RaftTool(in, out)).setExpandAtFiles(false)
+      err.println("an argument is not valid in the encoding of this locale: set LC_ALL=C.UTF-8");
+      return CommandLine.ExitCode.USAGE;
+    }
+    return new CommandLine(new RaftTool(in, out))
+        .setExpandAtFiles(false)
         .setOut(out)
         .setErr(err)
         .setExecutionExceptionHandler((failure, command, parsed) -> {

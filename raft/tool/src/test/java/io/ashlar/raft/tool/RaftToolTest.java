@@ -149,15 +149,15 @@ class RaftToolTest {
     assertThat(out.toString()).contains("must be CERTIFICATE,KEY,AUTHORITY", "--directory");
   }
 
-@Test
-void storesArgumentsLiterallyOrRejectsThem() {
-serve("a", a);
-String reference = "@" + directory.resolve("ca");
+  @Test
+  void storesArgumentsLiterallyOrRejectsThem() {
+    serve("a", a);
+    String reference = "@" + directory.resolve("ca");
 
-assertThat(run("put", "key", reference)).isZero();
-assertThat(run("put", "key", "gr" + (char) 0xFFFD + "n")).isEqualTo(2);
+    assertThat(run("put", "key", reference)).isZero();
+    assertThat(run("put", "key", "gr" + (char) 0xFFFD + "n")).isEqualTo(2);
 
-assertThat(run("get", "key")).isZero();
-assertThat(out.toString()).contains(reference, "locale");
-}
+    assertThat(run("get", "key")).isZero();
+    assertThat(out.toString()).contains(reference, "locale");
+  }
 }
