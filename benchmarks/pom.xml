@@ -41,7 +41,7 @@
     <ribbon.version>2.7.18</ribbon.version>
     <finagle.version>24.2.0</finagle.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <aeron.version>1.47.4</aeron.version>
+    <aeron.version>1.49.3</aeron.version>
     <jetcd.version>0.8.5</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
     <ratis.version>3.3.0</ratis.version>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.Cluster;
+import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.Operation;
 import io.ashlar.raft.map.ReplicatedMap;
@@ -329,5 +330,30 @@ class EverydayTroubleTest {
 
     assertThatThrownBy(() -> RaftRecovery.restore(file, alone))
         .hasMessageContaining(file + " is no intact backup");
+  }
+
+  @Test
+  void buildersRejectOptionsThatDoNotFit() {
+    Cluster member = Cluster.of("a", LocalMembers.members("a"));
+
+    assertThatThrownBy(() -> RaftClient.connect(member))
+        .hasMessageContaining("must describe a client");
+    assertThatThrownBy(() -> RaftNode.builder(member).founders("x"))
+        .hasMessageContaining("must be among [a]");
+    try (Peers peers = Peers.builder(member).build()) {
+      assertThatThrownBy(() -> RaftNode.builder(peers).administrators("ops"))
+          .hasMessageContaining("have their administrators already");
+    }
+  }
+
+  @Test
+  void groupThatOnlyElectsRestartsFromItsSnapshot() {
+    Cluster alone = Cluster.of("a", LocalMembers.members("a")).withDirectory(directory);
+    for (int start = 0; start < 2; start++) {
+      try (RaftNode node = RaftNode.builder(alone).administrators("ops").build()) {
+        assertThat(node.awaitLeader()).isEqualTo("a");
+        assertThat(TestCluster.result(node.snapshot())).isPositive();
+      }
+    }
   }
 }

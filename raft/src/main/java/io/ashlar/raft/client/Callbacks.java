@@ -77,7 +77,7 @@ public final class Callbacks implements Executor {
   }
 
   private void drain(Object token) {
-    while (worker.get() == token) {
+    while (token.equals(worker.get())) {
       Runnable next = queue.poll();
       if (next != null) {
         next.run();
@@ -90,7 +90,7 @@ public final class Callbacks implements Executor {
   /** Starts another thread if the queue has not moved since the last call. */
   public void check() {
     Runnable head = queue.peek();
-    if (isElastic && head != null && head == lastHead) {
+    if (isElastic && head != null && head.equals(lastHead)) {
       Object token = new Object();
       worker.set(token);
       boolean unused = start(token); // otherwise at the next check

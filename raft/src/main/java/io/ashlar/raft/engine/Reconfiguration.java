@@ -106,7 +106,8 @@ final class Reconfiguration {
       version = Math.min(version, peer == null ? 0 : peer.version());
       if (peer == null || peer.version() < present.version()) {
         continue;
-      } else if (peer.id() == member.id()) {
+      }
+      if (peer.id() == member.id()) {
         next =
             with(
                 next,

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -327,8 +328,10 @@ public final class RaftSimulation {
     if (hasSlowDisks) {
       majority.forEach(name -> cluster.member(cluster.numberOf(name)).setDiskDelay(400));
     }
-    long before = cluster.acknowledged();
-    boolean progress = simulation.runUntil(() -> cluster.acknowledged() >= before + 10, patience);
+    // Slow disks may commit less than the clients propose, so that all their calls time out.
+    LongSupplier done = hasSlowDisks ? cluster.audit()::committed : cluster::acknowledged;
+    long before = done.getAsLong();
+    boolean progress = simulation.runUntil(() -> done.getAsLong() >= before + 10, patience);
     long last = cluster.lastAcknowledged();
     if (!progress || !simulation.runUntil(() -> haveApplied(cluster, majority, last), patience)) {
       throw new AssertionError(

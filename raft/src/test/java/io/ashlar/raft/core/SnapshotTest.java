@@ -60,6 +60,15 @@ class SnapshotTest {
   }
 
   @Test
+  void snapshotOlderThanTheOwnOneChangesNothing() {
+    RaftCore follower = Cores.follower(2, 3, new StoredState(1, 0, 5, 1, List.of()));
+
+    follower.step(new SnapshotRequest(1, 2, 1, 2, 1, Cores.voters(3)));
+
+    assertThat(follower.lastIndex()).isEqualTo(5);
+  }
+
+  @Test
   void snapshotOlderThanTheCommitIndexChangesNothing() {
     RaftCore follower = Cores.follower(2, 3, StoredState.empty());
     follower.step(new AppendRequest(1, 2, 1, 0, 0, Cores.log("111"), 3, 0));

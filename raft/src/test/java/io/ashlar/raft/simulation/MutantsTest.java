@@ -314,7 +314,7 @@ public class MutantsTest {
             FOLLOWER,
             "if (request.index() > state.commitIndex()) {",
             "if (request.index() > 0) {",
-            "core.SnapshotTest.snapshotOlderThanTheCommitIndexChangesNothing"),
+            "core.SnapshotTest.snapshotOlderThanTheOwnOneChangesNothing"),
         new Mutant(
             "a command that is sent again is executed again",
             "engine/Sessions",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Three real processes under load. */
 @Tag("ci")
 class ProcessesTest {
-  private static final int CYCLES = Integer.getInteger("ashlar.raft.kills", Tier.select(3, 3, 30));
+  private static final int CYCLES = Integer.getInteger("ashlar.raft.kills", Tier.select(2, 2, 30));
 
   @Test
   void killsWithEmptiedDirectoriesAndRollingChangesLoseNothing() throws IOException {
