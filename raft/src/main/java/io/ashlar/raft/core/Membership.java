@@ -135,7 +135,7 @@ public record Membership(long clusterId, int version, List<Member> members) {
                 in.readInt(),
                 in.readUTF(),
                 in.readUTF(),
-                Member.Status.values()[in.readByte()],
+                List.of(Member.Status.values()).get(in.readByte()),
                 in.readUTF()));
       }
       return new Membership(clusterId, version, members);

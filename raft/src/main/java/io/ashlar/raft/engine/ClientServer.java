@@ -97,7 +97,7 @@ final class ClientServer {
           || request.type().isAdministrative() != isAdmin) {
         throw new CodecException("this channel does not accept the message");
       }
-      long size = request.bytes().length + OVERHEAD_BYTES;
+      long size = (long) request.bytes().length + OVERHEAD_BYTES;
       if (openBytes + size > MAX_OPEN_BYTES) {
         respond(
             peer.name(),

@@ -37,6 +37,8 @@ public final class Restoration {
   /** Epochs count seconds. No group commits 2^22 entries in each second of its life. */
   private static final int EPOCH_SHIFT = 22;
 
+  private static final int PIECE_BYTES = 1 << 20;
+
   private static final long FIRST_SECOND = Instant.parse("2025-01-01T00:00:00Z").getEpochSecond();
 
   private final Cluster cluster;
@@ -66,7 +68,9 @@ public final class Restoration {
     try (InputStream in = Files.newInputStream(backup)) {
       SnapshotStore store = newStore();
       SnapshotReceiver receiver = store.receive();
-      for (byte[] piece; (piece = in.readNBytes(1 << 20)).length > 0; ) {
+      for (byte[] piece = in.readNBytes(PIECE_BYTES);
+          piece.length > 0;
+          piece = in.readNBytes(PIECE_BYTES)) {
         receiver.write(ByteBuffer.wrap(piece));
       }
       Snapshot old = receiver.complete();

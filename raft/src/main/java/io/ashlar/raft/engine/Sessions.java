@@ -96,7 +96,7 @@ final class Sessions {
   }
 
   private static long size(Reply reply) {
-    return reply.bytes().length + RESULT_OVERHEAD;
+    return (long) reply.bytes().length + RESULT_OVERHEAD;
   }
 
   void elapse(long millis) {
