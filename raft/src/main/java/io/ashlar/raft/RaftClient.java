@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * <pre>{@code
  * RaftClient inside = node.client();
  * RaftClient outside = RaftClient.connect(Cluster.ofClient("alpha=host1:7100", "beta=host2:7100"));
- * byte[] result = outside.execute(command);
+ * byte[] result = outside.call(command);
  * }</pre>
  *
  * <p>Every call waits for a leader and is retried until the client's timeout or the current {@link
@@ -75,17 +75,17 @@ public final class RaftClient implements AutoCloseable {
    * @throws SessionExpiredException if the group has forgotten whether it applied the command: the
    *     client was cut off for a minute, or the group was restored
    */
-  public byte[] execute(byte[] command) {
-    return caller.await(() -> call(Request.Kind.SESSION, command));
+  public byte[] call(byte[] command) {
+    return caller.await(() -> send(Request.Kind.SESSION, command));
   }
 
   /**
-   * {@return a future of {@link #execute(byte[])}} Cancelling it does not stop the command.
+   * {@return a future of {@link #call(byte[])}} Cancelling it does not stop the command.
    *
    * @param command at least one byte
    */
-  public CompletableFuture<byte[]> executeAsync(byte[] command) {
-    return caller.deliver(call(Request.Kind.SESSION, command));
+  public CompletableFuture<byte[]> callAsync(byte[] command) {
+    return caller.deliver(send(Request.Kind.SESSION, command));
   }
 
   /**
@@ -97,21 +97,21 @@ public final class RaftClient implements AutoCloseable {
    * @param <R> the type of results
    * @return the result
    */
-  public <C, R> R execute(CommandTypes<C, R> types, C command) {
-    return types.decodeResult(execute(types.encodeCommand(command)));
+  public <C, R> R call(CommandTypes<C, R> types, C command) {
+    return types.decodeResult(call(types.encodeCommand(command)));
   }
 
   /**
-   * {@return a future of {@link #execute(CommandTypes, Object)}}
+   * {@return a future of {@link #call(CommandTypes, Object)}}
    *
    * @param types those of the state machine
    * @param command the command
    * @param <C> the type of commands
    * @param <R> the type of results
    */
-  public <C, R> CompletableFuture<R> executeAsync(CommandTypes<C, R> types, C command) {
+  public <C, R> CompletableFuture<R> callAsync(CommandTypes<C, R> types, C command) {
     return CompletableFuture.completedFuture(command)
-        .thenCompose(value -> executeAsync(types.encodeCommand(value)))
+        .thenCompose(value -> callAsync(types.encodeCommand(value)))
         .thenApply(types::decodeResult);
   }
 
@@ -122,7 +122,7 @@ public final class RaftClient implements AutoCloseable {
    * @return the result of {@link StateMachine#query}
    */
   public byte[] query(byte[] query) {
-    return caller.await(() -> call(Request.Kind.QUERY, query));
+    return caller.await(() -> send(Request.Kind.QUERY, query));
   }
 
   /**
@@ -131,17 +131,17 @@ public final class RaftClient implements AutoCloseable {
    * @param query at least one byte
    */
   public CompletableFuture<byte[]> queryAsync(byte[] query) {
-    return caller.deliver(call(Request.Kind.QUERY, query));
+    return caller.deliver(send(Request.Kind.QUERY, query));
   }
 
-  private CompletableFuture<byte[]> call(Request.Kind kind, byte[] bytes) {
+  private CompletableFuture<byte[]> send(Request.Kind kind, byte[] bytes) {
     return caller.call(kind, bytes.clone(), caller.timeLeftNanos());
   }
 
   /** {@return the members as the leader sees them} */
   public List<GroupMember> members() {
     return GroupMember.of(
-        MemberReport.decode(caller.await(() -> call(Request.Kind.MEMBERS, new byte[1]))));
+        MemberReport.decode(caller.await(() -> send(Request.Kind.MEMBERS, new byte[1]))));
   }
 
   /**

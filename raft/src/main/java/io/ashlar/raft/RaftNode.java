@@ -134,7 +134,7 @@ public final class RaftNode implements AutoCloseable {
   /**
    * Proposes a command for the {@link StateMachine}. A follower forwards it to the leader. The call
    * waits for a leader, and retries while the command certainly had no effect. {@link
-   * RaftClient#execute(byte[])} also retries after an unknown outcome.
+   * RaftClient#call(byte[])} also retries after an unknown outcome.
    *
    * @param command from one byte to 8 MiB, which must not be modified any more
    * @return is completed with the outcome, usually in the thread of the state machine, so further

@@ -4,7 +4,7 @@ import java.util.Objects;
 
 /**
  * A state machine whose commands and results are Java objects. Clients call {@link
- * RaftClient#execute(CommandTypes, Object)}. The leader rejects commands that it cannot decode.
+ * RaftClient#call(CommandTypes, Object)}. The leader rejects commands that it cannot decode.
  *
  * @param <C> the type of commands
  * @param <R> the type of results

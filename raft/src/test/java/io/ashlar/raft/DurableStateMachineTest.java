@@ -59,7 +59,7 @@ class DurableStateMachineTest {
   }
 
   private void add(String member) {
-    group.result(group.node(member).client().executeAsync(new byte[] {1}));
+    group.result(group.node(member).client().callAsync(new byte[] {1}));
   }
 
   private long sumOn(String member) {

@@ -127,7 +127,7 @@ class EverydayTroubleTest {
 
     assertThat(group.result(follower.propose(new byte[256])))
         .isInstanceOf(ProposalResult.Rejected.class);
-    assertThatThrownBy(() -> group.result(follower.client().executeAsync(new byte[] {99})))
+    assertThatThrownBy(() -> group.result(follower.client().callAsync(new byte[] {99})))
         .hasMessageContaining("rejects the command");
     assertThatThrownBy(() -> group.result(follower.client().queryAsync(new byte[] {99})))
         .hasMessageContaining("the query has failed");
@@ -159,7 +159,7 @@ class EverydayTroubleTest {
           .hasMessageContaining("has no queries");
       assertThatThrownBy(() -> node.client().backup(directory.resolve("backup")))
           .hasMessageContaining("has no snapshots");
-      assertThatThrownBy(() -> node.client().execute(new byte[1]))
+      assertThatThrownBy(() -> node.client().call(new byte[1]))
           .isInstanceOf(UnknownOutcomeException.class);
 
       assertThat(TestCluster.result(failure)).hasMessage("full");
@@ -217,9 +217,7 @@ class EverydayTroubleTest {
       RaftClient client = cluster.node("alone").client();
 
       CompletableFuture<byte[]> second =
-          client
-              .executeAsync(new byte[1])
-              .thenApply(first -> client.executeAsync(new byte[1]).join());
+          client.callAsync(new byte[1]).thenApply(first -> client.callAsync(new byte[1]).join());
 
       assertThat(TestCluster.result(second)).asString(UTF_8).isEqualTo("2 texts");
     }

@@ -191,14 +191,13 @@ class OperationsTest {
             options.stateMachine(new Release(releases.getOrDefault(node.name(), 1))));
 
     for (String name : VirtualNodes.NAMES) {
-      assertThatThrownBy(
-              () -> group.result(group.node("beta").client().executeAsync(new byte[] {2})))
+      assertThatThrownBy(() -> group.result(group.node("beta").client().callAsync(new byte[] {2})))
           .hasMessageContaining("needs version 2");
       releases.put(name, 2);
       group.restart(name);
       group.run(4_000);
     }
-    assertThat(group.result(group.node("beta").client().executeAsync(new byte[] {2})))
+    assertThat(group.result(group.node("beta").client().callAsync(new byte[] {2})))
         .containsExactly(2);
 
     releases.put("gamma", 1);

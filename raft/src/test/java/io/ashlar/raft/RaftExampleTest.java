@@ -51,12 +51,12 @@ class RaftExampleTest {
     try (RaftNode beta = start("beta", new Account());
         RaftNode node = start("gamma", account)) {
       assertThat(node.awaitLeader()).isNotEmpty();
-      assertThat(beta.client().executeAsync(TYPES, new Withdraw(70)).join()).isTrue();
+      assertThat(beta.client().callAsync(TYPES, new Withdraw(70)).join()).isTrue();
 
       alpha.close();
 
       // snippet: execute
-      boolean paid = node.client().execute(TYPES, new Withdraw(70)); // exactly once
+      boolean paid = node.client().call(TYPES, new Withdraw(70)); // exactly once
       long balance = node.read(() -> account.balance).join(); // linearizable
       // end
       assertThat(paid).isFalse();

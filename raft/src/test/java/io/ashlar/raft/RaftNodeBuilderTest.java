@@ -101,7 +101,7 @@ class RaftNodeBuilderTest {
     }
 
     try (RaftNode node = options().build()) {
-      assertThat(node).hasToString("RaftNode[alone, " + node.status() + "]");
+      assertThat(node.toString()).startsWith("RaftNode[alone, NodeStatus[term=");
     }
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.raft.snapshot;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.storage.log.StorageException;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +38,8 @@ public record Snapshot(Path folder, Manifest manifest) {
 
   /** Returns the membership, with which the {@link #group} file begins. */
   public Membership membership() {
-    try (DataInputStream in = new DataInputStream(Files.newInputStream(group()))) {
+    try (DataInputStream in =
+        new DataInputStream(new BufferedInputStream(Files.newInputStream(group())))) {
       return Membership.decode(in.readNBytes(in.readInt()));
     } catch (IOException e) {
       throw new StorageException("cannot read " + group(), e);

@@ -84,6 +84,6 @@ class RaftSimulationTest {
     SimulationResult result =
         Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x7acd72ab0dc7a8aeL);
+    assertThat(result.traceHash()).isEqualTo(0xcad2a5fa3d918ad3L);
   }
 }

@@ -105,7 +105,7 @@ public final class Replacement implements Counting {
   private CompletableFuture<Long> write(RaftClient client) {
     long key = keys + writes.getAndIncrement() % HOT_KEYS;
     return client
-        .executeAsync(Arrays.copyOf(key(key), Cluster.COMMAND_BYTES))
+        .callAsync(Arrays.copyOf(key(key), Cluster.COMMAND_BYTES))
         .thenApply(result -> key);
   }
 
