@@ -65,6 +65,20 @@ class ClusterTest {
     public void run() {}
   }
 
+  static class WithResult {
+    @LeaderOnly
+    @Scheduled(fixedRate = 1)
+    public int run() {
+      return 1;
+    }
+  }
+
+  static class NotPublic {
+    @LeaderOnly
+    @Scheduled(fixedRate = 1)
+    void run() {}
+  }
+
   private ApplicationContextRunner instance(String self, String all, Class<?>... beans) {
     return Applications.runner(beans)
         .withPropertyValues(
@@ -111,12 +125,22 @@ class ClusterTest {
   @Test
   void mistakesStopTheStart() {
     Map.of(
-            "needs ashlar.cluster", Applications.runner(Reports.class),
-            "has one @Scheduled", Applications.runner(Unscheduled.class),
+            "needs ashlar.cluster",
+            Applications.runner(Reports.class),
+            "has one @Scheduled",
+            Applications.runner(Unscheduled.class),
+            "void method",
+            Applications.runner(WithResult.class),
+            "needs a public",
+            Applications.runner(NotPublic.class),
+            "directory are required",
+            Applications.runner()
+                .withPropertyValues(
+                    "ashlar.cluster.self=a", "ashlar.cluster.directory=" + directory),
             "self, members and directory are required",
-                Applications.runner().withPropertyValues("ashlar.cluster.self=a"),
+            Applications.runner().withPropertyValues("ashlar.cluster.self=a"),
             "election-timeout",
-                instance("a", members).withPropertyValues("ashlar.cluster.election-timeout=1ms"))
+            instance("a", members).withPropertyValues("ashlar.cluster.election-timeout=1ms"))
         .forEach((message, runner) ->
             runner.run(context ->
                 assertThat(Applications.messages(context.getStartupFailure())).contains(message)));

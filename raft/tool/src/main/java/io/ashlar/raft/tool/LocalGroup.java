@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -169,9 +170,11 @@ final class LocalGroup implements AutoCloseable {
     List<GroupMember> own =
         client.members().stream().filter(member -> member.name().equals(name)).toList();
     return own.size() == 1
-        && own.get(0).isVoter()
-        && own.get(0).isConnected()
-        && !excluded.contains(own.get(0).id());
+        && own.stream()
+            .filter(GroupMember::isVoter)
+            .filter(GroupMember::isConnected)
+            .map(GroupMember::id)
+            .anyMatch(Predicate.not(excluded::contains));
   }
 
   /** Starts a new member, and returns it as {@code name=host:port}. */

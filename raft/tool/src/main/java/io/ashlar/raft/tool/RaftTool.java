@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,9 +62,8 @@ public final class RaftTool {
    * @param arguments see {@code --help}
    */
   public static void main(String[] arguments) {
-    if (arguments.length > 0 && !arguments[0].equals("server")) {
-      System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
-    }
+    System.getProperties()
+        .putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevelOf(arguments));
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
     System.exit(
         run(
@@ -71,6 +71,11 @@ public final class RaftTool {
             new PrintWriter(System.out, true, UTF_8),
             new PrintWriter(System.err, true, UTF_8),
             arguments));
+  }
+
+  /** Only a server logs its progress. The other commands print their results. */
+  static String logLevelOf(String... arguments) {
+    return Stream.of(arguments).limit(1).anyMatch("server"::equals) ? "info" : "error";
   }
 
   static int run(BufferedReader in, PrintWriter out, PrintWriter err, String... arguments) {
@@ -206,7 +211,8 @@ public final class RaftTool {
       return voter.isEmpty()
               || members.stream()
                   .filter(isNamed)
-                  .anyMatch(member -> member.isVoter() && member.isConnected())
+                  .filter(GroupMember::isVoter)
+                  .anyMatch(GroupMember::isConnected)
           ? 0
           : 1;
     }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.conventions.FreePorts;
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.BufferedReader;
@@ -159,5 +163,41 @@ class RaftToolTest {
 
     assertThat(run("get", "key")).isZero();
     assertThat(out.toString()).contains(reference, "locale");
+  }
+
+  @Test
+  void onlyAServerLogsItsProgress() {
+    assertThat(RaftTool.logLevelOf("server", "--self=a")).isEqualTo("info");
+    assertThat(RaftTool.logLevelOf("get", "server")).isEqualTo("error");
+  }
+
+  @Test
+  void watchWithoutTlsPrintsADeletion() {
+    Cluster cluster = Cluster.of("a", a).withDirectory(directory.resolve("a"));
+    try (RaftNode node =
+        RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build()) {
+      ReplicatedMap map = ReplicatedMap.of(node.client());
+      map.put("color", new byte[] {'r'});
+      CompletableFuture<Integer> watch =
+          CompletableFuture.supplyAsync(
+              () -> execute("watch", "col", "--changes=1", "--members", a),
+              task -> new Thread(task).start());
+      await().atMost(Duration.ofMinutes(1)).until(() -> out.toString().contains("color = r"));
+
+      map.delete("color");
+
+      assertThat(watch.join()).isZero();
+      assertThat(out.toString()).contains("color deleted");
+    }
+  }
+
+  @Test
+  void replacesAMember() {
+    serve("a", a);
+    serve("b", a + "," + b);
+
+    assertThat(runAs("client", "members", "--remove=a", "--add", b, "--members", a + "," + b))
+        .as("%s", out)
+        .isZero();
   }
 }
