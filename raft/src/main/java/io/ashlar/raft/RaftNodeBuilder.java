@@ -100,7 +100,8 @@ public final class RaftNodeBuilder {
 
   /**
    * Sets how long a proposal or a read may take. A shorter {@link Deadline} of the caller takes
-   * precedence. Default: 10 seconds.
+   * precedence. Default: 10 seconds. A leader rejects new commands while an earlier one has waited
+   * for half this time and for at least an election timeout.
    *
    * @param timeout from 1 millisecond to 366 days
    * @return this builder

@@ -39,6 +39,7 @@ final class Proposals {
 
   private final Forwarding forwarding;
   private final Timeouts timeouts;
+  private final Admission admission;
 
   /** New ones, from any thread. */
   private final Queue<Proposal.Call> added = new ConcurrentLinkedQueue<>();
@@ -56,7 +57,9 @@ final class Proposals {
       StateMachine machine,
       Executor responses,
       Forwarding forwarding,
-      Timeouts timeouts) {
+      Timeouts timeouts,
+      Admission admission) {
+    this.admission = admission;
     this.core = core;
     this.machine = machine;
     this.timeouts = timeouts;
@@ -156,6 +159,11 @@ final class Proposals {
   }
 
   private void append(Proposal next, Entry.Type type, byte[] content) {
+    String obstacle = admission.obstacle(appended.size());
+    if (obstacle != null) {
+      respond(next, Reply.of(Reply.Status.BUSY, obstacle));
+      return;
+    }
     long index = core.propose(type, content);
     if (index == RaftCore.NOT_LEADER) {
       respond(next, Reply.of(Reply.Status.RETRY, "the leadership is being transferred"));

@@ -91,6 +91,7 @@ final class RaftEngine implements Network.Inputs {
   private final Description description;
   private final Roles roles;
   private final Forwarding forwarding;
+  private final Admission admission;
   private final Proposals proposals;
   private final Queries queries;
   private final ReplicatedClock clock;
@@ -175,8 +176,10 @@ final class RaftEngine implements Network.Inputs {
     roles = new Roles(settings.label(), network::nameOf, leadership);
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(core, network, settings.random().nextLong());
+    admission = new Admission(core, settings, settings.coreOptions(id).maxInflightEntries());
     proposals =
-        new Proposals(core, settings.stateMachine(), applier::respond, forwarding, timeouts);
+        new Proposals(
+            core, settings.stateMachine(), applier::respond, forwarding, timeouts, admission);
     queries = new Queries(core, applier, timeouts);
     clock = new ReplicatedClock(core, settings.ticker());
     snapshots =
@@ -243,6 +246,7 @@ final class RaftEngine implements Network.Inputs {
 
   private void tick() {
     core.tick();
+    admission.tick();
     clock.tick(state.needsTime());
     forwarding.tick(settings.tickNanos());
     reconfiguration.tick();
@@ -419,6 +423,7 @@ final class RaftEngine implements Network.Inputs {
   private void applied(SnapshotMark last) {
     appliedIndex = last.index();
     backlog.remove(appliedIndex);
+    admission.applied(appliedIndex);
     if (end == null) {
       core.onApplied(last.index());
       roles.applied(last, core.term());

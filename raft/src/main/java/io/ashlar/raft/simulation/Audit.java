@@ -162,18 +162,21 @@ final class Audit {
   }
 
   /** Counts disks without the classes of the algorithm. */
-  private void requireQuorum(Membership voters, long index, Predicate<Member> half) {
+  private boolean hasQuorum(Membership voters, LogDigest log, long index, Predicate<Member> half) {
     List<Member> all = voters.members().stream().filter(half).toList();
     long holders =
         all.stream()
             .filter(voter ->
-                disksOf(voter.id()).stream()
-                    .anyMatch(disk -> disk.durableLog.agrees(committed, index)))
+                disksOf(voter.id()).stream().anyMatch(disk -> disk.durableLog.agrees(log, index)))
             .count();
+    return 2 * holders > all.size();
+  }
+
+  private void requireQuorum(Membership voters, long index, Predicate<Member> half) {
     require(
         Invariant.QUORUM,
-        2 * holders > all.size(),
-        () -> "only " + holders + " of " + all + " hold entry " + index);
+        hasQuorum(voters, committed, index, half),
+        () -> "no majority of " + voters + " holds entry " + index);
   }
 
   /** A member has finished a turn. */
@@ -188,6 +191,7 @@ final class Audit {
         elected(member, change.term());
       }
     }
+    member.membership = core.membership();
     member.leads = core.role() == Role.LEADER ? core.term() : 0;
     if (persist != null) {
       persist.entries().forEach(entry -> accepted(member, entry));
@@ -458,14 +462,20 @@ final class Audit {
   /** A member has returned its status. */
   void reported(int number, NodeStatus status) {
     // The followers' disks may be faster. The audit sees that commit with the leader's next output.
-    boolean isAheadOfItsDisk =
-        status.isLeader() && status.commitIndex() > member(number).durableLog.last();
+    AuditedMember member = member(number);
+    long index = status.commitIndex();
+    boolean isCommitted =
+        index <= committed.last()
+            || (status.isLeader()
+                && index > member.durableLog.last()
+                && hasQuorum(member.membership, member.log, index, Member::isNewVoter)
+                && hasQuorum(member.membership, member.log, index, Member::isOldVoter));
     require(
         Invariant.TRUTHFUL_STATUS,
         (!status.isLeader() || isLeader(number, status.term()))
             && status.appliedIndex() <= status.commitIndex()
             && status.commitIndex() <= status.lastIndex()
-            && (status.commitIndex() <= committed.last() || isAheadOfItsDisk),
+            && isCommitted,
         () -> "member " + number + " reports " + status);
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
@@ -29,6 +30,9 @@ final class AuditedMember {
 
   long durableTerm;
   long commitIndex;
+
+  /** The membership in effect at its last output. */
+  Membership membership = Membership.NONE;
 
   /** The last entry that the state machine has applied, or that its snapshot covers. */
   long applied;

@@ -21,11 +21,11 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -77,6 +77,11 @@ public final class RaftSimulation {
   private static final Duration CRASH_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration LINK_INTERVAL = Duration.ofSeconds(1);
+
+  private static final Duration SLOW_WRITE = Duration.ofMillis(400);
+
+  /** A leader admits at most so many replication windows of uncommitted commands. */
+  private static final int ADMITTED_WINDOWS = 16;
 
   private static final long PAUSE_MILLIS = 200;
 
@@ -323,25 +328,38 @@ public final class RaftSimulation {
       case 3 -> minority.forEach(cluster::hangDisk);
       default -> minority.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
     }
-    boolean hasSlowDisks = failure == 4 && random.nextBoolean();
-    Duration patience = hasSlowDisks ? RECOVERY.multipliedBy(12) : RECOVERY;
-    if (hasSlowDisks) {
-      majority.forEach(name -> cluster.member(cluster.numberOf(name)).setDiskDelay(400));
+    Duration limit = RECOVERY;
+    if (failure == 4 && random.nextBoolean()) {
+      limit = RECOVERY.plus(SLOW_WRITE.multipliedBy(writesAhead(cluster, majority)));
+      majority.forEach(
+          name -> cluster.member(cluster.numberOf(name)).setDiskDelay(SLOW_WRITE.toMillis()));
     }
-    // Slow disks may commit less than the clients propose, so that all their calls time out.
-    LongSupplier done = hasSlowDisks ? cluster.audit()::committed : cluster::acknowledged;
-    long before = done.getAsLong();
-    boolean progress = simulation.runUntil(() -> done.getAsLong() >= before + 10, patience);
+    long before = cluster.acknowledged();
+    boolean progress = simulation.runUntil(() -> cluster.acknowledged() >= before + 10, limit);
     long last = cluster.lastAcknowledged();
-    if (!progress || !simulation.runUntil(() -> haveApplied(cluster, majority, last), patience)) {
+    if (!progress) {
       throw new AssertionError(
-          majority + " can reach each other, but made no progress for " + patience);
+          majority + " can reach each other, but made no progress for " + limit);
+    } else if (!simulation.runUntil(() -> haveApplied(cluster, majority, last), RECOVERY)) {
+      throw new AssertionError(majority + " have not applied entry " + last + " in " + RECOVERY);
     }
     if (isCutOff
         && !simulation.runUntil(
             () -> minority.stream().noneMatch(cluster::claimsLeadership), RECOVERY)) {
       throw new AssertionError("a leader among " + minority + " has not stepped down");
     }
+  }
+
+  /**
+   * Returns how many writes may precede that of a new command. Each takes one replication window:
+   * first the entries that the shortest log lacks, then the commands that were admitted meanwhile.
+   */
+  private static long writesAhead(SimulatedCluster cluster, List<String> majority) {
+    LongSummaryStatistics ends =
+        majority.stream()
+            .mapToLong(name -> cluster.audit().lastIndex(cluster.numberOf(name)))
+            .summaryStatistics();
+    return (ends.getMax() - ends.getMin()) / cluster.window() + ADMITTED_WINDOWS;
   }
 
   private static boolean haveApplied(SimulatedCluster cluster, List<String> names, long index) {

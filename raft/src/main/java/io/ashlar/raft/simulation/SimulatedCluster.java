@@ -33,6 +33,7 @@ final class SimulatedCluster {
   private final List<MemberProcess> members = new ArrayList<>();
   private final Audit audit;
   private final Ambush ambush;
+  private final CoreOptions options;
   private LinkConditions conditions = LinkConditions.ofDefaults();
   private Supplier<@Nullable Duration> deadlines = () -> null;
   private long acknowledged;
@@ -43,13 +44,14 @@ final class SimulatedCluster {
     this.simulation = simulation;
     this.names = plan.names();
     this.ambush = new Ambush(simulation);
+    this.options = plan.tuning().core().apply(CoreOptions.of(1));
     long start = plan.start();
     this.audit =
         new Audit(
             simulation,
             names.size(),
             new StoredState(start, 0, start, start, List.of()),
-            plan.tuning().core().apply(CoreOptions.of(1)).maxUncommittedBytes(),
+            options.maxUncommittedBytes(),
             (moment, number) -> ambush.on(node(number), moment));
     for (String name : names) {
       if (members.size() >= plan.size()) {
@@ -97,6 +99,11 @@ final class SimulatedCluster {
         .filter(Member::isNewVoter)
         .map(Member::name)
         .toList();
+  }
+
+  /** Returns how many entries may be in flight to one follower. */
+  int window() {
+    return options.maxInflightEntries();
   }
 
   int size() {

@@ -164,7 +164,7 @@ public class MutantsTest {
             ELECTIONS,
             "    } else if (response.preVote()",
             "    } else if (state.role() == Role.PRE_CANDIDATE",
-            "2"),
+            "5"),
         new Mutant(
             "every request cuts the log after its entries",
             FOLLOWER,
@@ -240,7 +240,7 @@ public class MutantsTest {
             ELECTIONS,
             "if (request.term() < state.term()) {",
             "if ((int) request.term() < (int) state.term()) {",
-            "9"),
+            "11"),
         new Mutant(
             "a leader accepts commands without limit",
             LEADER,
@@ -302,7 +302,7 @@ public class MutantsTest {
             "engine/Queries",
             "if (next.index <= handedOut) {",
             "if (next.index > 0) {",
-            "18"),
+            "19"),
         new Mutant(
             "the leader looks for entries that its snapshot has replaced",
             PEER,
@@ -405,7 +405,7 @@ public class MutantsTest {
             STATE,
             "return log.termAt(commitIndex) == term;",
             "return true;",
-            "13"),
+            "19"),
         new Mutant(
             "a leadership is announced before earlier commands are applied",
             "engine/Roles",

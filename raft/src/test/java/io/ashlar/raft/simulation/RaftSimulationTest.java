@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters with random faults, one for each seed. */
 class RaftSimulationTest {
@@ -67,6 +69,14 @@ class RaftSimulationTest {
 
     assertThat(requests.get(0)).isCompleted();
     assertThat(requests.get(1)).isNotDone();
+  }
+
+  /** Slow disks and windows of 7 and 5 entries commit less than the clients propose. */
+  @ParameterizedTest
+  @ValueSource(longs = {342, 5079})
+  @Tag("ci")
+  void overloadedMajorityAcknowledgesCommands(long seed) {
+    assertThat(MutantsTest.Trial.failureOf(Tally.simulation(), seed)).isEmpty();
   }
 
   @Test

@@ -1,0 +1,84 @@
+package io.ashlar.raft.engine;
+
+import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.Role;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admission control: limits the queueing delay of a leader's commands.
+ *
+ * <p>An appended entry cannot be withdrawn when its caller gives up. With a limit in bytes alone,
+ * sustained overload would keep the queue longer than the timeout: the group would commit at its
+ * full rate, and every call would time out (congestion collapse). Two limits prevent that:
+ *
+ * <ul>
+ *   <li>A round trip commits at most one replication window, so only {@value #MAX_WINDOWS} windows
+ *       may wait. This limits a burst, whose delay cannot be measured yet.
+ *   <li>No command is admitted while an entry has waited for half the timeout, whether for disks,
+ *       the network or the state machine. The limit is at least an election timeout, because other
+ *       callers may have longer timeouts than this member.
+ * </ul>
+ *
+ * <p>Time is counted in ticks, so a command reads no clock. Confined to the event loop.
+ */
+final class Admission {
+  /** The same ratio as between the default limits for uncommitted and in-flight bytes. */
+  private static final int MAX_WINDOWS = 16;
+
+  private final RaftCore core;
+  private final long maxUncommitted;
+  private final long maxWaitingTicks;
+
+  /** The ends of the log that are not applied, at most one for each tick, the oldest first. */
+  private final Queue<Mark> marks = new ArrayDeque<>();
+
+  /** The entries up to this one are marked or applied. */
+  private long markedIndex;
+
+  private long now;
+
+  private record Mark(long lastIndex, long tick) {}
+
+  Admission(RaftCore core, RaftSettings settings, int window) {
+    this.core = core;
+    this.maxUncommitted = (long) MAX_WINDOWS * window;
+    this.maxWaitingTicks =
+        Math.max(settings.timeout().toNanos() / 2, settings.electionTimeout().toNanos())
+            / settings.tickNanos();
+  }
+
+  void tick() {
+    now++;
+    if (core.role() != Role.LEADER) {
+      marks.clear();
+      markedIndex = 0;
+    } else if (core.lastIndex() > markedIndex) {
+      markedIndex = core.lastIndex();
+      marks.add(new Mark(markedIndex, now));
+    }
+  }
+
+  /** Removes the entries up to an index, which are applied. */
+  void applied(long index) {
+    markedIndex = Math.max(markedIndex, index);
+    while (!marks.isEmpty() && marks.element().lastIndex <= index) {
+      marks.remove();
+    }
+  }
+
+  /**
+   * Returns why a further command must be rejected, or null if it is admitted.
+   *
+   * @param uncommitted the number of commands that this leader has appended and not committed
+   */
+  @Nullable String obstacle(int uncommitted) {
+    if (uncommitted >= maxUncommitted) {
+      return "too many commands wait for a majority";
+    }
+    return !marks.isEmpty() && now - marks.element().tick > maxWaitingTicks
+        ? "the leader is overloaded: earlier commands have waited for half the timeout"
+        : null;
+  }
+}
