@@ -3,6 +3,7 @@ package io.ashlar.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
@@ -134,6 +135,36 @@ class EverydayTroubleTest {
     group.put(follower.name(), "the session", "continues");
     assertThatThrownBy(() -> new MapStateMachine().apply(1, new byte[] {99}))
         .hasMessageContaining("of a newer release");
+  }
+
+  @Test
+  void leaderThatIsOutOfMemoryDoesNotBlameTheCommand() {
+    StateMachine exhausted =
+        new StateMachine() {
+          @Override
+          public int versionOf(byte[] command) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+
+          @Override
+          public byte[] apply(long index, byte[] command) {
+            return command;
+          }
+        };
+    VirtualGroup group = new VirtualGroup((node, options) -> options.stateMachine(exhausted));
+
+    assertThatThrownBy(() -> group.result(group.node("alpha").client().callAsync(new byte[1])))
+        .hasMessageContaining("the leader is out of memory");
+  }
+
+  @Test
+  void clientOfMembersThatServeNoClientsIsToldTheOption() {
+    try (TestCluster cluster = TestCluster.started(directory, "alone");
+        RaftClient client = RaftClient.connect(Cluster.ofClient(cluster.members()))) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(client.describe()).contains("serveClients()"));
+    }
   }
 
   @Test

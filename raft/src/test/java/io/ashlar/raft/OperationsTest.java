@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.map.KeyValue;
 import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.Operation;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Transaction;
 import io.ashlar.raft.map.Watch;
 import io.ashlar.raft.map.WatchLaggedException;
 import io.ashlar.raft.snapshot.SnapshotStore;
@@ -114,6 +116,39 @@ class OperationsTest {
       assertThat(ReplicatedMap.of(client).get("key")).isEqualTo(VALUE);
       assertThat(client.members()).extracting(GroupMember::name).containsExactly("x", "y", "z");
       assertThat(client.describe()).contains("is connected: y");
+    }
+  }
+
+  @Test
+  void memberMovesToAnotherAddress() {
+    start("a", "a").awaitLeader();
+    stop("a");
+    addresses.clear();
+
+    RaftNode moved = start("a", "a");
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() ->
+            assertThat(moved.members())
+                .extracting(member -> member.name() + "=" + member.address())
+                .containsExactly(member("a")));
+  }
+
+  @Test
+  void outsideWatcherIsToldOfARevisionThatIsTooLargeForIt() {
+    ReplicatedMap inside = ReplicatedMap.of(start("a", "a").client());
+    try (RaftClient client = connect("a");
+        ReplicatedMap outside = ReplicatedMap.of(client);
+        Watch watch = outside.watch("", outside.list("").revision())) {
+      byte[] large = new byte[600_000];
+
+      inside.transact(
+          Transaction.when().then(Operation.put("first", large), Operation.put("second", large)));
+
+      assertThatThrownBy(() -> watch.next(Duration.ofMinutes(1)))
+          .isInstanceOf(WatchLaggedException.class)
+          .hasMessageContaining("too large for one response");
     }
   }
 

@@ -304,19 +304,21 @@ public final class RaftCore {
   }
 
   /**
-   * Reports that a snapshot is durable, so that the log may forget the entries that it covers. An
-   * engine may name an earlier index than the snapshot's, to keep some entries for slow followers.
+   * Reports that a snapshot is durable, so that the log may discard the entries that it covers.
    *
-   * @param index the last entry to forget
+   * @param index the last entry that the snapshot covers
+   * @param keptBytes the newest of these entries are kept up to this total size, so that a follower
+   *     that lags a little needs no snapshot
    * @throws IllegalArgumentException if the entry was not reported as applied
    */
-  public void onSnapshot(long index) {
+  public void onSnapshot(long index, long keptBytes) {
     if (index > replication.applied()) {
       throw new IllegalArgumentException(
           "index=" + index + ", but only " + replication.applied() + " is applied");
     }
-    if (index > state.log.startIndex()) {
-      state.log.forget(index);
+    long start = state.log.startOfSuffix(index, keptBytes);
+    if (start > state.log.startIndex()) {
+      state.log.forget(start);
       if (state.isLeader()) {
         replication.onForgotten();
       }

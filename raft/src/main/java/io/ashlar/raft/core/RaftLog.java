@@ -134,6 +134,16 @@ final class RaftLog {
     return bytes;
   }
 
+  /** Returns the lowest index whose successors, up to a given entry, have at most so many bytes. */
+  long startOfSuffix(long last, long maxBytes) {
+    long index = last;
+    long bytes = 0;
+    while (index > startIndex && (bytes += entry(index).bytes()) <= maxBytes) {
+      index--;
+    }
+    return index;
+  }
+
   /** Returns the last entry of a message that begins with a given one and obeys both limits. */
   long endOfBatch(long first, int maxEntries, long maxBytes) {
     long limit = Math.min(lastIndex, first - 1 + maxEntries);

@@ -230,10 +230,10 @@ final class Reconfiguration {
     } else if (member.isVoter()) {
       return DONE;
     }
-    return inProgress(name + " " + obstacle(name) + "; remove it to cancel the change");
+    return inProgress(name + " " + pendingReason(name) + "; remove it to cancel the change");
   }
 
-  private String obstacle(String name) {
+  private String pendingReason(String name) {
     Handshake peer = network.connected().get(name);
     if (peer == null) {
       return network.status().stream()

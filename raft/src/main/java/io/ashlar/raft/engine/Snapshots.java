@@ -67,9 +67,6 @@ final class Snapshots implements SnapshotDownload.Owner {
    */
   private final Set<String> reading = new HashSet<>();
 
-  /** The mean size of an entry lately. */
-  private long entryBytes = 1;
-
   /** The newest snapshot that the log names. Confined to the snapshot thread. */
   private @Nullable Snapshot newest;
 
@@ -134,7 +131,6 @@ final class Snapshots implements SnapshotDownload.Owner {
     for (Entry entry : entries) {
       bytes += entry.bytes();
     }
-    entryBytes = Math.max(1, bytes / entries.size());
     maker.count(bytes, uploadChecks == 0);
     return bytes;
   }
@@ -154,7 +150,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     disk.add(
         storage -> mark(storage, mark),
         () -> {
-          core.onSnapshot(Math.max(0, mark.index() - tuning.keptBytes() / entryBytes));
+          core.onSnapshot(mark.index(), tuning.keptBytes());
           retain(snapshot);
           maker.marked(mark.index());
         });

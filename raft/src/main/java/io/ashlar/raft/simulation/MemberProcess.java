@@ -58,6 +58,9 @@ final class MemberProcess implements NodeProgram {
   /** The name under which the process runs, if that is not the name of its machine. */
   private @Nullable String alias;
 
+  /** The last alias, which is kept after the process has returned to its own name. */
+  private @Nullable String lastAlias;
+
   /** Is applied to the directory before the next start. */
   private @Nullable DirectoryChange change;
 
@@ -163,6 +166,12 @@ final class MemberProcess implements NodeProgram {
 
   void setAlias(@Nullable String name) {
     alias = name;
+    lastAlias = name == null ? lastAlias : name;
+  }
+
+  /** Returns whether the process runs, or has run, as a twin of the given member. */
+  boolean wasTwinOf(String name) {
+    return name.equals(lastAlias);
   }
 
   /** Sets the time that each write of the log takes in addition. */

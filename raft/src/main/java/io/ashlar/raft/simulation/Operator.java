@@ -95,10 +95,9 @@ final class Operator {
 
   /** A twin on the last machine may have led under the name of another one. */
   private void named(int number, String leader, long term) {
-    audit.named(
-        number,
-        audit.isLeader(cluster.size(), term) ? cluster.size() : cluster.numberOf(leader),
-        term);
+    int spare = cluster.size();
+    boolean isTwin = audit.isLeader(spare, term) && cluster.member(spare).wasTwinOf(leader);
+    audit.named(number, isTwin ? spare : cluster.numberOf(leader), term);
   }
 
   /** The request fails if the disk does, or if there is nothing to save. */

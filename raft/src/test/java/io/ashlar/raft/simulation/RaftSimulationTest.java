@@ -94,6 +94,6 @@ class RaftSimulationTest {
     SimulationResult result =
         Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0xcad2a5fa3d918ad3L);
+    assertThat(result.traceHash()).isEqualTo(0x86b1793367330dbbL);
   }
 }
