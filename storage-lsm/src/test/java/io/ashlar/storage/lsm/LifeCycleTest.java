@@ -10,6 +10,7 @@ import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.spi.KeyComparator;
+import io.ashlar.storage.lsm.state.Maintenance;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
@@ -184,12 +185,13 @@ class LifeCycleTest {
       WriteOptions anHour =
           WriteOptions.ofDefaults().with(StallPolicy.maxWait(Duration.ofHours(1)));
       FutureTask<Void> late = write(store, anHour);
-      Thread writer = start(late, Thread.State.TIMED_WAITING);
+      Thread writer = start(late);
+      awaitParkedIn(Maintenance.class, writer);
       meanwhile.set(() -> {
-        start(write(store, WriteOptions.ofDefaults()), Thread.State.WAITING);
-        start(write(store, WriteOptions.ofDefaults()), Thread.State.WAITING);
+        awaitParkedIn(CommitPipeline.class, start(write(store, WriteOptions.ofDefaults())));
+        awaitParkedIn(CommitPipeline.class, start(write(store, WriteOptions.ofDefaults())));
         tasks.remove().run();
-        awaitInCommit(writer, Thread.State.WAITING);
+        awaitParkedIn(CommitPipeline.class, writer);
         passed.set(Duration.ofHours(2).toNanos());
       });
       slow.injectAt(1, FileFault.delay(Duration.ofNanos(1)), OperationKind.WRITE);
@@ -208,22 +210,31 @@ class LifeCycleTest {
     });
   }
 
-  private static Thread start(Runnable write, Thread.State state) {
+  private static Thread start(Runnable write) {
     Thread thread = new Thread(write);
     thread.setDaemon(true);
     thread.start();
-    awaitInCommit(thread, state);
     return thread;
   }
 
-  /** A thread waits for a lock without a limit, and for a flush with one. */
-  private static void awaitInCommit(Thread thread, Thread.State state) {
-    String pipeline = CommitPipeline.class.getName();
-    while (thread.getState() != state
-        || Arrays.stream(thread.getStackTrace())
-            .noneMatch(frame -> frame.getClassName().equals(pipeline))) {
+  /**
+   * Waits until a thread is parked in a method of the given class. The thread's state is not
+   * enough: a writer that a flush has woken up is also WAITING for the lock of {@link Maintenance}.
+   */
+  private static void awaitParkedIn(Class<?> type, Thread thread) {
+    while (!isParkedIn(type, thread.getStackTrace())) {
       Thread.onSpinWait();
     }
+  }
+
+  private static boolean isParkedIn(Class<?> type, StackTraceElement[] stack) {
+    return stack.length > 0
+        && stack[0].getMethodName().equals("park")
+        && Arrays.stream(stack)
+            .map(StackTraceElement::getClassName)
+            .filter(name -> name.startsWith("io.ashlar."))
+            .limit(1)
+            .anyMatch(type.getName()::equals);
   }
 
   @Test
