@@ -25,6 +25,10 @@ final class ClusterLoad {
   /** The number of requests in flight when the rate is measured. */
   static final int WINDOW = 1_024;
 
+  /** At a few thousand requests per second, the JIT compiler needs longer to reach a flat rate. */
+  private static final Duration LONG_WARM_UP = Duration.ofSeconds(15);
+
+  private static final Duration MEASURING = Duration.ofSeconds(3);
   private static final int FORCES = 300;
   private static final double NANOS_PER_MICRO = 1e3;
 
@@ -32,7 +36,7 @@ final class ClusterLoad {
   private final Duration measuring;
 
   ClusterLoad() {
-    this(Duration.ofSeconds(10), Duration.ofSeconds(3));
+    this(Duration.ofSeconds(10), MEASURING);
   }
 
   ClusterLoad(Duration warmUp, Duration measuring) {
@@ -130,7 +134,7 @@ final class ClusterLoad {
 
     @Override
     public Map<String, Double> count(String adapter) {
-      return new ClusterLoad().commands(adapter, 64 << 10, 64);
+      return new ClusterLoad(LONG_WARM_UP, MEASURING).commands(adapter, 64 << 10, 64);
     }
   }
 
@@ -141,7 +145,7 @@ final class ClusterLoad {
 
     @Override
     public Map<String, Double> count(String adapter) {
-      return new ClusterLoad().commands(adapter, Cluster.COMMAND_BYTES, 256);
+      return new ClusterLoad(LONG_WARM_UP, MEASURING).commands(adapter, Cluster.COMMAND_BYTES, 256);
     }
   }
 

@@ -42,6 +42,12 @@ public final class MapCluster implements Cluster {
         answer);
   }
 
+  /** The same as for etcd: four JVMs compile at the same time. */
+  @Override
+  public double warmUpFactor() {
+    return 1.2;
+  }
+
   @Override
   public void close() {
     Objects.requireNonNull(map).close();
