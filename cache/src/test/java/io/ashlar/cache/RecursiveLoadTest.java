@@ -111,7 +111,7 @@ class RecursiveLoadTest {
                 "b",
                 b -> {
                   bBegan.countDown();
-                  first.awaitBlocked();
+                  first.awaitBlockedIn("awaitLanding");
                   try {
                     return cache.get("a", a -> "unused");
                   } catch (RecursiveLoadException e) {

@@ -69,9 +69,15 @@ class LeaseTest {
   /** The same for a blocking call that ignores interrupts. */
   @Test
   void reportsATimeOutWhileABlockingCallGoesOn() {
-    TimeLimiter limiter = TimeLimiter.of(Duration.ofMillis(5));
     CompletableFuture<Integer> end = new CompletableFuture<>();
     CountDownLatch begun = new CountDownLatch(1);
+    TimeLimiter limiter =
+        TimeLimiter.builder(Duration.ofMillis(5))
+            .executor(task -> {
+              new Thread(task).start();
+              Awaitility.await().until(() -> begun.getCount() == 0); // The time starts now.
+            })
+            .build();
 
     assertThatThrownBy(() ->
             balancer.call(any ->
@@ -84,8 +90,8 @@ class LeaseTest {
                 })))
         .isInstanceOf(ResilienceException.class);
 
-    assertThat(member.inFlight()).isEqualTo(begun.getCount() == 0 ? 1 : 0);
-    assertThat(member.totals().failed()).isEqualTo(member.inFlight());
+    assertThat(member.inFlight()).isEqualTo(1);
+    assertThat(member.totals().failed()).isEqualTo(1);
     end.complete(1);
     Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> member.inFlight() == 0);
   }

@@ -118,8 +118,14 @@ public abstract class BusContract {
     });
 
     bus().send(topic, numbered(0, 20));
-    List<Delivery> ofFirst = receive(first, 1);
-    List<Delivery> ofSecond = receive(second, 20 - ofFirst.size());
+    List<Delivery> ofFirst = new ArrayList<>();
+    List<Delivery> ofSecond = new ArrayList<>();
+    eventually(() -> {
+      ofFirst.addAll(first.poll(Duration.ofMillis(20)));
+      ofSecond.addAll(second.poll(Duration.ofMillis(20)));
+      assertThat(ofFirst.size() + ofSecond.size()).isGreaterThanOrEqualTo(20);
+    });
+    assertThat(ofFirst).isNotEmpty();
     second.commit();
     first.close();
 

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -79,17 +82,27 @@ class SnapshotExampleTest {
   void makesSnapshotsByItselfWhenTheLogHasGrown() {
     try (TestCluster cluster = new TestCluster(directory, "alone")) {
       cluster.start("alone", options -> options.maxLogBytes(10_000));
-      for (int i = 0; i < 30; i++) {
-        cluster.write("x".repeat(1_000));
-      }
+      File folder = directory.resolve("alone/raft/snapshots").toFile();
+      AtomicInteger writes = new AtomicInteger();
+      Set<String> snapshots = new HashSet<>();
 
-      await().until(() -> directory.resolve("alone/raft/snapshots").toFile().exists());
+      // A second snapshot begins only after the log names the first one.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> {
+            cluster.write("x".repeat(1_000));
+            writes.incrementAndGet();
+            String[] complete = folder.list((parent, name) -> name.matches("\\d+"));
+            snapshots.addAll(complete == null ? List.of() : List.of(complete));
+            return snapshots.size() >= 2;
+          });
       cluster.stop("alone");
       RaftNode restarted = cluster.start("alone");
       cluster.awaitLeader();
 
-      assertThat(cluster.texts("alone")).hasSize(30);
-      assertThat(restarted.runtime().commandsApplied()).isLessThan(30);
+      assertThat(cluster.texts("alone")).hasSize(writes.get());
+      assertThat(restarted.runtime().commandsApplied()).isLessThan(writes.get());
     }
   }
 
@@ -221,15 +234,18 @@ class SnapshotExampleTest {
           snapshots.incrementAndGet();
         });
     try (TestCluster cluster = new TestCluster(directory, "alone")) {
-      cluster.start("alone", options -> options.stateMachine(state).maxLogBytes(1_000));
+      RaftNode node =
+          cluster.start("alone", options -> options.stateMachine(state).maxLogBytes(1_000));
       cluster.write("x".repeat(2_000));
       await().until(() -> snapshots.get() == 1);
+      result(node.snapshot()); // A write starts no snapshot while another one is in progress.
+      int before = snapshots.get();
 
       for (int i = 0; i < 3; i++) {
         cluster.write("x".repeat(5_000));
       }
 
-      await().until(() -> snapshots.get() > 1);
+      await().until(() -> snapshots.get() > before);
     }
   }
 

@@ -373,7 +373,9 @@ class DeadlineTest {
   void callWithoutAServerSaysWhyAtItsDeadline() {
     RpcServer closed = RpcServer.builder().service(Work.class, new Worker()).build();
     closed.close();
-    Work work = client(closed);
+    RpcClient client = resources.closing(Resources.clientOf(closed).build());
+    Work work = client.service(Work.class);
+    Awaitility.await().until(() -> client.describe().contains("refused"));
 
     assertThatThrownBy(() -> within(Duration.ofMillis(200), work))
         .isInstanceOfSatisfying(

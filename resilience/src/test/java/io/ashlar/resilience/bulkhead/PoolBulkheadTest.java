@@ -109,7 +109,25 @@ class PoolBulkheadTest {
   /** The call runs on and keeps its permit. Red when its result is lost. */
   @Test
   void leavesACallBehindWhenTheDeadlinePasses() {
-    assertThatThrownBy(() -> Deadline.after(SHORT).call(() -> pool.call(this::hang)))
+    CountDownLatch begun = new CountDownLatch(1);
+    Thread caller = Thread.currentThread();
+    // A call that has not begun in time is rejected instead, so the time starts once it has.
+    Deadline deadline =
+        Deadline.after(
+            SHORT,
+            () -> {
+              if (caller.equals(Thread.currentThread()) && pool.inFlight() == 1) {
+                Awaitility.await().atMost(BOUND).until(() -> begun.getCount() == 0);
+              }
+              return 0;
+            });
+
+    assertThatThrownBy(() ->
+            deadline.call(() ->
+                pool.call(() -> {
+                  begun.countDown();
+                  return hang();
+                })))
         .isInstanceOf(CallAbandonedException.class);
 
     assertThat(pool.inFlight()).isEqualTo(1);

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,13 +107,20 @@ class PipelineTest {
   void keepsThePermitOfACallThatItsCallerHasGivenUp() throws Exception {
     Bulkhead bulkhead = Bulkhead.builder(1).build();
     CountDownLatch end = new CountDownLatch(1);
-    Pipeline pipeline =
-        Pipeline.builder()
-            .timeLimiter(TimeLimiter.of(Duration.ofMillis(200)))
-            .bulkhead(bulkhead)
+    AtomicReference<Thread> inside = new AtomicReference<>();
+    TimeLimiter limiter =
+        TimeLimiter.builder(Duration.ofMillis(200))
+            .executor(task -> {
+              Thread worker = new Thread(task);
+              worker.start();
+              // The time starts once the call has begun or ended.
+              Awaitility.await().until(() -> worker.equals(inside.get()) || !worker.isAlive());
+            })
             .build();
+    Pipeline pipeline = Pipeline.builder().timeLimiter(limiter).bulkhead(bulkhead).build();
     assertThatThrownBy(() ->
             pipeline.call(() -> {
+              inside.set(Thread.currentThread());
               while (end.getCount() > 0) {
                 Thread.onSpinWait(); // heeds no interrupt
               }

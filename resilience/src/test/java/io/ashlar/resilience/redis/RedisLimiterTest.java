@@ -249,8 +249,16 @@ class RedisLimiterTest {
               .maxWait(Duration.ofMillis(200))
               .build();
       Guard guard = limiter.forKey("key");
-      assertThat(guard.callAsync(() -> CompletableFuture.completedFuture(1)))
-          .succeedsWithin(PATIENCE);
+      // The first response of a new server may take longer than maxWait.
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> {
+            long local = limiter.decidedLocally();
+            Guard other = limiter.forKey("other key " + local);
+            other.callAsync(() -> CompletableFuture.completedFuture(1)).join();
+            return limiter.decidedLocally() == local;
+          });
+      long before = limiter.decidedLocally();
 
       mortal.kill();
 
@@ -259,7 +267,7 @@ class RedisLimiterTest {
             .succeedsWithin(PATIENCE);
       }
       assertThat(guard.callAsync(() -> CompletableFuture.completedFuture(1))).failsWithin(PATIENCE);
-      assertThat(limiter.decidedLocally()).isEqualTo(4);
+      assertThat(limiter.decidedLocally()).isEqualTo(before + 4);
     }
   }
 
@@ -299,12 +307,13 @@ class RedisLimiterTest {
               .breaker(breaker)
               .degraded(KeyedLimiter.builder(Limit.tokenBucket(Rate.of(1, DAY), 5)).build())
               .build();
-      limiter.tryAcquire("key");
+      limiter.tryAcquire("other key"); // A new server may take longer than maxWait.
+      long before = limiter.decidedLocally();
 
       mortal.kill();
 
       assertThat(count(limiter, "key", 20)).isEqualTo(5);
-      assertThat(limiter.decidedLocally()).isEqualTo(20);
+      assertThat(limiter.decidedLocally()).isEqualTo(before + 20);
       assertThat(breaker.stats().opened()).isPositive();
       assertThat(limiter.request("key", 6)).isPositive().isLessThan(RateLimiter.NEVER);
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -115,16 +116,22 @@ class DeadlineTest {
   /** Red when the limiter waits its own time: an hour. */
   @Test
   void endsTheWaitOfATimeLimiter() {
-    TimeLimiter limiter = TimeLimiter.of(Duration.ofHours(1));
+    // A call that has not begun in time is rejected instead. So the clock stands still, and the
+    // wait starts once the call has begun.
+    Deadline deadline = Deadline.after(Duration.ofMillis(20), clock);
+    TimeLimiter limiter =
+        TimeLimiter.builder(Duration.ofHours(1))
+            .executor(task -> {
+              new Thread(task).start();
+              Awaitility.await().until(() -> calls.get() == 1);
+            })
+            .build();
     CompletableFuture<Integer> never = new CompletableFuture<>();
 
     assertThatThrownBy(
-            () -> Deadline.after(Duration.ofMillis(20)).call(() -> limiter.call(never::get)))
+            () -> deadline.call(() -> limiter.call(() -> calls.incrementAndGet() + never.get())))
         .isInstanceOf(CallAbandonedException.class);
-    assertThatThrownBy(() ->
-            Deadline.after(Duration.ofMillis(20))
-                .callAsync(() -> limiter.callAsync(() -> never))
-                .join())
+    assertThatThrownBy(() -> deadline.callAsync(() -> limiter.callAsync(() -> never)).join())
         .hasCauseInstanceOf(CallAbandonedException.class);
     assertThat(limiter.exceeded()).as("its own limit").isZero();
   }

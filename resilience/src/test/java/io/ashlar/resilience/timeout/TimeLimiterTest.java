@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
@@ -40,6 +41,14 @@ class TimeLimiterTest {
 
   private static void await(CountDownLatch latch) throws InterruptedException {
     assertThat(latch.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
+  }
+
+  /** Lets the time start once the call has begun. Before, it would be rejected instead. */
+  private static Executor waitingFor(CountDownLatch began) {
+    return task -> {
+      new Thread(task).start();
+      Awaitility.await().atMost(BOUND).until(() -> began.getCount() == 0);
+    };
   }
 
   @Test
@@ -71,10 +80,17 @@ class TimeLimiterTest {
   void timesOutWhateverTheCallDoes() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     AtomicReference<Object> late = new AtomicReference<>();
-    TimeLimiter limiter = TimeLimiter.builder(SHORT).name("stock").onUnclaimed(late::set).build();
+    CountDownLatch began = new CountDownLatch(1);
+    TimeLimiter limiter =
+        TimeLimiter.builder(SHORT)
+            .name("stock")
+            .executor(waitingFor(began))
+            .onUnclaimed(late::set)
+            .build();
 
     assertThatThrownBy(() ->
             limiter.call(() -> {
+              began.countDown();
               while (true) {
                 try {
                   await(end);
@@ -99,26 +115,23 @@ class TimeLimiterTest {
     Awaitility.await().atMost(BOUND).until(() -> "late".equals(late.get()));
   }
 
-  /** On a busy machine the time may be over before the call has begun; then it is made again. */
   @Test
   void interruptsTheCallThatTakesTooLong() throws Exception {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
-    TimeLimiter limiter = TimeLimiter.of(SHORT);
+    TimeLimiter limiter = TimeLimiter.builder(SHORT).executor(waitingFor(began)).build();
 
-    while (began.getCount() > 0) {
-      assertThatThrownBy(() ->
-              limiter.call(() -> {
-                began.countDown();
-                try {
-                  new CountDownLatch(1).await();
-                } catch (InterruptedException e) {
-                  interrupted.countDown();
-                }
-                return null;
-              }))
-          .isInstanceOf(TimeLimitExceededException.class);
-    }
+    assertThatThrownBy(() ->
+            limiter.call(() -> {
+              began.countDown();
+              try {
+                new CountDownLatch(1).await();
+              } catch (InterruptedException e) {
+                interrupted.countDown();
+              }
+              return null;
+            }))
+        .isInstanceOf(TimeLimitExceededException.class);
 
     await(interrupted);
   }
@@ -349,7 +362,8 @@ class TimeLimiterTest {
     AtomicReference<String> thread = new AtomicReference<>("");
     TimeLimiter limiter = TimeLimiter.of(SHORT);
 
-    limiter.call(() -> {
+    TimeLimiter patient = TimeLimiter.of(LONG);
+    patient.call(() -> {
       thread.set(Thread.currentThread().getName());
       return Thread.currentThread().isDaemon();
     });

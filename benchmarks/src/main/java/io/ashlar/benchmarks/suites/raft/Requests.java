@@ -73,6 +73,7 @@ final class Requests implements Cluster.Answer {
             },
             1,
             length);
+    latencies.recordValue(System.nanoTime() - started[0]); // the last, and perhaps the only one
     return latencies;
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.harness.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.benchmarks.harness.MeasurementException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that behave badly, played by a shell. */
 class ServerProcessTest {
-  private static final Duration LIMIT = Duration.ofMillis(300);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
 
   @TempDir private Path folder;
   private final List<Path> folders = new ArrayList<>();
@@ -48,7 +49,7 @@ class ServerProcessTest {
       handle.set(ProcessHandle.of(server.pid()).orElseThrow());
       assertThat(server.isAlive()).isTrue();
       assertThat(server.port()).isPositive().isEqualTo(server.address().getPort());
-      assertThat(server.tail()).isEqualTo(":\n  up");
+      await().untilAsserted(() -> assertThat(server.tail()).isEqualTo(":\n  up"));
       assertThat(folders.get(0)).isDirectory();
     }
 

@@ -62,6 +62,11 @@ public final class ClosedLoop {
     long start = System.nanoTime();
     long before = answers.sum();
     pollUntil(from + measuringNanos);
+    // A stall may have taken the whole period.
+    long giveUp = System.nanoTime() + DRAIN_NANOS;
+    while (answers.sum() == before && System.nanoTime() - giveUp < 0) {
+      client.poll(WAIT_MILLIS, this::answered);
+    }
     double rate = (answers.sum() - before) * 1e9 / (System.nanoTime() - start);
     isEnding = true;
     pollUntil(System.nanoTime() + DRAIN_NANOS);

@@ -49,8 +49,9 @@ public final class Generator {
     OpenLoop loop = new OpenLoop(stage, System::nanoTime, this::send, tally);
     long giveUp = begin + stage.endNanos() + drainNanos;
     while (!loop.isDone()) {
-      long idle = loop.sendDue();
-      if (System.nanoTime() - giveUp >= 0) {
+      long wait = waitMillis(loop.sendDue());
+      client.poll(wait, loop::completed);
+      if (!loop.isDone() && System.nanoTime() - giveUp >= 0) {
         loop.abandon();
         throwIfNothingWorks(tally);
         for (int line = 0; line < stage.lines(); line++) {
@@ -58,8 +59,6 @@ public final class Generator {
         }
         break;
       }
-      long wait = waitMillis(idle);
-      client.poll(wait, loop::completed);
       if (wait == 0) {
         yieldCore();
       }
