@@ -19,15 +19,18 @@ import org.slf4j.LoggerFactory;
  * Gets a snapshot from the leader, because the leader no longer has the entries that this member
  * needs next.
  *
- * <p>This member asks for one piece after the other. So the leader keeps no state for it, at most
- * one piece is in memory, and after a lost connection the transfer continues where it was. The
- * leader repeats its offer until it gets a response, and an offer without progress since the last
- * one repeats the question.
+ * <p>This member requests one piece after the other, and writes a piece while the next one is in
+ * transit. So the leader keeps no state for it, few pieces are in memory, and after a lost
+ * connection the transfer resumes where it was. The leader repeats its offer until it gets a
+ * response, and an offer without progress since the last one repeats the request.
  *
  * <p>Confined to the event loop.
  */
 final class SnapshotDownload {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
+
+  /** No piece is requested while so many are waiting for the disk. */
+  private static final int MAX_UNWRITTEN = 4;
 
   private final String name;
   private final SnapshotStore store;
@@ -39,8 +42,11 @@ final class SnapshotDownload {
   /** The snapshot whose beginning was written, 0 if none. */
   private long id;
 
+  /** The first byte that has not been received. */
   private long offset;
-  private boolean writing;
+
+  private long total;
+  private int unwritten;
   private boolean progress;
 
   /** Whether the next request reports that the last download was corrupt. */
@@ -73,10 +79,10 @@ final class SnapshotDownload {
 
   /** A leader offers its snapshot. */
   void offered(SnapshotRequest next) {
-    boolean isUnderWay = writing || progress;
+    boolean isInProgress = unwritten > 0 || progress;
     offer = next;
     progress = false;
-    if (!isUnderWay) {
+    if (!isInProgress) {
       owner.fetch(next.from(), new SnapshotFetch(id, wasCorrupt ? SnapshotFetch.CORRUPT : offset));
       wasCorrupt = false;
     }
@@ -86,15 +92,26 @@ final class SnapshotDownload {
   void received(int from, SnapshotPiece piece) {
     SnapshotRequest current = offer;
     boolean isNext = piece.id() == id ? piece.offset() == offset : piece.offset() == 0;
-    if (current == null || current.from() != from || writing || !isNext) {
+    boolean isFirst = piece.offset() == 0;
+    boolean hasCapacity = isFirst ? unwritten == 0 : unwritten < MAX_UNWRITTEN;
+    if (current == null || current.from() != from || !hasCapacity || !isNext) {
       return;
     }
-    boolean isFirst = piece.offset() == 0;
     id = piece.id();
-    offset = piece.offset();
+    offset = piece.offset() + piece.bytes().length;
+    total = piece.total();
     progress = true;
-    writing = true;
-    snapshotThread.execute(() -> write(isFirst, piece));
+    if (++unwritten < MAX_UNWRITTEN) {
+      fetchNext();
+    }
+    snapshotThread.execute(() -> {
+      write(isFirst, piece);
+      loop.execute(() -> {
+        if (unwritten-- == MAX_UNWRITTEN) {
+          fetchNext();
+        }
+      });
+    });
   }
 
   /** Runs in the snapshot thread. */
@@ -102,14 +119,14 @@ final class SnapshotDownload {
     try {
       if (isFirst) {
         discard();
+        receiver = store.receive();
       }
-      SnapshotReceiver current = receiver == null ? store.receive() : receiver;
-      receiver = current;
+      SnapshotReceiver current = receiver;
+      if (current == null) {
+        return; // An earlier piece has failed.
+      }
       current.write(ByteBuffer.wrap(piece.bytes()));
-      long written = piece.offset() + piece.bytes().length;
-      if (written < piece.total()) {
-        loop.execute(() -> fetchNext(written));
-      } else {
+      if (piece.offset() + piece.bytes().length >= piece.total()) {
         Snapshot snapshot = current.complete();
         receiver = null;
         Membership membership = snapshot.membership();
@@ -141,14 +158,12 @@ final class SnapshotDownload {
   private void reset() {
     id = 0;
     offset = 0;
-    writing = false;
+    total = 0;
     progress = false;
   }
 
-  private void fetchNext(long written) {
-    offset = written;
-    writing = false;
-    if (offer != null) {
+  private void fetchNext() {
+    if (offer != null && offset < total) {
       owner.fetch(offer.from(), new SnapshotFetch(id, offset));
     }
   }

@@ -11,11 +11,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 
 /**
  * A complete and durable snapshot.
  *
- * <p>It is sent as one row of bytes: the length of the manifest, the manifest, and all files one
+ * <p>It is sent as one byte stream: the length of the manifest, the manifest, and all files one
  * after the other.
  *
  * @param folder the folder with the manifest and the state
@@ -56,7 +57,7 @@ public record Snapshot(Path folder, Manifest manifest) {
   }
 
   /**
-   * Returns a piece of the row of bytes.
+   * Returns a piece of the byte stream.
    *
    * @param offset the first byte
    * @param length the longest piece
@@ -81,9 +82,7 @@ public record Snapshot(Path folder, Manifest manifest) {
       }
       begin += file.size();
     }
-    byte[] bytes = new byte[piece.flip().remaining()];
-    piece.get(bytes);
-    return bytes;
+    return piece.hasRemaining() ? Arrays.copyOf(piece.array(), piece.position()) : piece.array();
   }
 
   private static void copy(ByteBuffer from, ByteBuffer to) {
@@ -109,7 +108,7 @@ public record Snapshot(Path folder, Manifest manifest) {
   }
 
   /**
-   * Returns the length of the row of bytes.
+   * Returns the length of the byte stream.
    *
    * @return the number of bytes
    */

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +28,10 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   private static final int PIECE = 30;
 
   private final CrashFileSystem disk = CrashFileSystem.create();
+  private Executor snapshotThread = Runnable::run;
   private final SnapshotDownload download =
       new SnapshotDownload(
-          "beta", new SnapshotStore(disk.getPath("/beta")), Runnable::run, Runnable::run, this);
+          "beta", new SnapshotStore(disk.getPath("/beta")), task -> snapshotThread.execute(task), Runnable::run, this);
   private final List<SnapshotFetch> fetches = new ArrayList<>();
   private final List<SnapshotRequest> arrivals = new ArrayList<>();
   private Snapshot sent;
@@ -84,6 +86,42 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     respondUntilItHasArrived();
 
     assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 42, 5, Cores.voters(3)));
+  }
+
+  @Test
+  void requestsOnlyAFewPiecesAheadOfTheDisk() throws IOException {
+    List<Runnable> writes = new ArrayList<>();
+    snapshotThread = writes::add;
+    download.offered(OFFER);
+    for (int i = 0; i < 10; i++) {
+      respond();
+    }
+    assertThat(writes).hasSize(4);
+    assertThat(fetches).hasSize(4);
+
+    snapshotThread = Runnable::run;
+    writes.forEach(Runnable::run);
+
+    assertThat(fetches).hasSize(5);
+    respondUntilItHasArrived();
+  }
+
+  @Test
+  void discardsThePiecesAfterOneThatCouldNotBeWritten() throws IOException {
+    List<Runnable> writes = new ArrayList<>();
+    snapshotThread = writes::add;
+    download.offered(OFFER);
+    SnapshotPiece corrupt = piece(0);
+    corrupt.bytes()[0] = -1;
+    download.received(LEADER, corrupt);
+    respond();
+
+    snapshotThread = Runnable::run;
+    writes.forEach(Runnable::run);
+
+    assertThat(Files.list(disk.getPath("/beta"))).isEmpty();
+    download.offered(OFFER);
+    respondUntilItHasArrived();
   }
 
   @Test

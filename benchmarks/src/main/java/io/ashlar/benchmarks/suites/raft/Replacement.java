@@ -114,7 +114,7 @@ public final class Replacement implements Counting {
     Consumer<Cluster.Answer> request = answer -> Puts.report(write(client), answer);
     // The leader must have forgotten its first entries, or it would send no snapshot.
     do {
-      double warmUp = Requests.rate(request, 256, phase.multipliedBy(2));
+      double warmUp = Requests.rate(request, 256, phase.multipliedBy(4));
     } while (writes.get() < 30_000);
     double load = Requests.rate(request, 256, phase.dividedBy(2)) / 2;
     founders.forEach(process -> process.send(""));
