@@ -31,7 +31,11 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   private Executor snapshotThread = Runnable::run;
   private final SnapshotDownload download =
       new SnapshotDownload(
-          "beta", new SnapshotStore(disk.getPath("/beta")), task -> snapshotThread.execute(task), Runnable::run, this);
+          "beta",
+          new SnapshotStore(disk.getPath("/beta")),
+          task -> snapshotThread.execute(task),
+          Runnable::run,
+          this);
   private final List<SnapshotFetch> fetches = new ArrayList<>();
   private final List<SnapshotRequest> arrivals = new ArrayList<>();
   private Snapshot sent;

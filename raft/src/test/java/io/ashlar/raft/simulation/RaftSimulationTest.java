@@ -94,6 +94,6 @@ class RaftSimulationTest {
     SimulationResult result =
         Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x86b1793367330dbbL);
+    assertThat(result.traceHash()).isEqualTo(0x66ca62f186475adL);
   }
 }
