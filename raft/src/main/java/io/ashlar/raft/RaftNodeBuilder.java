@@ -4,12 +4,10 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.engine.EngineObserver;
+import io.ashlar.raft.engine.NoState;
 import io.ashlar.raft.engine.RaftSettings;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.resilience.Deadline;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +51,8 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the state that the members replicate. Default: none, which is enough to elect a leader.
+   * Sets the state that the members replicate. Default: none, which is enough to elect a leader. A
+   * group without a state commits plain proposals without any effect, and rejects calls.
    *
    * @param stateMachine applies the commands on this member. A new object for each node, because a
    *     start applies the log again
@@ -262,37 +261,5 @@ public final class RaftNodeBuilder {
             random != null ? random : new SplittableRandom(new SecureRandom().nextLong()),
             tuning,
             observer));
-  }
-
-  /** The state of a group that only elects a leader. Its empty snapshots keep the log short. */
-  private static final class NoState implements StateMachine {
-    @Override
-    public int versionOf(byte[] command) {
-      throw missing();
-    }
-
-    @Override
-    public byte[] apply(long index, byte[] command) {
-      throw missing();
-    }
-
-    @Override
-    public SnapshotTask snapshot(Path folder) {
-      return () -> {};
-    }
-
-    @Override
-    public void restore(Path folder) throws IOException {
-      try (Stream<Path> files = Files.list(folder)) {
-        if (files.findAny().isPresent()) {
-          throw missing();
-        }
-      }
-    }
-
-    private static IllegalStateException missing() {
-      return new IllegalStateException(
-          "this member has no state machine: set RaftNodeBuilder.stateMachine");
-    }
   }
 }

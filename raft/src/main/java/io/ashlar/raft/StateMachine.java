@@ -86,9 +86,9 @@ public interface StateMachine {
   }
 
   /**
-   * {@return the newest version of commands that this release understands; 1 by default} The
-   * group's version is the smallest one of its members, and never falls. A member whose release is
-   * older than the group's version stops.
+   * {@return the newest version of commands that this release understands; at least 1, the default}
+   * The group's version is the smallest one of its members, and never falls. A member whose release
+   * is older than the group's version stops.
    */
   default int version() {
     return 1;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.engine.NoState;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.Operation;
 import io.ashlar.raft.map.ReplicatedMap;
@@ -304,7 +305,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void memberWithoutAStateMachineNeitherAcceptsCommandsNorDropsAState() {
+  void memberWithoutAStateMachineNeitherAcceptsCallsNorDropsAState() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       cluster.write("100");
       TestCluster.result(cluster.node("alone").snapshot());
@@ -319,6 +320,32 @@ class EverydayTroubleTest {
     try (RaftNode node = RaftNode.builder(alone).inMemory().build()) {
       assertThatThrownBy(() -> ReplicatedMap.of(node.client()).put("key", new byte[1]))
           .hasMessageContaining("no state machine");
+    }
+  }
+
+  @Test
+  void groupThatOnlyElectsCommitsProposalsWithoutEffect() {
+    VirtualGroup group = new VirtualGroup((node, options) -> options.stateMachine(new NoState()));
+
+    assertThat(group.result(group.node("beta").propose(new byte[1])))
+        .isInstanceOf(ProposalResult.Committed.class);
+  }
+
+  @Test
+  void groupInWhichOneMemberLacksItsStateMachineRejectsCommandsUnderEveryLeader() {
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options.stateMachine(
+                node.name().equals("gamma") ? new NoState() : new TestCluster.Texts()));
+
+    for (String leader : List.of("gamma", "alpha")) {
+      group.result(
+          group.node("beta").client().changeAsync(MembershipChange.transferLeadership(leader)));
+
+      assertThat(group.result(group.node(leader).propose(new byte[1])))
+          .isInstanceOf(ProposalResult.Rejected.class)
+          .asString()
+          .contains("has no state machine");
     }
   }
 

@@ -28,7 +28,7 @@ final class ClientCall implements Timeouts.Call {
   boolean isConsumed;
 
   /** Why the last attempt has failed. */
-  String obstacle = "";
+  String lastReason = "";
 
   ClientCall(Request.Kind kind, byte[] bytes, long timeoutNanos) {
     this.kind = kind;
@@ -61,7 +61,7 @@ final class ClientCall implements Timeouts.Call {
               new UnknownOutcomeException("the command was applied once, but " + reply.reason()));
       default -> {
         doubts -= reply.status() == Reply.Status.UNKNOWN ? 0 : 1;
-        obstacle = reply.reason();
+        lastReason = reply.reason();
         return false;
       }
     }
@@ -80,7 +80,7 @@ final class ClientCall implements Timeouts.Call {
             .formatted(
                 TimeUnit.NANOSECONDS.toMillis(timeoutNanos),
                 maybeExecuted() ? "may still take effect" : "had no effect",
-                obstacle.isEmpty() ? "" : "Last response: " + obstacle + ". ",
+                lastReason.isEmpty() ? "" : "Last response: " + lastReason + ". ",
                 situation);
     result.completeExceptionally(
         maybeExecuted() ? new UnknownOutcomeException(text) : new NoLeaderException(text));

@@ -103,7 +103,7 @@ final class Session {
       id = reply.index();
       lastSequence = 0;
     } else {
-      unsent.stream().limit(1).forEach(call -> call.obstacle = reply.reason());
+      unsent.stream().limit(1).forEach(call -> call.lastReason = reply.reason());
       pause.run();
     }
   }

@@ -73,7 +73,7 @@ final class Admission {
    *
    * @param uncommitted the number of commands that this leader has appended and not committed
    */
-  @Nullable String obstacle(int uncommitted) {
+  @Nullable String rejection(int uncommitted) {
     if (uncommitted >= maxUncommitted) {
       return "too many commands wait for a majority";
     }

@@ -180,6 +180,12 @@ final class Network implements PeerHandler {
     connected.keySet().forEach(name -> send(name, handshakeFor(name)));
   }
 
+  /** Returns whether this member or a connected one has a state machine. */
+  boolean knowsStateMachine() {
+    return version > NoState.VERSION
+        || connected.values().stream().anyMatch(peer -> peer.version() > NoState.VERSION);
+  }
+
   /** Returns whether this member may take part in founding a group. */
   boolean isNew() {
     return mayFound && !hasSeenGroup && core.lastIndex() == 0;

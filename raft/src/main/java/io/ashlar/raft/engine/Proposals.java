@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class Proposals {
   private final Timeouts timeouts;
   private final Admission admission;
 
+  /** Whether any member is known to have a state machine. */
+  private final BooleanSupplier expectsState;
+
   /** New ones, from any thread. */
   private final Queue<Proposal.Call> added = new ConcurrentLinkedQueue<>();
 
@@ -58,7 +62,9 @@ final class Proposals {
       Executor responses,
       Forwarding forwarding,
       Timeouts timeouts,
-      Admission admission) {
+      Admission admission,
+      BooleanSupplier expectsState) {
+    this.expectsState = expectsState;
     this.admission = admission;
     this.core = core;
     this.machine = machine;
@@ -127,11 +133,11 @@ final class Proposals {
     } else if (next.kind == Request.Kind.SESSION) {
       // A rejected command still consumes its number, or the session would wait for it.
       SessionCommand command = SessionCommand.decode(next.command);
-      String fault = command.isVoid() ? null : faultOf(command.bytes());
+      String fault = command.isVoid() ? null : faultOf(command.bytes(), true);
       append(
           next, Entry.Type.SESSION, fault == null ? next.command : command.voided(fault).encode());
     } else {
-      String fault = faultOf(next.command);
+      String fault = faultOf(next.command, false);
       if (fault == null) {
         append(next, Entry.Type.COMMAND, next.command);
       } else {
@@ -140,10 +146,13 @@ final class Proposals {
     }
   }
 
-  private @Nullable String faultOf(byte[] command) {
+  private @Nullable String faultOf(byte[] command, boolean isCall) {
+    int version = core.membership().version();
+    if (version == NoState.VERSION && (isCall || expectsState.getAsBoolean())) {
+      return "at least one member " + NoState.MISSING;
+    }
     try {
       int needed = machine.versionOf(command);
-      int version = core.membership().version();
       return needed <= version && command.length > 0
           ? null
           : "the command needs version "
@@ -159,9 +168,9 @@ final class Proposals {
   }
 
   private void append(Proposal next, Entry.Type type, byte[] content) {
-    String obstacle = admission.obstacle(appended.size());
-    if (obstacle != null) {
-      respond(next, Reply.of(Reply.Status.BUSY, obstacle));
+    String reason = admission.rejection(appended.size());
+    if (reason != null) {
+      respond(next, Reply.of(Reply.Status.BUSY, reason));
       return;
     }
     long index = core.propose(type, content);

@@ -179,7 +179,13 @@ final class RaftEngine implements Network.Inputs {
     admission = new Admission(core, settings, settings.coreOptions(id).maxInflightEntries());
     proposals =
         new Proposals(
-            core, settings.stateMachine(), applier::respond, forwarding, timeouts, admission);
+            core,
+            settings.stateMachine(),
+            applier::respond,
+            forwarding,
+            timeouts,
+            admission,
+            network::knowsStateMachine);
     queries = new Queries(core, applier, timeouts);
     clock = new ReplicatedClock(core, settings.ticker());
     snapshots =

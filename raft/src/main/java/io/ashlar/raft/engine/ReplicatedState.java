@@ -129,7 +129,9 @@ public final class ReplicatedState {
   }
 
   private void setMembership(Membership next) {
-    if (next.version() > machine.version()) {
+    if (next.version() > NoState.VERSION && machine instanceof NoState) {
+      throw new IllegalStateException("the group has a state, but this member " + NoState.MISSING);
+    } else if (next.version() > machine.version()) {
       throw new IllegalStateException(
           "the group has version %d, and this release of %s supports only %d: upgrade it"
               .formatted(next.version(), machine.getClass().getName(), machine.version()));
