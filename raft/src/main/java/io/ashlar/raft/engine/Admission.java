@@ -2,6 +2,7 @@ package io.ashlar.raft.engine;
 
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
+import io.ashlar.raft.wire.Reply;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A round trip commits at most one replication window, so only {@value #MAX_WINDOWS} windows
- *       may wait. This limits a burst, whose delay cannot be measured yet.
+ *       may wait, including the entries of earlier leaders. This limits a burst, whose delay cannot
+ *       be measured yet.
  *   <li>No command is admitted while an entry has waited for half the timeout, whether for disks,
  *       the network or the state machine. The limit is at least an election timeout, because other
  *       callers may have longer timeouts than this member.
@@ -30,6 +32,7 @@ final class Admission {
   private final RaftCore core;
   private final long maxUncommitted;
   private final long maxWaitingTicks;
+  private final long electionTicks;
 
   /** The ends of the log that are not applied, at most one for each tick, the oldest first. */
   private final Queue<Mark> marks = new ArrayDeque<>();
@@ -39,10 +42,14 @@ final class Admission {
 
   private long now;
 
+  /** The last tick at which this member did not lead. */
+  private long leadsSince;
+
   private record Mark(long lastIndex, long tick) {}
 
   Admission(RaftCore core, RaftSettings settings, int window) {
     this.core = core;
+    this.electionTicks = settings.electionTimeout().toNanos() / settings.tickNanos();
     this.maxUncommitted = (long) MAX_WINDOWS * window;
     this.maxWaitingTicks =
         Math.max(settings.timeout().toNanos() / 2, settings.electionTimeout().toNanos())
@@ -54,6 +61,7 @@ final class Admission {
     if (core.role() != Role.LEADER) {
       marks.clear();
       markedIndex = 0;
+      leadsSince = now;
     } else if (core.lastIndex() > markedIndex) {
       markedIndex = core.lastIndex();
       marks.add(new Mark(markedIndex, now));
@@ -69,16 +77,22 @@ final class Admission {
   }
 
   /**
-   * Returns why a further command must be rejected, or null if it is admitted.
+   * Returns the rejection of a further command, or null if it is admitted.
    *
    * @param uncommitted the number of commands that this leader has appended and not committed
    */
-  @Nullable String rejection(int uncommitted) {
-    if (uncommitted >= maxUncommitted) {
-      return "too many commands wait for a majority";
+  @Nullable Reply rejection(int uncommitted) {
+    if (core.lastIndex() - core.commitIndex() >= maxUncommitted) {
+      // After a restart, a new leader only needs a round trip to learn that its log is committed.
+      boolean mayWait = uncommitted < maxUncommitted && now - leadsSince < electionTicks;
+      return Reply.of(
+          mayWait ? Reply.Status.RETRY : Reply.Status.BUSY,
+          "too many commands wait for a majority");
     }
     return !marks.isEmpty() && now - marks.element().tick > maxWaitingTicks
-        ? "the leader is overloaded: earlier commands have waited for half the timeout"
+        ? Reply.of(
+            Reply.Status.BUSY,
+            "the leader is overloaded: earlier commands have waited for half the timeout")
         : null;
   }
 }

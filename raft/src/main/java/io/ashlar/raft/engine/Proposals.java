@@ -168,9 +168,9 @@ final class Proposals {
   }
 
   private void append(Proposal next, Entry.Type type, byte[] content) {
-    String reason = admission.rejection(appended.size());
-    if (reason != null) {
-      respond(next, Reply.of(Reply.Status.BUSY, reason));
+    Reply rejection = admission.rejection(appended.size());
+    if (rejection != null) {
+      respond(next, rejection);
       return;
     }
     long index = core.propose(type, content);

@@ -211,7 +211,9 @@ final class Maintenance {
       List<String> others = new ArrayList<>(cluster.voters());
       others.remove(cluster.names().get(victim - 1));
       simulation.reached("a member got the directory of another one");
-      restart(cluster.numberOf(others.get(0)), this::writeCopy);
+      int other = cluster.numberOf(others.get(0));
+      audit.forgetDisk(other);
+      restart(other, this::writeCopy);
     });
   }
 

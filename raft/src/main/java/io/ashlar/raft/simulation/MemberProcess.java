@@ -89,6 +89,9 @@ final class MemberProcess implements NodeProgram {
     if (due != null) {
       due.apply(directory);
       ((CrashFileSystem) node.fileSystem()).sync();
+      if (!node.isUp()) {
+        return; // Killed meanwhile, so the change has not reached the disk of the next start.
+      }
       change = null;
     }
     String name = alias == null ? node.name() : alias;

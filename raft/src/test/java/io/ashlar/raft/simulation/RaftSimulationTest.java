@@ -71,11 +71,19 @@ class RaftSimulationTest {
     assertThat(requests.get(1)).isNotDone();
   }
 
-  /** Slow disks and windows of 7 and 5 entries commit less than the clients propose. */
+  /** Slow disks and small windows commit less than the clients propose, also across elections. */
   @ParameterizedTest
-  @ValueSource(longs = {342, 5079})
+  @ValueSource(longs = {342, 5079, 7085})
   @Tag("ci")
   void overloadedMajorityAcknowledgesCommands(long seed) {
+    assertThat(MutantsTest.Trial.failureOf(Tally.simulation(), seed)).isEmpty();
+  }
+
+  /** Members are killed while the simulation changes their directories. */
+  @ParameterizedTest
+  @ValueSource(longs = {3229, 9263})
+  @Tag("ci")
+  void simulationKeepsAMajorityOfDisks(long seed) {
     assertThat(MutantsTest.Trial.failureOf(Tally.simulation(), seed)).isEmpty();
   }
 
