@@ -4,14 +4,11 @@ import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.call.GuardedFuture;
-import io.ashlar.resilience.call.Leftover;
+import io.ashlar.resilience.call.Permits;
 import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.call.Relay;
 import io.ashlar.resilience.call.SharedThreads;
 import io.ashlar.resilience.call.Waits;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -41,41 +38,22 @@ import org.jspecify.annotations.Nullable;
  * threads are parked, so virtual threads do not pin their carriers; asynchronous calls wait without
  * a thread.
  *
- * <p><b>How it works.</b> One long holds the running calls and the waiting callers. While no caller
- * waits, entering and leaving are one compare-and-set each. The number of waiting callers changes
- * only under a lock. A call that returns its permit and finds waiting callers takes the lock and
- * passes the permit on; so all permits are taken while any caller waits.
+ * <p><b>Cost.</b> While no caller waits, acquiring and releasing are one compare-and-set each. Only
+ * the queue needs a lock.
  *
  * <p>Thread-safe. Nested calls take one permit each.
  */
 public final class Bulkhead implements Guard {
-  private static final VarHandle STATE;
-  private static final int WAITING_SHIFT = 32;
-  private static final long ONE_WAITING = 1L << WAITING_SHIFT;
-
-  static {
-    try {
-      STATE = MethodHandles.lookup().findVarHandle(Bulkhead.class, "state", long.class);
-    } catch (ReflectiveOperationException e) {
-      throw new ExceptionInInitializerError(e);
-    }
-  }
-
   private final String name;
   private final int queueCapacity;
   private final @Nullable Duration maxWait;
   private final long maxWaitNanos;
   private final LongSupplier ticker;
   private final ReentrantLock lock = new ReentrantLock();
+  private final Permits permits;
 
   /** Waiting callers in the order in which they came. Guarded by the lock. */
   private final Set<Waiter> queue = new LinkedHashSet<>();
-
-  /** Written under the lock. */
-  private volatile int limit;
-
-  /** Running calls in the lower half, waiting callers in the upper half. */
-  private volatile long state;
 
   /** A caller in the queue, compared by identity. */
   private abstract static class Waiter {
@@ -136,7 +114,7 @@ public final class Bulkhead implements Guard {
 
   Bulkhead(BulkheadBuilder options) {
     this.name = options.name;
-    this.limit = options.limit;
+    this.permits = new Permits("bulkhead " + name, options.limit, lock, this::admitWaiting);
     this.queueCapacity = options.queueCapacity();
     this.maxWait = options.longestWait();
     this.maxWaitNanos = Waits.nanos(maxWait);
@@ -150,14 +128,7 @@ public final class Bulkhead implements Guard {
    * @throws IllegalArgumentException if the limit is below 1
    */
   public static BulkheadBuilder builder(int limit) {
-    return new BulkheadBuilder(checkLimit(limit));
-  }
-
-  static int checkLimit(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit=" + limit + ", must be >= 1");
-    }
-    return limit;
+    return new BulkheadBuilder(Permits.checkLimit(limit));
   }
 
   /** {@return the name given to the builder} */
@@ -167,7 +138,7 @@ public final class Bulkhead implements Guard {
 
   /** {@return the number of permits, at least 1} */
   public int limit() {
-    return limit;
+    return permits.limit();
   }
 
   /**
@@ -176,20 +147,12 @@ public final class Bulkhead implements Guard {
    * @return not negative; above the limit only after it was lowered
    */
   public int inFlight() {
-    return inFlight(state);
+    return permits.inFlight();
   }
 
   /** {@return the number of waiting callers, from 0 to the capacity of the queue} */
   public int waiting() {
-    return waiting(state);
-  }
-
-  private static int inFlight(long state) {
-    return (int) state;
-  }
-
-  private static int waiting(long state) {
-    return (int) (state >>> WAITING_SHIFT);
+    return permits.waiting();
   }
 
   /**
@@ -198,15 +161,7 @@ public final class Bulkhead implements Guard {
    * @return whether a permit was taken; it must be returned by {@link #release}, once
    */
   public boolean tryAcquire() {
-    while (true) {
-      long now = state;
-      if (inFlight(now) >= limit || waiting(now) > 0) {
-        return false;
-      }
-      if (STATE.compareAndSet(this, now, now + 1)) {
-        return true;
-      }
-    }
+    return permits.tryAcquire();
   }
 
   /**
@@ -218,13 +173,13 @@ public final class Bulkhead implements Guard {
    *     taken then
    */
   public void acquire() {
-    if (!tryAcquire()) {
+    if (!permits.tryAcquire()) {
       awaitPermit();
     }
   }
 
   private BulkheadFullException rejection() {
-    return new BulkheadFullException(name, limit, maxWait);
+    return new BulkheadFullException(name, limit(), maxWait);
   }
 
   private void awaitPermit() {
@@ -256,7 +211,7 @@ public final class Bulkhead implements Guard {
         return false;
       }
       queue.add(waiter);
-      STATE.getAndAdd(this, ONE_WAITING);
+      permits.add(0, 1);
     } finally {
       lock.unlock();
     }
@@ -298,7 +253,7 @@ public final class Bulkhead implements Guard {
     try {
       boolean left = queue.remove(waiter);
       if (left) {
-        STATE.getAndAdd(this, -ONE_WAITING);
+        permits.add(0, -1);
       }
       return left;
     } finally {
@@ -312,18 +267,7 @@ public final class Bulkhead implements Guard {
    * @throws IllegalStateException if no call is running, because a permit was returned twice
    */
   public void release() {
-    while (true) {
-      long now = state;
-      if (inFlight(now) == 0) {
-        throw new IllegalStateException("bulkhead " + name + ": released more than acquired");
-      }
-      if (STATE.compareAndSet(this, now, now - 1)) {
-        if (waiting(now) > 0) {
-          admitWaiting();
-        }
-        return;
-      }
-    }
+    permits.release();
   }
 
   /** Passes free permits on to waiting callers, and removes those that have waited too long. */
@@ -336,14 +280,14 @@ public final class Bulkhead implements Guard {
   private @Nullable Waiter nextAdmitted() {
     lock.lock();
     try {
-      if (queue.isEmpty() || inFlight(state) >= limit) {
+      if (queue.isEmpty() || !permits.hasFree()) {
         return null;
       }
       Iterator<Waiter> waiters = queue.iterator();
       Waiter first = waiters.next();
       waiters.remove();
       boolean inTime = isInTime(first);
-      STATE.getAndAdd(this, inTime ? 1 - ONE_WAITING : -ONE_WAITING);
+      permits.add(inTime ? 1 : 0, -1);
       first.admitted = inTime;
       return first;
     } finally {
@@ -368,54 +312,21 @@ public final class Bulkhead implements Guard {
    * @throws IllegalArgumentException if it is below 1
    */
   public void setLimit(int limit) {
-    lock.lock();
-    try {
-      this.limit = checkLimit(limit);
-    } finally {
-      lock.unlock();
-    }
-    admitWaiting();
+    permits.setLimit(limit);
   }
 
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
     Objects.requireNonNull(call, "call");
     acquire();
-    long mark = Leftover.mark();
-    try {
-      return Calls.make(call);
-    } finally {
-      releaseAfter(mark);
-    }
-  }
-
-  /** Returns the permit when the work has ended that the call has left behind, if any. */
-  private void releaseAfter(long mark) {
-    if (Leftover.isNone(mark)) {
-      release();
-    } else {
-      Leftover.after(mark, this::release);
-    }
+    return permits.callAndRelease(call);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call) {
     Objects.requireNonNull(call, "call");
-    if (!tryAcquire()) {
-      return enqueued(call);
-    }
-    CompletionStage<T> stage = Calls.begin(call);
-    if (Calls.hasSucceeded(stage)) {
-      release();
-      return stage.toCompletableFuture();
-    }
-    return new GuardedFuture<T>() {
-      @Override
-      protected void onEnd() {
-        release();
-      }
-    }.follow(stage);
+    return permits.tryAcquire() ? permits.startAndRelease(call) : enqueued(call);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> enqueued(
@@ -440,15 +351,6 @@ public final class Bulkhead implements Guard {
 
   @Override
   public String toString() {
-    long now = state;
-    return "Bulkhead[name="
-        + name
-        + ", limit="
-        + limit
-        + ", inFlight="
-        + inFlight(now)
-        + ", waiting="
-        + waiting(now)
-        + "]";
+    return "Bulkhead[name=" + name + ", " + permits + "]";
   }
 }

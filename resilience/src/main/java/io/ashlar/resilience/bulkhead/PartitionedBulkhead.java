@@ -2,6 +2,7 @@ package io.ashlar.resilience.bulkhead;
 
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.call.PermitGuard;
+import io.ashlar.resilience.call.Permits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +71,7 @@ public final class PartitionedBulkhead {
    * @throws IllegalArgumentException if the limit is below 1
    */
   public static PartitionedBulkheadBuilder builder(int limit) {
-    return new PartitionedBulkheadBuilder(Bulkhead.checkLimit(limit));
+    return new PartitionedBulkheadBuilder(Permits.checkLimit(limit));
   }
 
   /** Divides the permits. Called by the constructor or with the lock. */
@@ -241,7 +242,7 @@ public final class PartitionedBulkhead {
    * @throws IllegalArgumentException if it is below 1
    */
   public void setLimit(int limit) {
-    Bulkhead.checkLimit(limit);
+    Permits.checkLimit(limit);
     lock.lock();
     try {
       divide(limit);

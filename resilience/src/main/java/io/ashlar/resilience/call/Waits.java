@@ -10,6 +10,9 @@ public final class Waits {
   /** So long that a ticker can still be compared with its end: 146 years. */
   public static final long UNLIMITED = Long.MAX_VALUE / 2;
 
+  /** The wait for permits that will never be free. */
+  public static final long NEVER = Long.MAX_VALUE;
+
   private Waits() {}
 
   /** Checks the option {@code maxWait}. */

@@ -1,5 +1,6 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.call.Waits;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
@@ -105,7 +106,7 @@ final class Bucket {
       long now = notBefore(then, nowNanos);
       if (now - then > trustedNanos) {
         if (closed) {
-          return RateLimiter.NEVER;
+          return Waits.NEVER;
         }
         wake(last, then, now);
         continue;

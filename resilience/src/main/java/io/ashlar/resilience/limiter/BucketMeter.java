@@ -1,5 +1,7 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.call.Waits;
+
 /**
  * A token bucket or leaky bucket alongside other limits: the arithmetic of {@link Bucket} with a
  * debt that is updated at each visit, so that no silence is too long.
@@ -28,7 +30,7 @@ final class BucketMeter extends Meter {
   @Override
   long waitFor(long ahead, long permits, long lateNanos, long nowNanos) {
     if (permits > terms.most()) {
-      return RateLimiter.NEVER;
+      return Waits.NEVER;
     }
     long cost = terms.cost(permits);
     long end = debt(lateNanos, nowNanos) + terms.countable(ahead) + cost;

@@ -28,9 +28,38 @@ final class DeficitRoundRobin {
   /** The most permits that the pool holds. */
   private long poolSize;
 
-  DeficitRoundRobin(long burst) {
-    pool = burst;
-    poolSize = burst;
+  private Spacing spacing;
+
+  /** The units of the next permit that have arrived; less than its spacing. */
+  private long progress;
+
+  private long asOf;
+
+  DeficitRoundRobin(long burst, Spacing spacing, long nowNanos) {
+    this.pool = burst;
+    this.poolSize = burst;
+    this.spacing = spacing;
+    this.asOf = nowNanos;
+  }
+
+  /** Hands out the permits that have arrived. */
+  void flow(long nowNanos) {
+    long units = progress + spacing.toUnits(nowNanos - asOf);
+    asOf = nowNanos;
+    boolean hasCapacity = give(units / spacing.units());
+    progress = hasCapacity ? units % spacing.units() : 0;
+  }
+
+  /** Changes the rate from now on. */
+  void setSpacing(Spacing spacing, long nowNanos) {
+    flow(nowNanos);
+    this.spacing = spacing;
+    progress = 0;
+  }
+
+  /** Returns the nanoseconds until a share has got more permits. Call {@link #flow} first. */
+  long waitFor(Share share, long missing) {
+    return spacing.toNanos(until(share, missing) * spacing.units() - progress);
   }
 
   long poolSize() {
@@ -87,7 +116,7 @@ final class DeficitRoundRobin {
    *
    * @return false if there is no space for more
    */
-  boolean give(long permits) {
+  private boolean give(long permits) {
     long left = permits;
     while (left > 0 && !round.isEmpty()) {
       left -= giveWholeRounds(left);
@@ -130,7 +159,7 @@ final class DeficitRoundRobin {
    * Returns how many permits must be handed out until a share has got more of them: each other
    * share gets its turns before, or is full.
    */
-  long until(Share share, long missing) {
+  private long until(Share share, long missing) {
     long turns = 1 + Math.max(missing - share.turn + share.weight - 1, 0) / share.weight;
     long permits = missing;
     for (Share other : round) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FairLimiter {
   /** The largest burst, so that products fit into a long. */
-  static final long MOST = 1L << 40;
+  static final long MAX_BURST = 1L << 40;
 
   private static final int MAX_WEIGHT = 1_000_000;
 
@@ -41,27 +41,19 @@ public final class FairLimiter {
   private final Gate gate;
   private final DeficitRoundRobin round;
 
-  /** Guarded by the gate's lock, like the following fields. */
+  /** Guarded by the gate's lock, like the round. */
   private Limit limit;
 
   private final long burst;
   private final @Nullable Duration maxWait;
-  private Spacing spacing;
-
-  /** The units of the next permit that have arrived; less than its spacing. */
-  private long progress;
-
-  private long asOf;
 
   FairLimiter(String name, Limit limit, Waiting waiting, @Nullable Duration maxWait) {
     this.name = name;
     this.limit = limit;
     this.burst = limit.size();
-    this.spacing = Spacing.of(limit.rate(), burst);
     this.maxWait = maxWait;
     this.gate = new Gate(waiting);
-    this.round = new DeficitRoundRobin(burst);
-    this.asOf = gate.latest;
+    this.round = new DeficitRoundRobin(burst, Spacing.of(limit.rate(), burst), gate.latest);
   }
 
   /**
@@ -102,8 +94,8 @@ public final class FairLimiter {
             "burst=" + burst + ", must be from 1 to what is left: " + round.poolSize());
       }
       gate.advance(nowNanos);
-      flow(gate.latest);
-      Share share = new Share(this, weight, burst);
+      round.flow(gate.latest);
+      Share share = new Share(round, weight, burst);
       HierarchicalLimiter limiter =
           new HierarchicalLimiter(checked, gate, null, share, List.of(limits), maxWait);
       round.add(share);
@@ -123,10 +115,10 @@ public final class FairLimiter {
     Share part = share.ownShare();
     gate.lock.lock();
     try {
-      if (part == null || part.removed() || part.owner() != this) {
+      if (part == null || part.removed() || part.round != round) {
         return false;
       }
-      flow(gate.latest);
+      round.flow(gate.latest);
       round.remove(part);
     } finally {
       gate.lock.unlock();
@@ -153,33 +145,11 @@ public final class FairLimiter {
     gate.lock.lock();
     try {
       gate.advance(nowNanos);
-      flow(gate.latest);
+      round.setSpacing(fresh, gate.latest);
       this.limit = limit;
-      spacing = fresh;
-      progress = 0;
     } finally {
       gate.lock.unlock();
     }
-  }
-
-  DeficitRoundRobin round() {
-    return round;
-  }
-
-  /** Hands out the permits that have arrived. Under the lock. */
-  void flow(long nowNanos) {
-    long units = progress + spacing.toUnits(nowNanos - asOf);
-    asOf = nowNanos;
-    boolean room = round.give(units / spacing.units());
-    progress = room ? units % spacing.units() : 0;
-  }
-
-  /**
-   * Returns the nanoseconds until a share has got more permits. Under the lock, after {@link
-   * #flow}.
-   */
-  long waitFor(Share share, long missing) {
-    return spacing.toNanos(round.until(share, missing) * spacing.units() - progress);
   }
 
   @Override

@@ -70,8 +70,9 @@ public final class FairLimiterBuilder {
    */
   public FairLimiter build() {
     long burst = limit.burstFor("a fair limiter");
-    if (burst > FairLimiter.MOST) {
-      throw new IllegalArgumentException("burst=" + burst + ", must be <= " + FairLimiter.MOST);
+    if (burst > FairLimiter.MAX_BURST) {
+      throw new IllegalArgumentException(
+          "burst=" + burst + ", must be <= " + FairLimiter.MAX_BURST);
     }
     return new FairLimiter(name, limit, new Waiting(ticker, park), maxWait);
   }

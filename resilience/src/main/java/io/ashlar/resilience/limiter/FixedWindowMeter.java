@@ -1,5 +1,7 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.call.Waits;
+
 /** A count that starts again with each period. */
 final class FixedWindowMeter extends Meter {
   private long limit;
@@ -24,7 +26,7 @@ final class FixedWindowMeter extends Meter {
   @Override
   long waitFor(long ahead, long permits, long lateNanos, long nowNanos) {
     if (permits > limit) {
-      return RateLimiter.NEVER;
+      return Waits.NEVER;
     }
     advance(nowNanos);
     long needed = Math.min(ahead, Long.MAX_VALUE - permits) + permits;

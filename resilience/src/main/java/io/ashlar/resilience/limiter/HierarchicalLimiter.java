@@ -65,7 +65,7 @@ public final class HierarchicalLimiter extends WaitingLimiter {
     this.share = share;
     this.maxWait = maxWait;
     this.limits = List.copyOf(limits);
-    this.meters = this.limits.stream().map(l -> l.newMeter(gate.latest)).toArray(Meter[]::new);
+    this.meters = this.limits.stream().map(l -> Meter.of(l, gate.latest)).toArray(Meter[]::new);
   }
 
   /**
@@ -182,7 +182,7 @@ public final class HierarchicalLimiter extends WaitingLimiter {
     gate.lock.lock();
     try {
       gate.advance(nowNanos);
-      boolean isNew = !waiter.granted && waiter.place == null;
+      boolean isNew = !waiter.granted && waiter.level == null;
       boolean isFull = isNew && isFull();
       if (isNew) {
         waiter.dueNanos = gate.latest;
@@ -205,7 +205,7 @@ public final class HierarchicalLimiter extends WaitingLimiter {
 
   /** Moves a caller that came here to the line of a level, or out of all lines. */
   private void stand(Waiter waiter, @Nullable HierarchicalLimiter next) {
-    HierarchicalLimiter last = waiter.place;
+    HierarchicalLimiter last = (HierarchicalLimiter) waiter.level;
     if (last != null) {
       last.line.remove(waiter);
       keepBelow(last, -waiter.permits);
@@ -214,11 +214,13 @@ public final class HierarchicalLimiter extends WaitingLimiter {
       next.line.add(waiter);
       keepBelow(next, waiter.permits);
     }
-    waiter.place = next;
+    waiter.level = next;
   }
 
-  private void keepBelow(HierarchicalLimiter place, long permits) {
-    for (HierarchicalLimiter level = this; level != null && level != place; level = level.parent) {
+  private void keepBelow(HierarchicalLimiter queuedAt, long permits) {
+    for (HierarchicalLimiter level = this;
+        level != null && level != queuedAt;
+        level = level.parent) {
       level.kept += permits;
     }
   }
@@ -242,13 +244,13 @@ public final class HierarchicalLimiter extends WaitingLimiter {
   private void serveLine(List<Waiter> woken) {
     for (Waiter first = line.first(); first != null; first = line.first()) {
       HierarchicalLimiter origin = (HierarchicalLimiter) first.limiter;
-      HierarchicalLimiter obstacle = origin.obstacle(first);
-      if (obstacle == this) {
+      HierarchicalLimiter limiting = origin.limitingLevel(first);
+      if (limiting == this) {
         wakeIfLate(first, woken);
         return;
       }
-      origin.stand(first, obstacle);
-      if (obstacle == null) {
+      origin.stand(first, limiting);
+      if (limiting == null) {
         origin.charge(first.permits, late(first));
         first.granted = true;
         woken.add(first);
@@ -258,10 +260,10 @@ public final class HierarchicalLimiter extends WaitingLimiter {
   }
 
   /** Returns the first level that has no permits for a caller that came here, or null. */
-  private @Nullable HierarchicalLimiter obstacle(Waiter waiter) {
+  private @Nullable HierarchicalLimiter limitingLevel(Waiter waiter) {
     boolean isPassed = true;
     for (HierarchicalLimiter level = this; level != null; level = level.parent) {
-      isPassed &= level != waiter.place;
+      isPassed &= level != waiter.level;
       boolean isBehind = !isPassed && level.line.hasEarlier(waiter);
       if (isBehind || level.ownWait(isPassed ? 0 : level.kept, waiter.permits, late(waiter)) > 0) {
         return level;
@@ -291,16 +293,16 @@ public final class HierarchicalLimiter extends WaitingLimiter {
   /** Returns the wait of a caller in line, at least, and decides how long it sleeps. */
   @SuppressWarnings("ReferenceEquality") // this very caller
   private long plan(Waiter waiter, boolean isNew, long nowNanos) {
-    HierarchicalLimiter place = Objects.requireNonNull(waiter.place, "the caller's place");
+    HierarchicalLimiter queuedAt = (HierarchicalLimiter) Objects.requireNonNull(waiter.level);
     long longest = Waiting.BEHIND;
-    for (HierarchicalLimiter level = place; level != null; level = level.parent) {
-      long others = level == place ? waiter.permits : 0;
+    for (HierarchicalLimiter level = queuedAt; level != null; level = level.parent) {
+      long others = level == queuedAt ? waiter.permits : 0;
       // Of a caller that tries again, it is not known how many others are before it.
       long ahead = isNew ? level.ahead() - others : 0;
       longest = Math.max(longest, level.ownWait(ahead, waiter.permits, 0));
     }
     long wait = sinceCall(longest, nowNanos);
-    boolean isNext = place.kept == 0 && place.line.first() == waiter;
+    boolean isNext = queuedAt.kept == 0 && queuedAt.line.first() == waiter;
     waiter.sleepNanos = isNew || isNext ? wait : Waiting.UNTIL_WOKEN;
     waiter.wakeNanos = nowNanos + Math.min(waiter.sleepNanos, Waits.UNLIMITED);
     waiter.dueNanos = waiter.wakeNanos;
@@ -337,7 +339,7 @@ public final class HierarchicalLimiter extends WaitingLimiter {
     try {
       wasGranted = waiter.granted;
       waiter.granted = false;
-      if (waiter.place != null) {
+      if (waiter.level != null) {
         stand(waiter, null);
         serve(woken);
       }
@@ -396,7 +398,7 @@ public final class HierarchicalLimiter extends WaitingLimiter {
     change(() -> {
       Meter[] next = new Meter[fresh.size()];
       for (int i = 0; i < next.length; i++) {
-        next[i] = fresh.get(i).newMeter(gate.latest);
+        next[i] = Meter.of(fresh.get(i), gate.latest);
       }
       for (int i = 0; i < Math.min(next.length, meters.length); i++) {
         next[i] = meters[i].succeededBy(next[i], this.limits.get(i), fresh.get(i), gate.latest);

@@ -32,7 +32,7 @@ public final class Limit {
   private static final int MAX_SLICES = 10_000;
   private static final int MAX_LOG = 1 << 20;
 
-  private enum Kind {
+  enum Kind {
     TOKEN_BUCKET,
     LEAKY_BUCKET,
     FIXED_WINDOW,
@@ -175,6 +175,10 @@ public final class Limit {
     return kind == Kind.SLIDING_WINDOW ? (int) detail : 0;
   }
 
+  Kind kind() {
+    return kind;
+  }
+
   boolean isTokenBucket() {
     return kind == Kind.TOKEN_BUCKET;
   }
@@ -201,16 +205,6 @@ public final class Limit {
   boolean countsLike(Limit other) {
     boolean sameTime = rate.period().equals(other.rate.period()) && detail == other.detail;
     return kind == other.kind && sameTime && (!isBucket() || rate.equals(other.rate));
-  }
-
-  /** Returns a new meter that counts permits for this limit. */
-  Meter newMeter(long nowNanos) {
-    return switch (kind) {
-      case TOKEN_BUCKET, LEAKY_BUCKET -> new BucketMeter(Terms.of(this), nowNanos);
-      case FIXED_WINDOW -> new FixedWindowMeter(rate, nowNanos);
-      case SLIDING_LOG -> new LogMeter(rate);
-      case SLIDING_WINDOW -> new SliceMeter(rate, (int) detail, nowNanos);
-    };
   }
 
   @Override

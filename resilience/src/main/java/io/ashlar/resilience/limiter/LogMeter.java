@@ -1,5 +1,6 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.call.Waits;
 import java.util.Arrays;
 
 /**
@@ -38,7 +39,7 @@ final class LogMeter extends Meter {
   @Override
   long waitFor(long ahead, long permits, long lateNanos, long nowNanos) {
     if (permits > limit) {
-      return RateLimiter.NEVER;
+      return Waits.NEVER;
     }
     long periods = ahead <= limit - permits ? 0 : (ahead + permits - 1) / limit;
     return after(waitFor(ahead + permits - periods * limit, nowNanos), periods, period);

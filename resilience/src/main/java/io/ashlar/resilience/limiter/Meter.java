@@ -7,13 +7,23 @@ import io.ashlar.resilience.call.Waits;
  * HierarchicalLimiter}, which also ensures that time does not go back.
  */
 abstract sealed class Meter permits BucketMeter, FixedWindowMeter, LogMeter, SliceMeter {
+  /** Returns a new meter that counts permits for a limit. */
+  static Meter of(Limit limit, long nowNanos) {
+    return switch (limit.kind()) {
+      case TOKEN_BUCKET, LEAKY_BUCKET -> new BucketMeter(Terms.of(limit), nowNanos);
+      case FIXED_WINDOW -> new FixedWindowMeter(limit.rate(), nowNanos);
+      case SLIDING_LOG -> new LogMeter(limit.rate());
+      case SLIDING_WINDOW -> new SliceMeter(limit.rate(), limit.slices(), nowNanos);
+    };
+  }
+
   /**
    * Returns how long it takes until permits are free for a caller behind others.
    *
    * @param ahead the permits that others get first
    * @param lateNanos for how long the permits should have been free, because the caller woke up
    *     late; 0 for callers that have not waited
-   * @return 0, nanoseconds (a lower bound if others are ahead), or {@link RateLimiter#NEVER}
+   * @return 0, nanoseconds (a lower bound if others are ahead), or {@link Waits#NEVER}
    */
   abstract long waitFor(long ahead, long permits, long lateNanos, long nowNanos);
 

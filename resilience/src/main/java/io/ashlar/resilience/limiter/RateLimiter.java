@@ -1,6 +1,7 @@
 package io.ashlar.resilience.limiter;
 
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.call.Waits;
 import java.time.Duration;
 
 /**
@@ -31,7 +32,7 @@ import java.time.Duration;
  */
 public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   /** The wait for more permits than the limit allows at once. */
-  long NEVER = Long.MAX_VALUE;
+  long NEVER = Waits.NEVER;
 
   /**
    * {@return a limiter with default options: callers do not wait, except for a {@link

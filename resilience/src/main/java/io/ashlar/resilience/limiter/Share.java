@@ -1,11 +1,13 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.call.Waits;
+
 /**
  * The part that one caller has of a {@link FairLimiter}. Plain fields, guarded by the lock of its
  * tree.
  */
 final class Share {
-  private final FairLimiter owner;
+  final DeficitRoundRobin round;
   final long weight;
   final long burst;
 
@@ -20,15 +22,11 @@ final class Share {
 
   private boolean removed;
 
-  Share(FairLimiter owner, long weight, long burst) {
-    this.owner = owner;
+  Share(DeficitRoundRobin round, long weight, long burst) {
+    this.round = round;
     this.weight = weight;
     this.burst = burst;
     this.turn = weight;
-  }
-
-  FairLimiter owner() {
-    return owner;
   }
 
   boolean removed() {
@@ -47,34 +45,34 @@ final class Share {
    * Returns how long it takes until permits are there if no other share becomes active.
    *
    * @param ahead the permits that other callers of this share get first
-   * @return 0, nanoseconds (a lower bound if others are ahead), or {@link RateLimiter#NEVER}
+   * @return 0, nanoseconds (a lower bound if others are ahead), or {@link Waits#NEVER}
    */
   long waitFor(long ahead, long permits, long nowNanos) {
     if (permits > burst || removed) {
-      return RateLimiter.NEVER;
+      return Waits.NEVER;
     }
-    owner.flow(nowNanos);
+    round.flow(nowNanos);
     long needed = Math.min(ahead, burst - permits) + permits;
-    return needed <= credit ? 0 : owner.waitFor(this, needed - credit);
+    return needed <= credit ? 0 : round.waitFor(this, needed - credit);
   }
 
   long available(long nowNanos) {
     if (removed) {
       return 0;
     }
-    owner.flow(nowNanos);
+    round.flow(nowNanos);
     return credit;
   }
 
   /** Acquires permits that {@link #waitFor} has just found free. */
   void charge(long permits) {
-    owner.round().take(this, permits);
+    round.take(this, permits);
   }
 
   void refund(long permits, long nowNanos) {
     if (!removed) {
-      owner.flow(nowNanos);
-      owner.round().giveBack(this, permits);
+      round.flow(nowNanos);
+      round.giveBack(this, permits);
     }
   }
 }

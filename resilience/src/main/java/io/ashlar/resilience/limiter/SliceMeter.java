@@ -1,5 +1,6 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.call.Waits;
 import java.util.Arrays;
 
 /**
@@ -50,7 +51,7 @@ final class SliceMeter extends Meter {
   @Override
   long waitFor(long ahead, long permits, long lateNanos, long nowNanos) {
     if (permits > limit) {
-      return RateLimiter.NEVER;
+      return Waits.NEVER;
     }
     if (ahead <= limit - permits) {
       return waitFor(ahead + permits, nowNanos);

@@ -25,7 +25,7 @@ abstract class Waiter {
   boolean granted;
 
   /** The level of a tree at which the caller stands in line, or null. Guarded likewise. */
-  @Nullable HierarchicalLimiter place;
+  Waiting.@Nullable Limiter level;
 
   /**
    * How long the caller sleeps unless it is woken, or {@link Waiting#NO_ROOM}. Written by its own

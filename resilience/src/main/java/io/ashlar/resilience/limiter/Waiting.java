@@ -6,6 +6,7 @@ import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.call.Relay;
 import io.ashlar.resilience.call.SharedThreads;
+import io.ashlar.resilience.call.Waits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledFuture;
@@ -45,7 +46,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
      * a line, and {@link Waiter#sleepNanos} is set.
      *
      * @return 0 if they were taken; otherwise the nanoseconds after which to try again, which are a
-     *     lower bound of the wait, or {@link RateLimiter#NEVER}
+     *     lower bound of the wait, or {@link Waits#NEVER}
      */
     long take(Waiter waiter, long nowNanos);
 
@@ -111,7 +112,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
   }
 
   private static boolean isHopeless(Waiter waiter, long waitNanos, long leftNanos) {
-    return waitNanos == RateLimiter.NEVER || waitNanos > leftNanos || waiter.sleepNanos == NO_ROOM;
+    return waitNanos == Waits.NEVER || waitNanos > leftNanos || waiter.sleepNanos == NO_ROOM;
   }
 
   /** Starts a call when a permit is free. */

@@ -4,14 +4,11 @@ import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.call.GuardedFuture;
-import io.ashlar.resilience.call.Leftover;
+import io.ashlar.resilience.call.Permits;
 import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.call.Relay;
 import io.ashlar.resilience.call.SharedThreads;
 import io.ashlar.resilience.call.Waits;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,45 +50,28 @@ import org.jspecify.annotations.Nullable;
  * <p>A permit is held until the work has ended, even if the caller has left. Waiting threads are
  * parked; asynchronous calls wait without a thread.
  *
- * <p><b>How it works.</b> One long holds the running and the waiting requests. The queue changes
- * under a lock. A request that ends and finds others waiting takes the lock and passes its permit
- * on; so all permits are taken while any request waits. Callers are notified after the lock was
+ * <p><b>How it works.</b> The queue changes under a lock. A request that ends and finds others
+ * waiting takes the lock and passes its permit on. Callers are notified after the lock was
  * released.
  *
  * <p>Thread-safe.
  */
 public final class LoadShedder implements Guard {
-  private static final VarHandle STATE;
-  private static final int WAITING_SHIFT = 32;
-
-  static {
-    try {
-      STATE = MethodHandles.lookup().findVarHandle(LoadShedder.class, "state", long.class);
-    } catch (ReflectiveOperationException e) {
-      throw new ExceptionInInitializerError(e);
-    }
-  }
-
   private final String name;
   private final long intervalNanos;
   private final long maxWaitNanos;
   private final LongSupplier ticker;
   private final ReentrantLock lock = new ReentrantLock();
+  private final Permits permits;
 
   /** Guarded by the lock. */
   private final WaitingRoom room;
 
-  /** The number of waiting requests according to {@link #state}. Guarded by the lock. */
+  /** The number of waiting requests according to {@link #permits}. Guarded by the lock. */
   private int shownWaiting;
 
   /** The latest time that was read under the lock: used if the ticker fails. */
   private long latestNanos;
-
-  /** Written under the lock. */
-  private volatile int limit;
-
-  /** Running requests in the lower half, waiting requests in the upper half. */
-  private volatile long state;
 
   /** A thread that waits. */
   private static final class ThreadWaiter extends Waiter {
@@ -148,7 +128,7 @@ public final class LoadShedder implements Guard {
 
   LoadShedder(LoadShedderBuilder options) {
     this.name = options.name;
-    this.limit = options.limit;
+    this.permits = new Permits("load shedder " + name, options.limit, lock, this::admitWaiting);
     this.intervalNanos = options.interval.toNanos();
     this.maxWaitNanos = Waits.nanos(options.maxWait);
     this.ticker = options.ticker;
@@ -163,14 +143,7 @@ public final class LoadShedder implements Guard {
    * @throws IllegalArgumentException if the limit is below 1
    */
   public static LoadShedderBuilder builder(int limit) {
-    return new LoadShedderBuilder(checkLimit(limit));
-  }
-
-  private static int checkLimit(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit=" + limit + ", must be >= 1");
-    }
-    return limit;
+    return new LoadShedderBuilder(Permits.checkLimit(limit));
   }
 
   /** {@return the name given to the builder} */
@@ -180,7 +153,7 @@ public final class LoadShedder implements Guard {
 
   /** {@return the number of permits, at least 1} */
   public int limit() {
-    return limit;
+    return permits.limit();
   }
 
   /**
@@ -189,12 +162,12 @@ public final class LoadShedder implements Guard {
    * @return not negative; above the limit only after it was lowered
    */
   public int inFlight() {
-    return inFlight(state);
+    return permits.inFlight();
   }
 
   /** {@return the number of waiting requests, from 0 to the capacity of the queue} */
   public int waiting() {
-    return waiting(state);
+    return permits.waiting();
   }
 
   /**
@@ -230,29 +203,13 @@ public final class LoadShedder implements Guard {
     }
   }
 
-  private static int inFlight(long state) {
-    return (int) state;
-  }
-
-  private static int waiting(long state) {
-    return (int) (state >>> WAITING_SHIFT);
-  }
-
   /**
    * Takes a permit if one is free and no request waits for it.
    *
    * @return whether it was taken; it must be returned by {@link #release}, once
    */
   public boolean tryAcquire() {
-    while (true) {
-      long now = state;
-      if (inFlight(now) >= limit || waiting(now) > 0) {
-        return false;
-      }
-      if (STATE.compareAndSet(this, now, now + 1)) {
-        return true;
-      }
-    }
+    return permits.tryAcquire();
   }
 
   /**
@@ -266,7 +223,7 @@ public final class LoadShedder implements Guard {
    */
   public void acquire(Criticality criticality) {
     Objects.requireNonNull(criticality, "criticality");
-    if (tryAcquire()) {
+    if (permits.tryAcquire()) {
       return;
     }
     long maxWait = Waits.withinDeadline(maxWaitNanos);
@@ -388,51 +345,24 @@ public final class LoadShedder implements Guard {
    * @throws IllegalStateException if no request is running, because a permit was returned twice
    */
   public void release() {
-    while (true) {
-      long now = state;
-      if (inFlight(now) == 0) {
-        checkInFlight();
-        continue;
-      }
-      if (waiting(now) > 0 ? isPassedOn() : STATE.compareAndSet(this, now, now - 1)) {
-        return;
-      }
-    }
+    permits.release();
   }
 
-  /** A request may know that it is admitted a moment before its permit is counted. */
-  private void checkInFlight() {
-    lock.lock();
-    try {
-      if (inFlight(state) == 0) {
-        throw new IllegalStateException("load shedder " + name + ": released more than acquired");
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Returns false if the state has changed meanwhile and must be read again. */
-  private boolean isPassedOn() {
+  private void admitWaiting() {
     Waiter settled;
     lock.lock();
     try {
-      long now = state;
-      if (inFlight(now) == 0 || !STATE.compareAndSet(this, now, now - 1)) {
-        return false;
-      }
       admitWaiting(time());
       settled = room.takeSettled();
     } finally {
       lock.unlock();
     }
     notifyAll(settled);
-    return true;
   }
 
   /** Passes free permits on while requests wait. Under the lock. */
   private void admitWaiting(long nowNanos) {
-    while (inFlight(state) < limit) {
+    while (permits.hasFree()) {
       Waiter next = room.poll(nowNanos);
       showWaiting(next == null ? 0 : 1);
       if (next == null) {
@@ -443,11 +373,10 @@ public final class LoadShedder implements Guard {
 
   /** Updates the number of waiting requests, and takes permits for admitted ones. */
   private void showWaiting(int admitted) {
-    int size = room.size();
-    long change = (long) (size - shownWaiting) << WAITING_SHIFT;
-    shownWaiting = size;
-    if (change + admitted != 0) {
-      STATE.getAndAdd(this, change + admitted);
+    int change = room.size() - shownWaiting;
+    shownWaiting += change;
+    if (admitted != 0 || change != 0) {
+      permits.add(admitted, change);
     }
   }
 
@@ -476,16 +405,7 @@ public final class LoadShedder implements Guard {
    * @throws IllegalArgumentException if it is below 1
    */
   public void setLimit(int limit) {
-    Waiter settled;
-    lock.lock();
-    try {
-      this.limit = checkLimit(limit);
-      admitWaiting(time());
-      settled = room.takeSettled();
-    } finally {
-      lock.unlock();
-    }
-    notifyAll(settled);
+    permits.setLimit(limit);
   }
 
   /** Makes a call of the class {@link Criticality#NORMAL}, see {@link #forCriticality}. */
@@ -528,35 +448,13 @@ public final class LoadShedder implements Guard {
       Call<T, X> call, Criticality criticality) throws X {
     Objects.requireNonNull(call, "call");
     acquire(criticality);
-    long mark = Leftover.mark();
-    try {
-      return Calls.make(call);
-    } finally {
-      if (Leftover.isNone(mark)) {
-        release();
-      } else {
-        Leftover.after(mark, this::release);
-      }
-    }
+    return permits.callAndRelease(call);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call, Criticality criticality) {
     Objects.requireNonNull(call, "call");
-    if (!tryAcquire()) {
-      return enqueued(call, criticality);
-    }
-    CompletionStage<T> stage = Calls.begin(call);
-    if (Calls.hasSucceeded(stage)) {
-      release();
-      return stage.toCompletableFuture();
-    }
-    return new GuardedFuture<T>() {
-      @Override
-      protected void onEnd() {
-        release();
-      }
-    }.follow(stage);
+    return permits.tryAcquire() ? permits.startAndRelease(call) : enqueued(call, criticality);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> enqueued(
@@ -580,15 +478,6 @@ public final class LoadShedder implements Guard {
 
   @Override
   public String toString() {
-    long now = state;
-    return "LoadShedder[name="
-        + name
-        + ", limit="
-        + limit
-        + ", inFlight="
-        + inFlight(now)
-        + ", waiting="
-        + waiting(now)
-        + "]";
+    return "LoadShedder[name=" + name + ", " + permits + "]";
   }
 }
