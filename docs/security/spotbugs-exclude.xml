@@ -14,7 +14,7 @@
   </Match>
   <Match>
     <!-- Written by the thread that runs the load, published to the others by the latch that lands it. -->
-    <Class name="io.ashlar.cache.Flight"/>
+    <Class name="io.ashlar.cache.load.Flight"/>
     <Bug pattern="AT_STALE_THREAD_WRITE_OF_PRIMITIVE"/>
   </Match>
   <Match>

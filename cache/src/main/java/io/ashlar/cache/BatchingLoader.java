@@ -1,5 +1,7 @@
 package io.ashlar.cache;
 
+import io.ashlar.cache.expiry.Durations;
+import io.ashlar.cache.load.LoadNode;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

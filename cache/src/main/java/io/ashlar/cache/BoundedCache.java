@@ -1,6 +1,18 @@
 package io.ashlar.cache;
 
-import io.ashlar.cache.Flights.Overtaken;
+import io.ashlar.cache.load.BulkLoads;
+import io.ashlar.cache.load.Flights;
+import io.ashlar.cache.load.Flights.Overtaken;
+import io.ashlar.cache.load.Loads;
+import io.ashlar.cache.load.LocalAsyncCache;
+import io.ashlar.cache.load.Refreshes;
+import io.ashlar.cache.load.Updates;
+import io.ashlar.cache.statistics.RequestCounts;
+import io.ashlar.cache.statistics.RequestObserver;
+import io.ashlar.cache.store.EntryReader;
+import io.ashlar.cache.store.EntryStore;
+import io.ashlar.cache.store.Life;
+import io.ashlar.cache.table.Entry;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -55,7 +67,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
     this.loader = loader;
     name = options.name;
     weigher = options.weigher == null ? ONE_EACH : checked(options.weigher);
-    store = new EntryStore<>(options);
+    store = new EntryStore<>(options.storeOptions());
     reader = store.reader();
     flights = new Flights<>(store);
     loads = new Loads<>(store, flights, weigher, options.ticker, requests);

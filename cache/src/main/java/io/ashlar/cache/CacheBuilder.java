@@ -1,8 +1,16 @@
 package io.ashlar.cache;
 
+import io.ashlar.cache.expiry.Durations;
 import io.ashlar.cache.expiry.Jitter;
 import io.ashlar.cache.policy.AdaptiveTinyLfu;
 import io.ashlar.cache.policy.PolicyFactory;
+import io.ashlar.cache.statistics.MiniatureCaches;
+import io.ashlar.cache.statistics.RequestObserver;
+import io.ashlar.cache.store.Departures;
+import io.ashlar.cache.store.EvictionNotices;
+import io.ashlar.cache.store.Lifetimes;
+import io.ashlar.cache.store.RemovalNotices;
+import io.ashlar.cache.store.StoreOptions;
 import io.ashlar.cache.task.DefaultExecutor;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,23 +36,20 @@ import org.jspecify.annotations.Nullable;
 public final class CacheBuilder<K, V extends @Nullable Object> {
   private static final long UNSET = -1;
 
-  /** 146 years in nanoseconds. */
-  static final long LONG_LIFE = 1L << 62;
-
   String name = "cache";
-  long maximumSize = UNSET;
-  long maximumWeight = UNSET;
+  private long maximumSize = UNSET;
+  private long maximumWeight = UNSET;
   @Nullable Weigher<? super K, ? super @NonNull V> weigher;
-  @Nullable RemovalListener<? super K, ? super @NonNull V> removalListener;
+  private @Nullable RemovalListener<? super K, ? super @NonNull V> removalListener;
   LongSupplier ticker = System::nanoTime;
-  @Nullable RemovalListener<? super K, ? super @NonNull V> evictionListener;
-  @Nullable ScheduledExecutorService scheduler;
-  @Nullable Tagger<? super K, ? super @NonNull V> tagger;
-  @Nullable PolicyFactory policy;
-  @Nullable Duration expireAfterCreate;
-  @Nullable Duration expireAfterWrite;
-  @Nullable Duration expireAfterAccess;
-  @Nullable Duration refreshAfterWrite;
+  private @Nullable RemovalListener<? super K, ? super @NonNull V> evictionListener;
+  private @Nullable ScheduledExecutorService scheduler;
+  private @Nullable Tagger<? super K, ? super @NonNull V> tagger;
+  private @Nullable PolicyFactory policy;
+  private @Nullable Duration expireAfterCreate;
+  private @Nullable Duration expireAfterWrite;
+  private @Nullable Duration expireAfterAccess;
+  private @Nullable Duration refreshAfterWrite;
 
   /**
    * Uses the pool without referencing it, so that tools that measure a cache's memory do not
@@ -52,9 +57,9 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    */
   Executor executor = DefaultExecutor.INSTANCE;
 
-  @Nullable TimeToLive<? super K, ? super @NonNull V> timeToLive;
-  @Nullable TimeToLive<? super K, ? super @NonNull V> timeToRefresh;
-  boolean weakKeys;
+  private @Nullable TimeToLive<? super K, ? super @NonNull V> timeToLive;
+  private @Nullable TimeToLive<? super K, ? super @NonNull V> timeToRefresh;
+  private boolean weakKeys;
   private boolean sizeAdvice;
   private @Nullable TraceRecorder recorder;
   private @Nullable Long seed;
@@ -488,6 +493,27 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
     return new RequestObserver(new MiniatureCaches(rule, maximumSize, allRequests), recorder);
   }
 
+  /** Returns the options of a new cache's entries. */
+  StoreOptions<K, @NonNull V> storeOptions() {
+    boolean weighted = weigher != null;
+    return new StoreOptions<>(
+        name,
+        weighted ? maximumWeight : maximumSize,
+        weighted,
+        weakKeys,
+        seed != null ? seed : ThreadLocalRandom.current().nextLong(),
+        policy,
+        lifetimes(),
+        scheduler,
+        tagger,
+        new Departures<>(
+            removalListener == null
+                ? null
+                : new RemovalNotices<>(name, removalListener, executor, ticker),
+            evictionListener == null ? null : new EvictionNotices<>(name, evictionListener),
+            weakKeys));
+  }
+
   /** Returns the expiration rules, or null if entries do not expire. Reads the ticker. */
   @Nullable Lifetimes<K, @NonNull V> lifetimes() {
     boolean fromCreation = expireAfterCreate != null;
@@ -513,7 +539,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
     }
     // Caps the time to live so that "end minus time to live" is the write time even if entries do
     // not expire.
-    long countable = Math.min(LONG_LIFE, life);
+    long countable = Math.min(Lifetimes.LONG_LIFE, life);
     return new Lifetimes<>(
         ticker, null, countable, idle, null, Durations.saturatedNanos(refresh), false);
   }
@@ -540,11 +566,6 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   CacheBuilder<K, V> seed(long fixedSeed) {
     this.seed = fixedSeed;
     return this;
-  }
-
-  /** Returns the seed of the cache's random choices, which must be unpredictable from outside. */
-  long seed() {
-    return seed != null ? seed : ThreadLocalRandom.current().nextLong();
   }
 
   /**

@@ -16,7 +16,13 @@ public final class CacheLoadException extends CacheException {
   @SuppressWarnings("serial")
   private final transient @Nullable Object key;
 
-  CacheLoadException(Object key, Throwable cause) {
+  /**
+   * Creates the exception.
+   *
+   * @param key the key whose load failed
+   * @param cause the exception that the loader threw
+   */
+  public CacheLoadException(Object key, Throwable cause) {
     super("key=" + MessageText.of(key) + ", load failed: " + MessageText.of(cause), cause);
     this.key = key;
   }

@@ -1,6 +1,7 @@
 package io.ashlar.cache;
 
-import io.ashlar.cache.Flights.Overtaken;
+import io.ashlar.cache.load.Flights.Overtaken;
+import io.ashlar.cache.table.HashTable;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -414,7 +415,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   /** Fetches some entries at a time and returns each with its value at the time it is reached. */
   private final class Walk implements Iterator<Map.Entry<K, V>> {
-    private final Queue<io.ashlar.cache.Entry<K, V>> fetched = new ArrayDeque<>();
+    private final Queue<io.ashlar.cache.table.Entry<K, V>> fetched = new ArrayDeque<>();
 
     /** The keys of the fetched entries. */
     private final Queue<K> keys = new ArrayDeque<>();
@@ -426,7 +427,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     @Override
     public boolean hasNext() {
       while (upcoming == null) {
-        io.ashlar.cache.Entry<K, V> entry = fetched.poll();
+        io.ashlar.cache.table.Entry<K, V> entry = fetched.poll();
         if (entry != null) {
           K key = keys.remove();
           V value = cache.liveValue(entry);

@@ -2,6 +2,8 @@ package io.ashlar.cache;
 
 import io.ashlar.cache.protection.GuardStats;
 import io.ashlar.cache.protection.GuardedCache;
+import io.ashlar.cache.statistics.MeterSet;
+import io.ashlar.cache.statistics.MiniatureCaches;
 import io.ashlar.cache.tier.TierStats;
 import io.ashlar.cache.tier.TieredCache;
 import io.ashlar.cache.update.WriteBehindCache;

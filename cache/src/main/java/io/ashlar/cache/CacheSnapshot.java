@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.cache.table.Entry;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.cache.expiry.Durations;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Objects;

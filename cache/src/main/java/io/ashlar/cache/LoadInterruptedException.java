@@ -8,7 +8,13 @@ package io.ashlar.cache;
 public final class LoadInterruptedException extends CacheException {
   private static final long serialVersionUID = 1L;
 
-  LoadInterruptedException(Object key, InterruptedException cause) {
+  /**
+   * Creates the exception.
+   *
+   * @param key the key whose load the thread waited for
+   * @param cause the interrupt
+   */
+  public LoadInterruptedException(Object key, InterruptedException cause) {
     super("key=" + MessageText.of(key) + ", interrupted while waiting for its load", cause);
   }
 }

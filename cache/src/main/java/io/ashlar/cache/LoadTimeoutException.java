@@ -12,7 +12,13 @@ public final class LoadTimeoutException extends CacheException {
   /** The longest time that the caller was willing to wait. */
   private final Duration waited;
 
-  LoadTimeoutException(Object key, Duration waited) {
+  /**
+   * Creates the exception.
+   *
+   * @param key the key whose load the caller waited for
+   * @param waited the maximum wait
+   */
+  public LoadTimeoutException(Object key, Duration waited) {
     super("key=" + MessageText.of(key) + ", its load took longer than " + waited, null);
     this.waited = waited;
   }

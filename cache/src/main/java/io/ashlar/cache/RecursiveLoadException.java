@@ -16,7 +16,12 @@ public final class RecursiveLoadException extends CacheException {
   @SuppressWarnings("serial")
   private final transient List<Object> cycle;
 
-  RecursiveLoadException(List<Object> cycle) {
+  /**
+   * Creates the exception.
+   *
+   * @param cycle the keys, as {@link #cycle} returns them
+   */
+  public RecursiveLoadException(List<Object> cycle) {
     super(
         "cycle="
             + cycle.stream().map(MessageText::of).collect(Collectors.joining(" -> "))

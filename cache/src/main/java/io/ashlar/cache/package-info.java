@@ -6,10 +6,10 @@
  * io.ashlar.cache.CacheBuilder} creates one, {@link io.ashlar.cache.CacheStats} reports its
  * statistics, and {@link io.ashlar.cache.CacheMetrics} exports them to a monitoring system.
  *
- * <p>The implementation is explained in the comments of its classes: {@code HashTable} (lock-free
- * reads during writes), {@code TinyLfuClocks} (the choice of entries to evict), {@code Loads} (one
- * load per key), {@code LoadNode} (the detection of cyclic loads) and {@code BoundedCache} (how
- * they work together).
+ * <p>The engine is in packages that are not exported: {@code table} (lock-free reads during
+ * writes), {@code store} (all changes, under one lock), {@code clock} (the choice of entries to
+ * evict), {@code expiry}, {@code load} (one load per key) and {@code statistics}. {@code
+ * BoundedCache}, the implementation of the sealed {@code LocalCache}, connects them.
  *
  * <p>Other packages contain further eviction policies ({@link io.ashlar.cache.policy}),
  * write-through and write-behind to a store ({@link io.ashlar.cache.update}), protection of the

@@ -13,10 +13,14 @@ class ArchitectureTest extends ModuleArchitecture {
     super("io.ashlar.cache", "org.slf4j..", "io.micrometer.core..", "io.lettuce.core..");
   }
 
-  /** These packages build on the cache. {@code CacheMetrics} shows their statistics. */
+  /**
+   * {@code protection}, {@code tier} and {@code update} build on the cache, and {@code
+   * CacheMetrics} shows their statistics. The others are the engine, which calls loaders and
+   * listeners.
+   */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("protection", "tier", "update");
+    return Set.of("protection", "tier", "update", "load", "statistics", "store");
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 
 /** A piece of a test that runs in a thread of its own, whose state and outcome can be awaited. */
-final class Background<T> {
+public final class Background<T> {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private final FutureTask<T> task;
@@ -23,7 +23,7 @@ final class Background<T> {
     thread.setDaemon(true);
   }
 
-  static <T> Background<T> run(Callable<T> body) {
+  public static <T> Background<T> run(Callable<T> body) {
     Background<T> background = new Background<>(body);
     background.thread.start();
     return background;
@@ -54,7 +54,7 @@ final class Background<T> {
     thread.interrupt();
   }
 
-  T result() {
+  public T result() {
     try {
       return task.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {

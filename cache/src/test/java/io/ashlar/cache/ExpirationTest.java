@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.policy.Lru;
+import io.ashlar.cache.store.Lifetimes;
+import io.ashlar.cache.table.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,7 +198,7 @@ class ExpirationTest {
           private boolean meanwhile;
 
           @Override
-          void prolong(long seen, long expiresAt) {
+          public void prolong(long seen, long expiresAt) {
             if (!meanwhile) {
               meanwhile = true;
               expireAt(9_000); // a put, between the use's look and its write

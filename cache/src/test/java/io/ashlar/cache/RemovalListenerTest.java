@@ -10,6 +10,7 @@ import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.read.ListAppender;
 import ch.qos.logback.core.spi.FilterReply;
 import io.ashlar.cache.policy.Lru;
+import io.ashlar.cache.store.RemovalNotices;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

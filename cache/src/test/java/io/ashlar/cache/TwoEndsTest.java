@@ -3,6 +3,9 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.policy.Lru;
+import io.ashlar.cache.store.Life;
+import io.ashlar.cache.store.Lifetimes;
+import io.ashlar.cache.table.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,12 @@ public enum DefaultExecutor implements Executor {
   /** The only instance. */
   INSTANCE;
 
+  /**
+   * The time after which a task that has not started counts as lost. Any executor may drop a task
+   * without an exception.
+   */
+  public static final long LOST_AFTER_NANOS = 10_000_000_000L;
+
   @Override
   public void execute(Runnable task) {
     ClassLoader application = Thread.currentThread().getContextClassLoader();

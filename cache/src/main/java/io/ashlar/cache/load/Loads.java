@@ -1,0 +1,216 @@
+package io.ashlar.cache.load;
+
+import io.ashlar.cache.AsyncLoader;
+import io.ashlar.cache.BulkLoader;
+import io.ashlar.cache.CacheLoader;
+import io.ashlar.cache.Weigher;
+import io.ashlar.cache.statistics.RequestCounts;
+import io.ashlar.cache.store.EntryStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads absent keys, one at a time for each key: decides which thread runs the loader and which
+ * ones wait for it.
+ *
+ * <p>Loader, weigher and ticker run without the lock.
+ *
+ * @param <K> type of the keys
+ * @param <V> type of the values
+ */
+public final class Loads<K, V extends @Nullable Object> {
+  private final EntryStore<K, @NonNull V> store;
+  private final Flights<K, V> flights;
+  private final Weigher<? super K, ? super @NonNull V> weigher;
+  private final LongSupplier ticker;
+  private final RequestCounts requests;
+
+  public Loads(
+      EntryStore<K, @NonNull V> store,
+      Flights<K, V> flights,
+      Weigher<? super K, ? super @NonNull V> weigher,
+      LongSupplier ticker,
+      RequestCounts requests) {
+    this.store = store;
+    this.flights = flights;
+    this.weigher = weigher;
+    this.ticker = ticker;
+    this.requests = requests;
+  }
+
+  /** Returns the time of the cache's clock in nanoseconds, from which waiting is measured. */
+  long time() {
+    return ticker.getAsLong();
+  }
+
+  /**
+   * Returns the value of a key that was absent, by joining its in-flight load or starting one.
+   * Checks first whether the key is present by now.
+   */
+  public V get(
+      K key,
+      int hash,
+      long now,
+      CacheLoader<? super K, ? extends V> loader,
+      @Nullable Duration longestWait) {
+    long begun = longestWait == null ? 0 : ticker.getAsLong();
+    Boarding<K, V> boarding = board(key, hash, now, requests);
+    Flight<K, V> flight = boarding.flight;
+    while (flight != null && !boarding.begins) {
+      flight.join(longestWait, longestWait == null ? 0 : ticker.getAsLong() - begun);
+      if (flight.isFreshFor(boarding.known)) {
+        return flight.outcome();
+      }
+      // The load began before an invalidation that this caller knows of, or its outcome concerns
+      // another thread only, or it is a refresh that hangs. The request has already been counted.
+      boarding = board(key, hash, store.now(), new RequestCounts());
+      flight = boarding.flight;
+    }
+    return flight == null ? boarding.value : load(flight, loader);
+  }
+
+  /**
+   * The outcome of a request for a key that was absent.
+   *
+   * @param value the value, if the key is present by now
+   * @param flight the flight of the key; null if the key is present
+   * @param begins whether the caller has to start the load
+   * @param known the number of invalidations at the time of the request
+   */
+  record Boarding<K, V extends @Nullable Object>(
+      V value, @Nullable Flight<K, V> flight, boolean begins, long known) {}
+
+  /** Finds the flight of a key or registers a new one, unless the key is present by now. */
+  Boarding<K, V> board(K key, int hash, long now, RequestCounts counts) {
+    removeIfExpired(key, hash, now);
+    Boarding<K, V> boarding = boardNow(key, hash, now, counts);
+    if (boarding.flight != null && !boarding.begins) {
+      releaseIfItHangs(boarding.flight);
+    }
+    return boarding;
+  }
+
+  /** Does the same for a caller that looks for expired values and hanging refreshes itself. */
+  @SuppressWarnings("NullAway") // there is no value if there is a flight
+  Boarding<K, V> boardNow(K key, int hash, long now, RequestCounts counts) {
+    store.lock.lock();
+    try {
+      V value = store.reader().presentUnderLock(key, hash, now);
+      if (value != null) {
+        counts.hit();
+        return new Boarding<>(value, null, false, flights.invalidations());
+      }
+      store.removeUnderLock(key, hash, now); // any entry still here has expired
+      Flight<K, V> flight = flights.find(key, hash);
+      if (flight == null) {
+        flight = flights.add(Flight.load(key), hash);
+      }
+      counts.miss();
+      return new Boarding<>(null, flight, flight.claim(), flights.invalidations());
+    } finally {
+      store.lock.unlock();
+    }
+  }
+
+  /**
+   * Removes an expired value and reports that before the calling thread registers a load of the
+   * key. A listener may request the key, and would wait forever for a load that begins after it has
+   * returned.
+   */
+  void removeIfExpired(K key, int hash, long now) {
+    if (!store.reader().hasExpired(key, hash, now)) {
+      return;
+    }
+    store.lock.lock();
+    try {
+      if (store.reader().valueUnderLock(key, hash, now) == null) {
+        store.removeUnderLock(key, hash, now);
+      }
+    } finally {
+      store.lock.unlock();
+    }
+    store.report();
+  }
+
+  /** Releases the callers of a refresh that hangs, so that one of them loads the value. */
+  void releaseIfItHangs(Flight<K, V> flight) {
+    if (!flight.refreshes()) {
+      return;
+    }
+    long now = ticker.getAsLong();
+    boolean hangs;
+    store.lock.lock();
+    try {
+      hangs = flight.hangs(now) && flights.remove(flight);
+    } finally {
+      store.lock.unlock();
+    }
+    if (hangs) {
+      flight.abandon();
+    }
+  }
+
+  /** Loads a value in the calling thread, which has claimed the flight. */
+  V load(Flight<K, V> flight, CacheLoader<? super K, ? extends V> loader) {
+    complete(
+        List.of(flight),
+        () -> {
+          long start = ticker.getAsLong();
+          flight.run(loader, weigher, store);
+          return start;
+        });
+    return flight.ownOutcome();
+  }
+
+  /** Loads several values in the calling thread, with one call. */
+  void loadTogether(List<Flight<K, V>> together, BulkLoader<? super K, ? extends V> loader) {
+    complete(
+        together,
+        () -> {
+          long start = ticker.getAsLong();
+          Flight.runTogether(together, loader, weigher, store);
+          return start;
+        });
+  }
+
+  /** Starts an asynchronous load. Throws nothing. */
+  void begin(Flight<K, V> flight, AsyncLoader<? super K, ? extends V> loader) {
+    try {
+      long start = ticker.getAsLong();
+      flight
+          .begin(loader)
+          .whenComplete((value, failure) ->
+              complete(
+                  List.of(flight),
+                  () -> {
+                    flight.arrive(value, failure, weigher, store);
+                    return start;
+                  }));
+    } catch (Throwable e) {
+      flights.fail(List.of(flight), e);
+    }
+  }
+
+  /**
+   * Completes a load. Whatever goes wrong, its flights are removed and land.
+   *
+   * @param outcome determines the outcome of each flight, and returns when the load began
+   */
+  private void complete(List<Flight<K, V>> together, LongSupplier outcome) {
+    try {
+      long start = outcome.getAsLong();
+      flights.settle(together, start, ticker.getAsLong());
+    } catch (RuntimeException | Error e) {
+      // Thrown by the ticker, by the key's own methods, or for lack of memory for an entry.
+      flights.fail(together, e);
+    } finally {
+      for (Flight<K, V> flight : together) {
+        flight.land();
+      }
+    }
+    store.report();
+  }
+}

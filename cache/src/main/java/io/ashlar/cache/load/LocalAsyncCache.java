@@ -1,0 +1,114 @@
+package io.ashlar.cache.load;
+
+import io.ashlar.cache.AsyncCache;
+import io.ashlar.cache.AsyncLoader;
+import io.ashlar.cache.RecursiveLoadException;
+import io.ashlar.cache.statistics.RequestCounts;
+import io.ashlar.cache.statistics.RequestObserver;
+import io.ashlar.cache.store.EntryReader;
+import io.ashlar.cache.store.EntryStore;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
+
+/** The asynchronous view of a {@code BoundedCache}. */
+public final class LocalAsyncCache<K, V extends @Nullable Object> implements AsyncCache<K, V> {
+  private final EntryReader<K, @NonNull V> reader;
+  private final EntryStore<K, @NonNull V> store;
+  private final Loads<K, V> loads;
+  private final Refreshes<K, V> refreshes;
+  private final RequestCounts requests;
+
+  /** Null unless requests are observed. */
+  private final @Nullable RequestObserver observer;
+
+  public LocalAsyncCache(
+      EntryStore<K, @NonNull V> store,
+      Loads<K, V> loads,
+      Refreshes<K, V> refreshes,
+      RequestCounts requests,
+      @Nullable RequestObserver observer) {
+    this.reader = store.reader();
+    this.store = store;
+    this.loads = loads;
+    this.refreshes = refreshes;
+    this.requests = requests;
+    this.observer = observer;
+  }
+
+  @Override
+  public CompletableFuture<V> get(K key, AsyncLoader<? super K, ? extends V> loader) {
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(loader, "loader");
+    if (observer != null) {
+      observer.request(key);
+    }
+    int hash = store.hash(key);
+    long now = store.now();
+    V value = reader.present(key, hash, now);
+    if (value == null) {
+      return load(key, hash, now, loader, requests);
+    }
+    requests.hit();
+    refreshes.beginIfStale(key, hash, now, loader);
+    return CompletableFuture.completedFuture(value);
+  }
+
+  @Override
+  public CompletableFuture<Map<K, @NonNull V>> getAll(
+      Collection<? extends K> keys,
+      Function<? super Set<K>, ? extends CompletionStage<? extends Map<K, V>>> loader) {
+    Objects.requireNonNull(loader, "loader");
+    AsyncBatch<K, V> batch = new AsyncBatch<>(loader);
+    Map<K, CompletableFuture<V>> values = new LinkedHashMap<>();
+    try {
+      keys.forEach(key -> values.computeIfAbsent(key, first -> get(first, batch)));
+    } finally {
+      batch.load(); // also if a key's own methods throw, since other callers may have joined
+    }
+    return CompletableFuture.allOf(values.values().toArray(new CompletableFuture<?>[0]))
+        .thenApply(done -> {
+          Map<K, @NonNull V> found = new LinkedHashMap<>();
+          values.forEach((key, future) -> {
+            V value = future.join();
+            if (value != null) {
+              found.put(key, value);
+            }
+          });
+          return found;
+        });
+  }
+
+  private CompletableFuture<V> load(
+      K key, int hash, long now, AsyncLoader<? super K, ? extends V> loader, RequestCounts counts) {
+    Loads.Boarding<K, V> boarding = loads.board(key, hash, now, counts);
+    Flight<K, V> flight = boarding.flight();
+    if (flight == null) {
+      return CompletableFuture.completedFuture(boarding.value());
+    }
+    if (boarding.begins()) {
+      loads.begin(flight, loader);
+    } else {
+      try {
+        LoadNode.needLater(flight);
+      } catch (RecursiveLoadException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+    return flight
+        .landing()
+        .thenCompose(landed ->
+            flight.answers(boarding.begins(), boarding.known())
+                ? flight.answer()
+                // The load began before an invalidation that this request came after, so its value
+                // may be outdated; or its outcome concerns another caller only.
+                : load(key, hash, store.now(), loader, new RequestCounts()));
+  }
+}

@@ -1,0 +1,201 @@
+package io.ashlar.cache.load;
+
+import io.ashlar.cache.AsyncLoader;
+import io.ashlar.cache.BulkLoader;
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheLoader;
+import io.ashlar.cache.RecursiveLoadException;
+import io.ashlar.cache.store.EntryReader;
+import io.ashlar.cache.store.EntryStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads values again in the background, while callers get the old ones.
+ *
+ * <p>A thread that misses the key before its refresh has started does not wait for it but loads the
+ * value itself, because the executor may be busy with the very thread that would wait, or may have
+ * dropped the task. So a refresh begins only if it can still {@linkplain Flights#claim claim} its
+ * flight.
+ *
+ * @param <K> type of the keys
+ * @param <V> type of the values
+ */
+public final class Refreshes<K, V extends @Nullable Object> {
+  private static final Logger LOG = LoggerFactory.getLogger(Cache.class);
+
+  private final String name;
+  private final Executor executor;
+  private final EntryStore<K, @NonNull V> store;
+  private final EntryReader<K, @NonNull V> reader;
+  private final Flights<K, V> flights;
+  private final Loads<K, V> loads;
+  private final BulkLoads<K, V> bulkLoads;
+
+  public Refreshes(
+      String name,
+      Executor executor,
+      EntryStore<K, @NonNull V> store,
+      Flights<K, V> flights,
+      Loads<K, V> loads,
+      BulkLoads<K, V> bulkLoads) {
+    this.name = name;
+    this.executor = executor;
+    this.store = store;
+    this.reader = store.reader();
+    this.flights = flights;
+    this.loads = loads;
+    this.bulkLoads = bulkLoads;
+  }
+
+  /** Starts to refresh a value if it is stale and no refresh is in flight. */
+  public void refreshIfStale(
+      K key, int hash, long now, CacheLoader<? super K, ? extends V> loader) {
+    Flight<K, V> refresh = refreshOrNull(key, hash, now);
+    if (refresh != null) {
+      submit(List.of(refresh), () -> executor.execute(() -> load(refresh, loader)));
+    }
+  }
+
+  /** Does the same with an asynchronous loader, which needs no executor. */
+  void beginIfStale(K key, int hash, long now, AsyncLoader<? super K, ? extends V> loader) {
+    Flight<K, V> refresh = refreshOrNull(key, hash, now);
+    if (refresh != null) {
+      submit(List.of(refresh), () -> begin(refresh, loader));
+    }
+  }
+
+  /** Starts to refresh all stale values among those of the given keys, with one call. */
+  public void refreshAllStale(Set<K> keys, BulkLoader<? super K, ? extends V> loader) {
+    if (!reader.refreshes()) {
+      return;
+    }
+    List<Flight<K, V>> stale = new ArrayList<>();
+    for (K key : keys) {
+      Flight<K, V> refresh = refreshOrNull(key, store.hash(key), store.now());
+      if (refresh != null) {
+        stale.add(refresh);
+      }
+    }
+    if (!stale.isEmpty()) {
+      submit(stale, () -> executor.execute(() -> loadAll(stale, loader)));
+    }
+  }
+
+  /** Loads a key in the background, whether it is present or not. */
+  public CompletableFuture<V> refresh(K key, int hash, CacheLoader<? super K, ? extends V> loader) {
+    long now = loads.time();
+    Flight<K, V> flight;
+    boolean isNew;
+    boolean submits;
+    long known;
+    store.lock.lock();
+    try {
+      known = flights.invalidations();
+      Flight<K, V> underWay = flights.find(key, hash);
+      isNew = underWay == null;
+      flight = underWay == null ? flights.add(Flight.refresh(key, now), hash) : underWay;
+      submits = isNew || flight.wasDropped(now);
+    } finally {
+      store.lock.unlock();
+    }
+    if (submits) {
+      submit(List.of(flight), () -> executor.execute(() -> load(flight, loader)));
+    } else {
+      try {
+        LoadNode.requireNoCycle(flight);
+      } catch (RecursiveLoadException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+    return flight
+        .landing()
+        .thenCompose(
+            landed -> flight.answers(isNew, known) ? flight.answer() : refresh(key, hash, loader));
+  }
+
+  /** Returns a refresh that the caller has to start, or null if none is needed. */
+  private @Nullable Flight<K, V> refreshOrNull(K key, int hash, long now) {
+    if (!reader.isStale(key, hash, now)) {
+      return null;
+    }
+    long time = loads.time();
+    store.lock.lock();
+    try {
+      if (!reader.isStale(key, hash, now)) {
+        return null; // another thread has refreshed it
+      }
+      Flight<K, V> underWay = flights.find(key, hash);
+      if (underWay == null) {
+        return flights.add(Flight.refresh(key, time), hash);
+      }
+      return underWay.wasDropped(time) ? underWay : null;
+    } finally {
+      store.lock.unlock();
+    }
+  }
+
+  private void submit(List<Flight<K, V>> refreshes, Runnable submission) {
+    try {
+      submission.run();
+    } catch (Throwable e) {
+      flights.fail(claimed(refreshes), e); // the next request tries again
+      LOG.warn("cache={}, the executor does not run a refresh", name, e);
+    }
+  }
+
+  private List<Flight<K, V>> claimed(List<Flight<K, V>> refreshes) {
+    return refreshes.stream().filter(flights::claim).toList();
+  }
+
+  private void load(Flight<K, V> refresh, CacheLoader<? super K, ? extends V> loader) {
+    if (!flights.claim(refresh)) {
+      return;
+    }
+    try {
+      loads.load(refresh, loader);
+    } catch (Throwable e) {
+      // An Error, too, must neither get lost in the executor nor reach a caller whose key is
+      // present.
+      warn(refresh.key(), e);
+    }
+  }
+
+  private void loadAll(List<Flight<K, V>> refreshes, BulkLoader<? super K, ? extends V> loader) {
+    List<Flight<K, V>> claimed = claimed(refreshes);
+    if (claimed.isEmpty()) {
+      return;
+    }
+    try {
+      bulkLoads.load(claimed, loader);
+    } catch (Throwable e) {
+      warn(claimed.stream().map(Flight::key).toList(), e);
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // the last stage only logs
+  private void begin(Flight<K, V> refresh, AsyncLoader<? super K, ? extends V> loader) {
+    if (!flights.claim(refresh)) {
+      return;
+    }
+    LoadNode.runApart(() -> loads.begin(refresh, loader)); // callers have the old value
+    refresh
+        .landing()
+        .thenRun(() -> {
+          if (refresh.failed()) {
+            warn(refresh.key(), refresh.failure());
+          }
+        });
+  }
+
+  private void warn(Object key, @Nullable Throwable failure) {
+    LOG.warn("cache={}, key={}, a refresh failed, the old value stays", name, key, failure);
+  }
+}

@@ -1,0 +1,292 @@
+package io.ashlar.cache.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.cache.Background;
+import io.ashlar.testkit.Tier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("jdk")
+class HashTableTest {
+
+  /** A key that has whatever hash the test wants; the table uses the upper 24 bits. */
+  private record Key(String name, int hash) {
+    @Override
+    public int hashCode() {
+      throw new AssertionError("the table asks no key for its hash");
+    }
+  }
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final HashTable<Key, Integer> table = new HashTable<>(lock, 100);
+
+  private Entry<Key, Integer> add(String name, int hash) {
+    Entry<Key, Integer> entry = new Entry<>(new Key(name, hash), hash, 1);
+    table.add(entry);
+    return entry;
+  }
+
+  private Entry<Key, Integer> find(Entry<Key, Integer> entry) {
+    return table.find(new Key(entry.key.name, entry.key.hash), entry.key.hash);
+  }
+
+  /** Red when {@code find} trusts the hash and does not ask equals. */
+  @Test
+  void tellsKeysOfEqualHashApart() {
+    Entry<Key, Integer> first = add("first", 0x500);
+    Entry<Key, Integer> second = add("second", 0x500);
+
+    assertThat(find(first)).isSameAs(first);
+    assertThat(find(second)).isSameAs(second);
+    assertThat(table.find(new Key("third", 0x500), 0x500)).isNull();
+    table.verify();
+  }
+
+  @Test
+  void removesFromAnyPlaceOfAChain() {
+    Entry<Key, Integer> a = add("a", 0x500);
+    Entry<Key, Integer> b = add("b", 0x500);
+    Entry<Key, Integer> c = add("c", 0x500);
+
+    assertThat(table.remove(b)).isTrue();
+    table.verify();
+    assertThat(table.remove(c)).isTrue();
+    table.verify();
+    assertThat(table.remove(a)).isTrue();
+    table.verify();
+
+    assertThat(table.remove(a)).isFalse();
+    assertThat(table.size()).isZero();
+  }
+
+  /** Red when {@code remove} clears the link of the entry it removes. */
+  @Test
+  void leadsOnFromARemovedEntryToThoseBehindIt() {
+    Entry<Key, Integer> oldest = add("oldest", 0x500);
+    Entry<Key, Integer> older = add("older", 0x500);
+    Entry<Key, Integer> newest = add("newest", 0x500);
+
+    table.remove(newest);
+    table.remove(older);
+
+    assertThat(newest.next).isSameAs(older);
+    assertThat(older.next).isSameAs(oldest);
+  }
+
+  @Test
+  void doublesUntilThereIsABucketForEachEntry() {
+    for (int i = 0; i < 100; i++) {
+      add("key" + i, i * 0x9E3779B9);
+    }
+
+    assertThat(table.buckets()).isEqualTo(128);
+    table.verify();
+  }
+
+  /** Red when {@code redistribute} puts an entry in front of its new chain. */
+  @Test
+  void keepsYoungerEntriesBeforeOlderOnesWhileItGrows() {
+    SplittableRandom random = new SplittableRandom(5);
+    List<Entry<Key, Integer>> byAge = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      byAge.add(add("key" + i, random.nextInt(300) << 23));
+      for (Entry<Key, Integer> entry : i % 50 == 0 ? byAge : List.<Entry<Key, Integer>>of()) {
+        assertThat(entry.next == null || byAge.indexOf(entry.next) < byAge.indexOf(entry)).isTrue();
+      }
+    }
+
+    table.verify();
+    assertThat(byAge).allSatisfy(entry -> assertThat(find(entry)).isSameAs(entry));
+  }
+
+  /**
+   * Red when {@code find} believes a traversal that found nothing while the table grew: the
+   * announcement is not looked at, or made after the first link has changed.
+   */
+  @Test
+  void missesNoEntryWhileItGrows() {
+    int rounds = Tier.select(12, 60, 3_000);
+    for (int round = 0; round < rounds; round++) {
+      ReentrantLock roundLock = new ReentrantLock();
+      HashTable<Integer, Integer> growing = new HashTable<>(roundLock, 1);
+      int early = 64;
+      for (int key = 0; key < early; key++) {
+        growing.add(new Entry<>(key, key * 0x9E3779B9, key));
+      }
+      AtomicBoolean done = new AtomicBoolean();
+      Background<Integer> reader =
+          Background.run(() -> {
+            int missed = 0;
+            while (!done.get()) {
+              for (int key = 0; key < early; key++) {
+                missed += growing.find(key, key * 0x9E3779B9) == null ? 1 : 0;
+              }
+            }
+            return missed;
+          });
+      for (int key = early; key < 20_000; key++) {
+        roundLock.lock();
+        try {
+          growing.add(new Entry<>(key, key * 0x9E3779B9, key));
+        } finally {
+          roundLock.unlock();
+        }
+      }
+      done.set(true);
+
+      assertThat(reader.result()).as("false misses in round %d", round).isZero();
+      growing.verify();
+    }
+  }
+
+  /**
+   * Red when {@code find} believes a traversal that began before the newcomer was there and came by
+   * after its predecessor had gone.
+   */
+  @Test
+  void missesNoKeyThatGetsAnotherEntryMeanwhile() {
+    HashTable<Object, Integer> replacing = new HashTable<>(lock, 100);
+    Entry<Object, Integer> before = new Entry<>("key", 0x500, 1);
+    Entry<Object, Integer> after = new Entry<>("key", 0x500, 2);
+    AtomicBoolean replaced = new AtomicBoolean();
+    replacing.add(before);
+    replacing.add(
+        new Entry<>(
+            new Object() {
+              @Override
+              public boolean equals(
+                  Object other) { // the traversal stands here when the writer comes
+                if (replaced.compareAndSet(false, true)) {
+                  replacing.add(after);
+                  replacing.remove(before);
+                }
+                return this == other;
+              }
+
+              @Override
+              public int hashCode() {
+                return 0;
+              }
+            },
+            0x500,
+            0));
+
+    assertThat(replacing.find("key", 0x500)).isSameAs(after);
+  }
+
+  /** Red when {@code ClockNode.use} counts without a limit: the count runs into the hash. */
+  @Test
+  void losesNoBitOfAHashWhileManyCountUses() {
+    List<Entry<Key, Integer>> entries = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      entries.add(add("key" + i, i * 0x9E3779B9));
+    }
+    List<Background<Boolean>> users = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      users.add(
+          Background.run(() -> {
+            for (int n = 0; n < 2_000; n++) {
+              entries.forEach(Entry::use);
+            }
+            return true;
+          }));
+    }
+
+    assertThat(users).allSatisfy(user -> assertThat(user.result()).isTrue());
+    assertThat(entries).allSatisfy(e -> assertThat(e.hash()).isEqualTo(e.key.hash & ~0xFF));
+    assertThat(entries).allSatisfy(e -> assertThat(e.uses()).isEqualTo(3));
+    table.verify();
+  }
+
+  /**
+   * Keys that share a hash with many others are found outside of their chain. Red when {@code
+   * collect}, {@code clear} or {@code remove} consider chains only.
+   */
+  @Test
+  void findsCollectsAndRemovesKeysOutsideOfTheirChain() {
+    HashTable<Object, Integer> crowded = new HashTable<>(lock, 100);
+    List<Entry<Object, Integer>> entries = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      assertThat(crowded.findUnderLock("key" + i, 0x500)).isNull(); // as before every addition
+      entries.add(new Entry<>("key" + i, 0x500, i));
+      crowded.add(entries.get(i));
+    }
+    crowded.verify();
+
+    assertThat(entries).allMatch(entry -> crowded.find(entry.key, 0x500) == entry);
+    List<Entry<Object, Integer>> collected = new ArrayList<>();
+    for (long position = 0; position != HashTable.END; ) {
+      position = crowded.collect(position, collected);
+    }
+    assertThat(collected).containsExactlyInAnyOrderElementsOf(entries);
+
+    Entry<Object, Integer> replacement = new Entry<>("key99", 0x500, -1);
+    crowded.add(replacement);
+    assertThat(crowded.find("key99", 0x500)).isSameAs(replacement);
+    assertThat(crowded.remove(entries.get(99))).isTrue();
+    assertThat(crowded.remove(entries.get(99))).isFalse();
+    crowded.verify();
+
+    List<Entry<Object, Integer>> cleared = new ArrayList<>();
+    crowded.clear(cleared::add);
+    assertThat(cleared).hasSize(100);
+    assertThat(crowded.find("key99", 0x500)).isNull();
+    crowded.verify();
+  }
+
+  /**
+   * Many keys pass through a small cache, and few of their hashes ever return. Red when the table
+   * keeps a map for each hash that once had too many keys.
+   */
+  @Test
+  void keepsNothingForHashesWhoseKeysAreGone() {
+    HashTable<Object, Integer> crowded = new HashTable<>(lock, 100);
+    for (int hash = 1; hash <= 1_000; hash++) {
+      List<Entry<Object, Integer>> entries = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        assertThat(crowded.findUnderLock("key" + i, hash << 8)).isNull();
+        entries.add(new Entry<>("key" + i, hash << 8, i));
+        crowded.add(entries.get(i));
+      }
+      assertThat(crowded.crowdedHashes()).isEqualTo(1);
+      assertThat(crowded.findUnderLock("absent", hash << 8)).isNull();
+
+      assertThat(entries).allMatch(crowded::remove);
+
+      assertThat(crowded.crowdedHashes()).isZero();
+    }
+    crowded.verify();
+  }
+
+  @Test
+  void removesAllEntriesAndVisitsEach() {
+    add("a", 0x500);
+    add("b", 0x600);
+    List<String> visited = new ArrayList<>();
+
+    table.clear(entry -> {
+      assertThat(find(entry)).isNull();
+      visited.add(entry.key.name);
+    });
+
+    assertThat(visited).containsExactlyInAnyOrder("a", "b");
+    assertThat(table.size()).isZero();
+    table.verify();
+  }
+
+  @Test
+  void noticesWhenAnEntryIsGoneButLinked() {
+    add("a", 0x500).expel();
+
+    assertThatThrownBy(table::verify)
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("an entry that is gone, size=1, key=Key[name=a");
+  }
+}
