@@ -481,45 +481,6 @@ lsm:
   jar:
     size:
       - {kind: absolute, floor: 1000}
-testkit:
-  # Nobody is beside the instruments: each floor is a rate or a time that a test needs, and times of
-  # ours alone decide nothing where the A/A pair is noisy.
-  messages:
-    # 1,000,000 a second.
-    time:
-      - {kind: absolute, floor: 1000}
-    allocation:
-      - {kind: absolute, floor: 200}
-  crash-files:
-    # 200,000 a second; what an image at each operation costs is shown.
-    time:
-      - {kind: absolute, floor: 5000}
-      - {kind: experiment, peer: images}
-    allocation:
-      - {kind: experiment, peer: images}
-  history-100k:
-    # 2 s for 100,000 operations.
-    time:
-      - {kind: absolute, floor: 20000}
-  histories-56:
-    time:
-      - {kind: absolute, floor: 5}
-capacity:
-  # No peer does the same on the JVM: each floor is the time that a user waits, or an error.
-  usl-fit:
-    # 50 ms.
-    time:
-      - {kind: absolute, floor: 50000000}
-  queueing:
-    # A relative error of 1e-9.
-    error:
-      - {kind: absolute, floor: 1}
-  outputs:
-    time:
-      - {kind: absolute, floor: 3}
-  start:
-    time:
-      - {kind: absolute, floor: 0.6}
 echo:
   # Nothing here is ours: the suite shows how load is measured, and claims nothing.
   http:

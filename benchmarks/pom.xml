@@ -60,6 +60,7 @@
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-capacity</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
@@ -235,12 +236,6 @@
       <groupId>it.unimi.dsi</groupId>
       <artifactId>fastutil</artifactId>
       <version>${fastutil.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <!-- Not a peer: the capacity module writes workbooks with it. -->
-      <groupId>org.dhatim</groupId>
-      <artifactId>fastexcel</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -438,8 +433,7 @@
           <systemPropertyVariables>
             <!-- As in the forks: how JOL finds a field of a record or a lambda. -->
             <jol.magicFieldOffset>true</jol.magicFieldOffset>
-            <!-- Tests do not judge speed: one run, fewer calls and keys, and a cold proxy are enough. -->
-            <ashlar.capacity.runs>1</ashlar.capacity.runs>
+            <!-- Tests do not judge speed: fewer calls and keys, and a cold proxy are enough. -->
             <ashlar.keyed.keys>25000</ashlar.keyed.keys>
             <ashlar.limiter.times>1000</ashlar.limiter.times>
             <ashlar.proxy.options>warmUp: 0s</ashlar.proxy.options>

@@ -10,14 +10,12 @@ import io.ashlar.benchmarks.harness.jmh.Versions;
 import io.ashlar.benchmarks.simulators.balancing.BalancingCommand;
 import io.ashlar.benchmarks.simulators.balancing.RingCommand;
 import io.ashlar.benchmarks.simulators.eviction.CacheSimulator;
-import io.ashlar.benchmarks.simulators.hitratio.HitRatioCommand;
 import io.ashlar.benchmarks.simulators.overload.OverloadCommand;
 import io.ashlar.benchmarks.suites.btree.BTreeMapSuite;
 import io.ashlar.benchmarks.suites.btreestore.BTreeStoreSuite;
 import io.ashlar.benchmarks.suites.cache.CacheSuite;
 import io.ashlar.benchmarks.suites.cache.PolicySuite;
 import io.ashlar.benchmarks.suites.cache.SelfTest;
-import io.ashlar.benchmarks.suites.capacity.CapacitySuite;
 import io.ashlar.benchmarks.suites.echo.EchoSuite;
 import io.ashlar.benchmarks.suites.kv.KvSuite;
 import io.ashlar.benchmarks.suites.loadbalancer.LoadBalancerSuite;
@@ -30,8 +28,6 @@ import io.ashlar.benchmarks.suites.resilience.ResilienceSuite;
 import io.ashlar.benchmarks.suites.rpc.RpcSuite;
 import io.ashlar.benchmarks.suites.sharding.ShardingSuite;
 import io.ashlar.benchmarks.suites.spring.SpringSuite;
-import io.ashlar.benchmarks.suites.testkit.RecordedVerdicts;
-import io.ashlar.benchmarks.suites.testkit.TestkitSuite;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -61,7 +57,6 @@ public final class Bench {
             .setUnmatchedOptionsArePositionalParams(true);
     return BenchCommand.commandLine(installation, suites(installation))
         .addSubcommand(new SelfTestCommand(installation, SelfTest.planned()))
-        .addSubcommand(new HitRatioCommand())
         .addSubcommand(new RingCommand())
         .addSubcommand(
             new CommandLine(new SimulateCommand())
@@ -83,12 +78,10 @@ public final class Bench {
         LsmSuite.suite(versions),
         LoadBalancerSuite.suite(versions),
         ProxySuite.suite(versions),
-        CapacitySuite.suite(versions),
         SpringSuite.suite(versions),
         RpcSuite.suite(versions),
         RaftSuite.suite(versions),
         KvSuite.suite(versions),
-        TestkitSuite.suite(versions, RecordedVerdicts.folder(installation.target())),
         EchoSuite.suite(versions),
         // Last, because its servers stay until the run ends.
         MessagingSuite.suite(versions),

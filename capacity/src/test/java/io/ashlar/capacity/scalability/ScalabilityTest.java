@@ -46,6 +46,21 @@ class ScalabilityTest {
   }
 
   @Test
+  void findsThePeakOfANoisyLoadTest() {
+    Random random = new Random(31);
+    List<LoadPoint> points = new ArrayList<>();
+    for (int load = 1; load < 64; load += 2) {
+      double exact = 900.0 * load / (1 + 0.03 * (load - 1) + 0.001 * load * (load - 1));
+      points.add(new LoadPoint(load, exact * (1 + 0.02 * random.nextGaussian())));
+    }
+
+    ScalabilityAnalysis analysis = ScalabilityAnalysis.of(points);
+
+    assertThat(analysis.best().law()).isEqualTo(ScalabilityLaw.USL);
+    assertThat(analysis.interval(fit -> fit.peakLoad().orElseThrow()).high()).isBetween(25.0, 40.0);
+  }
+
+  @Test
   void findsTheCoefficientsOfExactCurves() {
     for (double[] c : new double[][] {{0.05, 0.002, 400}, {0, 0.001, 7}, {0.3, 0, 1e6}}) {
       List<LoadPoint> points = curve(c[0], c[1], c[2], 0, new Random(1));

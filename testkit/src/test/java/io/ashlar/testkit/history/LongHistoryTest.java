@@ -49,6 +49,19 @@ class LongHistoryTest {
     assertThat(verdict.steps()).isLessThan(500_000);
   }
 
+  @Test
+  void findsOneReadOfAValueThatWasNeverWritten() {
+    List<Operation<KeyValueModel.Input, Reply<String>>> operations =
+        new ArrayList<>(record(20_000, 100, 10, 0).operations());
+    operations.add(
+        Operation.ok(7, new KeyValueModel.Get("k0"), Reply.value("never written"), -2, -1));
+
+    var verdict =
+        LinearizabilityChecker.ofDefaults(new KeyValueModel()).check(new History<>(operations));
+
+    assertThat(verdict.kind()).isEqualTo(Verdict.Kind.VIOLATION);
+  }
+
   /** One slow client makes the span of what overlaps as long as the history. */
   @Test
   void anOperationThatLastsAllAlongCostsNoMore() {

@@ -4,8 +4,7 @@ import java.time.Duration;
 
 /**
  * A rough look at the speed of the simulated network: messages per second of real time and bytes
- * allocated a message. Not a test; run its {@code main} by hand. The results that count come from
- * the benchmarks.
+ * allocated a message. Not a test; run its {@code main} by hand.
  *
  * <p>Five nodes, ten messages of 64 bytes in flight for each, every arrival sends one on: per
  * message one send, one draw of luck and latency, one queue entry, one delivery, two trace entries.

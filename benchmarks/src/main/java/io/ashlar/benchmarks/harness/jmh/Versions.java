@@ -33,14 +33,6 @@ public record Versions(Path libraries) {
     }
   }
 
-  /**
-   * Returns the version of an artifact that is on the class path of every fork, or {@link
-   * #UNKNOWN}.
-   */
-  public String ofEveryFork(String artifact) {
-    return of("", ClassPath.EVERY_FORK, artifact);
-  }
-
   private static Optional<String> version(String name, String artifact) {
     String start = artifact + "-";
     boolean matches =

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.harness.report;
 
 import io.ashlar.benchmarks.harness.report.Results.MeasuredCase;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredSubject;
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +20,7 @@ final class ChartSvg {
 
   private final Results results;
   private final LogAxis axis;
-  private final StringBuilder out = new StringBuilder();
+  private final Svg svg = new Svg();
   private int y;
 
   private ChartSvg(Results results) {
@@ -39,13 +40,13 @@ final class ChartSvg {
         renderCase(measured, rows);
       }
     }
-    renderAxis();
-    return SvgDocument.of("How many times better ours is, with intervals", WIDTH, y, out);
+    track(axis.labels());
+    return svg.document("How many times better ours is, with intervals", WIDTH, y + AXIS);
   }
 
   private void renderCase(MeasuredCase measured, List<Row> rows) {
     String unit = measured.metrics().get(0).unit();
-    text(0, y + 22, "case", measured.suite() + "/" + measured.caseName() + ", " + unit);
+    svg.text("heading", 0, y + 22, measured.suite() + "/" + measured.caseName() + ", " + unit);
     y += HEADING;
     for (Row row : rows) {
       renderRow(measured, row);
@@ -54,33 +55,23 @@ final class ChartSvg {
   }
 
   private void renderRow(MeasuredCase measured, Row row) {
-    text(12, y + 16, "", title(measured, row));
-    out.append("<svg x=\"" + NAMES + "\" y=\"" + y + "\" width=\"" + BARS + "\" height=\"" + ROW);
-    out.append("\" overflow=\"visible\">\n");
-    for (double tick : axis.ticks()) {
-      line(tick == 1 ? "one" : "grid", tick, tick, 0, ROW);
-    }
+    Svg track = axis.grid(ROW);
     String css = VerdictStyle.of(row.verdict()).css();
     if (row.low() != null && row.high() != null) {
-      line("bar " + css, row.low(), row.high(), ROW / 2, ROW / 2);
+      track.line("wide " + css, axis.at(row.low()), ROW / 2, axis.at(row.high()), ROW / 2);
     }
     if (row.ratio() != null) {
-      out.append("<circle class=\"" + css + "\" cx=\"" + axis.at(row.ratio()));
-      out.append("\" cy=\"" + ROW / 2 + "\" r=\"5\"/>\n");
+      track.circle(css, axis.at(row.ratio()), ROW / 2, 5);
     }
-    out.append("</svg>\n");
-    text(NAMES + BARS + 16, y + 16, "small", Figures.ratio(row.ratio()) + " " + row.verdict());
+    track(track);
+    svg.text("", 12, y + 16, title(measured, row));
+    svg.text("small", NAMES + BARS + 16, y + 16, Figures.ratio(row.ratio()) + " " + row.verdict());
   }
 
-  private void renderAxis() {
-    out.append("<svg x=\"" + NAMES + "\" y=\"" + y + "\" width=\"" + BARS + "\" height=\"" + AXIS);
-    out.append("\" overflow=\"visible\">\n");
-    for (double tick : axis.ticks()) {
-      out.append("<text class=\"small\" text-anchor=\"middle\" y=\"16\" x=\"" + axis.at(tick));
-      out.append("\">" + Figures.number(tick) + "\u00d7</text>\n");
-    }
-    out.append("</svg>\n");
-    y += AXIS;
+  /** Adds elements whose positions are percentages of the axis. */
+  private void track(Svg track) {
+    svg.group(
+        "svg", "", track, "x", NAMES, "y", y, "width", BARS, "height", ROW, "overflow", "visible");
   }
 
   /** Returns the comparisons of the headline metric that have a ratio. */
@@ -104,14 +95,5 @@ final class ChartSvg {
       }
     }
     return String.valueOf(row.peerName());
-  }
-
-  private void text(int x, int baseline, String css, String text) {
-    out.append(SvgDocument.text(x, baseline, css, text));
-  }
-
-  private void line(String css, double from, double to, int top, int bottom) {
-    out.append("<line class=\"" + css + "\" x1=\"" + axis.at(from) + "\" x2=\"" + axis.at(to));
-    out.append("\" y1=\"" + top + "\" y2=\"" + bottom + "\"/>\n");
   }
 }

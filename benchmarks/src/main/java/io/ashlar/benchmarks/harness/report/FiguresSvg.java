@@ -3,6 +3,7 @@ package io.ashlar.benchmarks.harness.report;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredCase;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredMetric;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredSubject;
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -19,7 +20,7 @@ final class FiguresSvg {
   private static final int HEADING = 32;
 
   private final Results results;
-  private final StringBuilder out = new StringBuilder();
+  private final Svg svg = new Svg();
   private int y;
 
   private FiguresSvg(Results results) {
@@ -34,7 +35,7 @@ final class FiguresSvg {
         picture.render(measured, metric);
       }
     }
-    return SvgDocument.of("The figures of each system", WIDTH, picture.y + ROW, picture.out);
+    return picture.svg.document("The results of each system", WIDTH, picture.y + ROW);
   }
 
   private void render(MeasuredCase measured, MeasuredMetric metric) {
@@ -45,17 +46,16 @@ final class FiguresSvg {
     }
     String better = metric.lowerIsBetter() ? "less is better" : "more is better";
     String heading = measured.suite() + "/" + measured.caseName() + ", " + metric.name();
-    out.append(SvgDocument.text(0, y + 22, "case", heading + ", " + metric.unit()));
-    out.append(SvgDocument.text(NAMES + BARS + 16, y + 22, "small", better));
+    svg.text("heading", 0, y + 22, heading + ", " + metric.unit());
+    svg.text("small", NAMES + BARS + 16, y + 22, better);
     y += HEADING;
     String css = "good"; // ours is the first
     for (Map.Entry<String, Double> figure : figures.entrySet()) {
       long length = largest > 0 ? Math.max(1, Math.round(BARS * figure.getValue() / largest)) : 1;
-      out.append(SvgDocument.text(12, y + 15, "", figure.getKey()));
-      out.append("<rect class=\"" + css + "\" x=\"" + NAMES + "\" y=\"" + (y + 4));
-      out.append("\" width=\"" + length + "\" height=\"" + BAR + "\"/>\n");
+      svg.text("", 12, y + 15, figure.getKey());
+      svg.rect(css, NAMES, y + 4, length, BAR);
       String value = Figures.number(figure.getValue());
-      out.append(SvgDocument.text(NAMES + BARS + 16, y + 15, "", value));
+      svg.text("", NAMES + BARS + 16, y + 15, value);
       y += ROW;
       css = "even";
     }

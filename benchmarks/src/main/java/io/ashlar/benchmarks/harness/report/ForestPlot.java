@@ -2,8 +2,10 @@ package io.ashlar.benchmarks.harness.report;
 
 import io.ashlar.benchmarks.harness.report.Results.MeasuredMetric;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredSubject;
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The comparisons of one metric on a common axis: for each a point for the estimate, a bar for the
@@ -75,36 +77,25 @@ final class ForestPlot {
   }
 
   private void renderBar(Html html, Row row) {
-    html.markup(
-        "<svg class=\"bar\" height=\""
-            + ROW_HEIGHT
-            + "\" role=\"img\" aria-label=\""
-            + Html.escape(description(row))
-            + "\">\n");
-    html.markup("<title>").text(description(row)).markup("</title>\n");
-    for (double tick : axis.ticks()) {
-      html.markup(line(tick == 1 ? "one" : "grid", tick, tick, 0, ROW_HEIGHT));
-    }
-    if (row.floor() != null) {
-      html.markup(line("floor", row.floor(), row.floor(), 4, ROW_HEIGHT - 4));
-    }
-    if (row.target() != null) {
-      html.markup(line("target", row.target(), row.target(), 4, ROW_HEIGHT - 4));
-    }
+    Svg svg = axis.grid(ROW_HEIGHT).title(description(row));
+    mark(svg, "floor", row.floor(), MIDDLE - 4);
+    mark(svg, "target", row.target(), MIDDLE - 4);
     if (row.low() != null && row.high() != null) {
-      html.markup(line("error", row.low(), row.high(), MIDDLE, MIDDLE));
-      html.markup(line("cap", row.low(), row.low(), MIDDLE - 6, MIDDLE + 6));
-      html.markup(line("cap", row.high(), row.high(), MIDDLE - 6, MIDDLE + 6));
+      svg.line("error", axis.at(row.low()), MIDDLE, axis.at(row.high()), MIDDLE);
+      mark(svg, "cap", row.low(), 6);
+      mark(svg, "cap", row.high(), 6);
     }
     if (row.ratio() != null) {
-      html.markup(
-          "<circle class=\"point\" cx=\""
-              + axis.at(row.ratio())
-              + "\" cy=\""
-              + MIDDLE
-              + "\" r=\"5\"/>\n");
+      svg.circle("point", axis.at(row.ratio()), MIDDLE, 5);
     }
-    html.markup("</svg>\n");
+    html.markup(
+        svg.inline("bar", "height", ROW_HEIGHT, "role", "img", "aria-label", description(row)));
+  }
+
+  private void mark(Svg svg, String css, @Nullable Double ratio, int reach) {
+    if (ratio != null) {
+      svg.line(css, axis.at(ratio), MIDDLE - reach, axis.at(ratio), MIDDLE + reach);
+    }
   }
 
   private String description(Row row) {
@@ -121,29 +112,7 @@ final class ForestPlot {
 
   private void renderAxis(Html html) {
     html.markup("<div class=\"row axis\"><div class=\"who\"></div>\n");
-    html.markup("<svg class=\"bar\" height=\"" + AXIS_HEIGHT + "\" aria-hidden=\"true\">\n");
-    for (double tick : axis.ticks()) {
-      html.markup(
-          "<text x=\""
-              + axis.at(tick)
-              + "\" y=\"15\" text-anchor=\"middle\">"
-              + Figures.number(tick)
-              + "\u00d7</text>\n");
-    }
-    html.markup("</svg>\n<div class=\"figures\"></div><div class=\"verdict\"></div></div>\n");
-  }
-
-  private String line(String css, double from, double to, int top, int bottom) {
-    return "<line class=\""
-        + css
-        + "\" x1=\""
-        + axis.at(from)
-        + "\" x2=\""
-        + axis.at(to)
-        + "\" y1=\""
-        + top
-        + "\" y2=\""
-        + bottom
-        + "\"/>\n";
+    html.markup(axis.labels().inline("bar", "height", AXIS_HEIGHT, "aria-hidden", true));
+    html.markup("<div class=\"figures\"></div><div class=\"verdict\"></div></div>\n");
   }
 }

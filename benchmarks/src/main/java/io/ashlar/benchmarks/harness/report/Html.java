@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.harness.report;
 
+import io.ashlar.benchmarks.harness.svg.Svg;
+
 /** Builds a page. Text is escaped, markup is not. Used by one thread. */
 final class Html {
   private final StringBuilder out = new StringBuilder();
@@ -12,7 +14,7 @@ final class Html {
 
   /** Appends text, escaped. */
   Html text(String text) {
-    out.append(escape(text));
+    out.append(Svg.escape(text));
     return this;
   }
 
@@ -22,16 +24,8 @@ final class Html {
     if (!classes.isEmpty()) {
       out.append(" class=\"").append(classes).append('"');
     }
-    out.append('>').append(escape(text)).append("</").append(name).append(">\n");
+    out.append('>').append(Svg.escape(text)).append("</").append(name).append(">\n");
     return this;
-  }
-
-  static String escape(String text) {
-    return text.replace("&", "&amp;")
-        .replace("<", "&lt;")
-        .replace(">", "&gt;")
-        .replace("\"", "&quot;")
-        .replace("'", "&#39;");
   }
 
   @Override

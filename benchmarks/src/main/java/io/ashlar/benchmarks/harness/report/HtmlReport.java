@@ -4,6 +4,7 @@ import io.ashlar.benchmarks.harness.report.Results.MeasuredCase;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredMetric;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredSubject;
 import io.ashlar.benchmarks.harness.statistics.Verdict;
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -189,20 +190,17 @@ final class HtmlReport {
 
   private void renderLegend() {
     html.markup("<p class=\"legend\">");
-    html.markup(key("<circle class=\"point\" cx=\"50%\" cy=\"9\" r=\"5\"/>", "estimate"));
-    html.markup(key("<line class=\"error\" x1=\"5%\" x2=\"95%\" y1=\"9\" y2=\"9\"/>", "interval"));
-    html.markup(key("<line class=\"floor\" x1=\"50%\" x2=\"50%\" y1=\"1\" y2=\"17\"/>", "floor"));
-    html.markup(key("<line class=\"target\" x1=\"50%\" x2=\"50%\" y1=\"1\" y2=\"17\"/>", "target"));
-    html.text("Right of 1\u00d7 Ashlar is better, left of it the peer. Figures: ours | theirs.");
+    html.markup(key(new Svg().circle("point", "50%", 9, 5), "estimate"));
+    html.markup(key(new Svg().line("error", "5%", 9, "95%", 9), "interval"));
+    html.markup(key(new Svg().line("floor", "50%", 1, "50%", 17), "floor"));
+    html.markup(key(new Svg().line("target", "50%", 1, "50%", 17), "target"));
+    html.text("Right of 1\u00d7 Ashlar is better, left of it the peer. Results: ours | theirs.");
     html.markup("</p>\n");
   }
 
-  private static String key(String shape, String name) {
-    return "<span class=\"key\"><svg width=\"28\" height=\"18\" aria-hidden=\"true\">"
-        + shape
-        + "</svg> "
-        + name
-        + "</span>\n";
+  private static String key(Svg shape, String name) {
+    String picture = shape.inline("", "width", 28, "height", 18, "aria-hidden", true);
+    return "<span class=\"key\">" + picture + name + "</span>\n";
   }
 
   private void renderCase(MeasuredCase measured) {

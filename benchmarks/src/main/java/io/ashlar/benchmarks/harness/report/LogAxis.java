@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.harness.report;
 
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,21 @@ record LogAxis(double low, double high) {
   String at(double ratio) {
     double share = Math.log(Math.max(ratio, low) / low) / Math.log(high / low);
     return String.format(Locale.ROOT, "%.2f%%", 100 * Math.min(1, share));
+  }
+
+  /** Returns the grid lines of a row. */
+  Svg grid(int height) {
+    Svg svg = new Svg();
+    ticks().forEach(tick -> svg.line(tick == 1 ? "one" : "grid", at(tick), 0, at(tick), height));
+    return svg;
+  }
+
+  /** Returns the labels of the grid lines. */
+  Svg labels() {
+    Svg svg = new Svg();
+    ticks()
+        .forEach(tick -> svg.text("small middle", at(tick), 15, Figures.number(tick) + "\u00d7"));
+    return svg;
   }
 
   /** Returns round ratios for the grid lines, always including one. */

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.harness.report;
 
 import io.ashlar.benchmarks.harness.NoiseSample;
 import io.ashlar.benchmarks.harness.report.Results.MeasuredCase;
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.util.List;
 import java.util.Locale;
 
@@ -63,19 +64,13 @@ final class NoiseChart {
 
   private void renderBars(Html html, List<NoiseSample> noise) {
     int step = 10;
-    html.markup("<svg class=\"spins\" width=\"" + noise.size() * step + "\" height=\"" + HEIGHT);
-    html.markup("\" aria-hidden=\"true\">");
+    Svg svg = new Svg();
     for (int i = 0; i < noise.size(); i++) {
       double times = Math.min(TOP, noise.get(i).spinMicros() / quickest);
       double height = HEIGHT * times / TOP;
-      html.markup(
-          String.format(
-              Locale.ROOT,
-              "<rect x=\"%d\" y=\"%.1f\" width=\"7\" height=\"%.1f\"/>",
-              i * step,
-              HEIGHT - height,
-              height));
+      svg.rect("", i * step, HEIGHT - height, 7, height);
     }
-    html.markup("</svg>");
+    html.markup(
+        svg.inline("spins", "width", noise.size() * step, "height", HEIGHT, "aria-hidden", true));
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.harness.report;
 
 import io.ashlar.benchmarks.harness.statistics.Verdict;
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.util.Arrays;
 
 /**
@@ -48,7 +49,7 @@ enum VerdictStyle {
         + "\"><span aria-hidden=\"true\">"
         + style.sign
         + "</span> "
-        + Html.escape(label)
+        + Svg.escape(label)
         + "</span>";
   }
 

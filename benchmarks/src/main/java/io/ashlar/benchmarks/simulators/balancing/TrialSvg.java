@@ -1,7 +1,7 @@
 package io.ashlar.benchmarks.simulators.balancing;
 
+import io.ashlar.benchmarks.harness.svg.Svg;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Draws trials, for light and dark pages. Each policy has a row with its median and its 99th and
@@ -17,30 +17,7 @@ final class TrialSvg {
   private static final int FOOT = 48;
 
   private static final double[] SHARES = {0.5, 0.99, 0.999};
-
-  private static final String STYLE =
-      """
-      .paper { fill: #ffffff; }
-      text { font: 13px system-ui, -apple-system, "Segoe UI", sans-serif; fill: #1f2328; }
-      .title { font-size: 17px; font-weight: 600; }
-      .panel { font-weight: 600; }
-      .small { font-size: 11px; fill: #59636e; }
-      .grid { stroke: #d1d9e0; }
-      .span { stroke: #8c959f; stroke-width: 2; }
-      .p0 { fill: #1a7f37; }
-      .p1 { fill: #0969da; }
-      .p2 { fill: #bc4c00; }
-      @media (prefers-color-scheme: dark) {
-        .paper { fill: #0d1117; }
-        text { fill: #e6edf3; }
-        .small { fill: #9198a1; }
-        .grid { stroke: #2d333b; }
-        .span { stroke: #6e7681; }
-        .p0 { fill: #3fb950; }
-        .p1 { fill: #58a6ff; }
-        .p2 { fill: #f0883e; }
-      }
-      """;
+  private static final String[] COLORS = {"c3", "c2", "c1"};
 
   private final List<Trial> trials;
   private final List<String> policies;
@@ -48,10 +25,10 @@ final class TrialSvg {
   private final int panel;
 
   /** The ends of the scale, as powers of ten of milliseconds. */
-  private final double least;
+  private final double minPower;
 
-  private final double most;
-  private final StringBuilder out = new StringBuilder();
+  private final double maxPower;
+  private final Svg svg = new Svg();
 
   private TrialSvg(List<Trial> trials) {
     this.trials = trials;
@@ -59,9 +36,9 @@ final class TrialSvg {
     this.balancers =
         trials.stream().map(trial -> trial.run().scenario().balancers()).distinct().toList();
     this.panel = (WIDTH - LEFT - RIGHT - (balancers.size() - 1) * GAP) / balancers.size();
-    this.least =
+    this.minPower =
         Math.floor(trials.stream().mapToDouble(trial -> power(trial, 0.5)).min().orElseThrow());
-    this.most =
+    this.maxPower =
         Math.ceil(
             trials.stream().mapToDouble(trial -> power(trial, 0.999)).max().orElseThrow() + 0.01);
   }
@@ -77,39 +54,34 @@ final class TrialSvg {
 
   private String render(String title, String subtitle) {
     int height = TOP + policies.size() * ROW + FOOT;
-    out.append("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"" + WIDTH + "\" height=\"");
-    out.append(height + "\" viewBox=\"0 0 " + WIDTH + " " + height + "\" role=\"img\">\n");
-    out.append("<title>" + escaped(title) + "</title>\n<style>\n" + STYLE + "</style>\n");
-    out.append("<rect class=\"paper\" width=\"" + WIDTH + "\" height=\"" + height + "\"/>\n");
-    text(24, 34, "title", "start", title);
-    text(24, 54, "small", "start", subtitle);
+    svg.text("title", 24, 34, title);
+    svg.text("small", 24, 54, subtitle);
     legend();
     for (int row = 0; row < policies.size(); row++) {
-      text(LEFT - 14, y(row) + 4, "", "end", policies.get(row));
+      svg.text("end", LEFT - 14, y(row) + 4, policies.get(row));
     }
     for (int i = 0; i < balancers.size(); i++) {
       panel(LEFT + i * (panel + GAP), balancers.get(i));
     }
-    return out.append("</svg>\n").toString();
+    return svg.document(title, WIDTH, height);
   }
 
   private void legend() {
     String[] names = {"median", "99 %", "99.9 %"};
     for (int i = 0; i < names.length; i++) {
       int x = WIDTH - 210 + 70 * i;
-      dot(x, 30, i);
-      text(x + 9, 34, "small", "start", names[i]);
+      svg.circle(COLORS[i], x, 30, 5);
+      svg.text("small", x + 9, 34, names[i]);
     }
   }
 
   private void panel(int left, int count) {
-    text(left, TOP - 24, "panel", "start", count == 1 ? "1 balancer" : count + " balancers");
+    svg.text("heading", left, TOP - 24, count == 1 ? "1 balancer" : count + " balancers");
     int bottom = TOP + policies.size() * ROW;
-    for (double power = least; power <= most; power++) {
-      double x = left + (power - least) / (most - least) * panel;
-      out.append("<line class=\"grid\" x1=\"" + number(x) + "\" x2=\"" + number(x) + "\" y1=\"");
-      out.append((TOP - 8) + "\" y2=\"" + bottom + "\"/>\n");
-      text(x, bottom + 18, "small", "middle", time(power));
+    for (double power = minPower; power <= maxPower; power++) {
+      double x = left + (power - minPower) / (maxPower - minPower) * panel;
+      svg.line("grid", x, TOP - 8, x, bottom);
+      svg.text("small middle", x, bottom + 18, time(power));
     }
     for (Trial trial : trials) {
       if (trial.run().scenario().balancers() == count) {
@@ -122,12 +94,11 @@ final class TrialSvg {
     double y = y(policies.indexOf(trial.policy()));
     double[] x = new double[SHARES.length];
     for (int i = 0; i < SHARES.length; i++) {
-      x[i] = left + (power(trial, SHARES[i]) - least) / (most - least) * panel;
+      x[i] = left + (power(trial, SHARES[i]) - minPower) / (maxPower - minPower) * panel;
     }
-    out.append("<line class=\"span\" x1=\"" + number(x[0]) + "\" x2=\"" + number(x[2]));
-    out.append("\" y1=\"" + number(y) + "\" y2=\"" + number(y) + "\"/>\n");
+    svg.line("series c0", x[0], y, x[2], y);
     for (int i = 0; i < x.length; i++) {
-      dot(x[i], y, i);
+      svg.circle(COLORS[i], x[i], y, 5);
     }
   }
 
@@ -139,23 +110,5 @@ final class TrialSvg {
     return power < 3
         ? Math.round(Math.pow(10, power)) + " ms"
         : Math.round(Math.pow(10, power - 3)) + " s";
-  }
-
-  private void dot(double x, double y, int kind) {
-    out.append("<circle class=\"p" + kind + "\" r=\"5\" cx=\"" + number(x));
-    out.append("\" cy=\"" + number(y) + "\"/>\n");
-  }
-
-  private void text(double x, double baseline, String css, String anchor, String text) {
-    out.append("<text class=\"" + css + "\" text-anchor=\"" + anchor + "\" x=\"" + number(x));
-    out.append("\" y=\"" + number(baseline) + "\">" + escaped(text) + "</text>\n");
-  }
-
-  private static String number(double value) {
-    return String.format(Locale.ROOT, "%.1f", value);
-  }
-
-  private static String escaped(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 }

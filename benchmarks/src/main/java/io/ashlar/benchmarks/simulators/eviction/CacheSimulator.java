@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.simulators.eviction;
 
 import io.ashlar.benchmarks.simulators.trace.MalformedTraceException;
+import io.ashlar.benchmarks.simulators.trace.SyntheticTrace;
 import io.ashlar.benchmarks.simulators.trace.Trace;
 import io.ashlar.benchmarks.simulators.trace.TraceOptions;
 import io.ashlar.benchmarks.simulators.trace.TraceTooLongException;
@@ -11,62 +12,94 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/**
- * {@code ./bench simulate cache}: which share of a trace's requests would a cache serve, with which
- * eviction policy and at which size?
- */
+/** {@code ./bench simulate cache}: the hit ratios of eviction policies and caches on traces. */
 @Command(
     name = "cache",
     mixinStandardHelpOptions = true,
     version = "Ashlar cache",
     sortOptions = false,
     description = {
-      "Which share of a trace's requests would a cache answer, under which rule and at which size?",
+      "Replays traces and prints the hit ratio of each eviction policy at each size.",
       "",
-      "FILE is a trace, unpacked while it is read (.gz, .xz): one that was published, or one that"
-          + " a TraceRecorder wrote of your own cache."
+      "FILE is a published trace, or one that a TraceRecorder wrote of your own cache. It may be"
+          + " compressed (.gz, .xz). Without one, the synthetic traces are replayed."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:all traces were played",
-      "1:a trace could not be read or is too long, or the page could not be written",
+      "0:all traces were replayed",
+      "1:a trace could not be read or is too long, a peer is not built, or the page could not be"
+          + " written",
       "2:wrong usage"
     })
 public final class CacheSimulator implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FILE", arity = "1..*", description = "Trace files.")
+  @Parameters(paramLabel = "FILE", description = "Trace files.")
   private List<Path> files = new ArrayList<>();
 
   @Option(
       names = "--policies",
       split = ",",
-      converter = RuleNames.class,
+      converter = PolicyNames.class,
       paramLabel = "NAME",
       description =
-          "Any of adaptive (the default of a cache), lru, lfu, 2q, arc, sieve, s3-fifo, w-tinylfu,"
-              + " optimal (Belady; it knows the future); default: all.")
-  private List<Rule> rules = List.of(Rule.values());
+          "Simulated: adaptive (the default policy of a cache), lru, lfu, 2q, arc, sieve, s3-fifo,"
+              + " w-tinylfu, optimal (Belady; at most 50 million requests). Real caches: ashlar,"
+              + " caffeine, guava. Default: all simulated ones.")
+  private List<Policy> policies = Policy.SIMULATED;
 
   @Mixin private TraceOptions options = new TraceOptions();
 
-  @Option(names = "--csv", description = "Print CSV.")
-  private boolean csv;
+  @Option(
+      names = "--synthetic",
+      split = ",",
+      converter = PatternNames.class,
+      paramLabel = "NAME",
+      description = "Any of zipf, scan, loop, zipf-scan, zipf-shift; default without FILE: all.")
+  private List<SyntheticTrace.Pattern> patterns = new ArrayList<>();
 
-  @Option(names = "--html", paramLabel = "FILE", description = "Write the curves as a page, too.")
+  @Option(
+      names = "--requests",
+      paramLabel = "N",
+      description = "Length of a synthetic trace; default: ${DEFAULT-VALUE}.")
+  private long requests = 1_000_000;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Seed of the synthetic traces; default: ${DEFAULT-VALUE}.")
+  private long seed = 1;
+
+  @ArgGroup private Output output = new Output();
+
+  private static final class Output {
+    @Option(names = "--csv", description = "Print CSV.")
+    private boolean csv;
+
+    @Option(names = "--markdown", description = "Print a Markdown table.")
+    private boolean markdown;
+
+    String render(Table table) {
+      return csv ? table.csv() : markdown ? table.markdown() : table.aligned();
+    }
+  }
+
+  @Option(names = "--html", paramLabel = "FILE", description = "Also write the curves as a page.")
   private Optional<Path> html = Optional.empty();
 
   /** Creates the command with its default options. */
@@ -77,43 +110,41 @@ public final class CacheSimulator implements Callable<Integer> {
     List<Integer> sizes = options.sizes(spec);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    Player player = new Player(rules, sizes.stream().sorted().distinct().toList());
-    List<Played> results = new ArrayList<>();
-    boolean failed = false;
-    for (Path file : files) {
-      Trace trace = options.trace(file);
-      try {
-        results.add(player.play(trace, progress(trace.label(), err)));
-      } catch (MalformedTraceException | TraceTooLongException | UncheckedIOException e) {
-        failed = true;
-        err.println(e.getMessage());
+    List<Trace> traces = traces();
+    List<HitRatios> results = new ArrayList<>();
+    Path libraries = PeerAdapters.libraries().resolve("cache");
+    try (Player player =
+        new Player(policies, sizes, peer -> PeerAdapters.jarsIn(libraries.resolve(peer)))) {
+      for (Trace trace : traces) {
+        try {
+          results.add(player.play(trace, new Progress(trace.label(), err, System::nanoTime)));
+        } catch (MalformedTraceException | TraceTooLongException | UncheckedIOException e) {
+          err.println(e.getMessage());
+        }
       }
+    } catch (IllegalStateException missingPeer) {
+      err.println(missingPeer.getMessage());
     }
+    boolean failed = results.size() < traces.size();
     if (!results.isEmpty()) {
-      out.print((csv ? Table.CSV : Table.ALIGNED).render(results));
+      out.print(output.render(new Table(results)));
       out.flush();
-      failed |= html.isPresent() && !write(html.get(), CurvesPage.render(results), err);
+      failed |= html.isPresent() && !write(html.get(), CurveChart.page(results), err);
     }
     err.flush();
     return failed ? 1 : 0;
   }
 
-  /** A line for each rule and size: long traces take minutes. */
-  private static Player.Listener progress(String trace, PrintWriter err) {
-    long[] before = {System.nanoTime()};
-    return (rule, size, requests, percent) -> {
-      long now = System.nanoTime();
-      err.printf(
-          Locale.ROOT,
-          "%s: %s, %,d entries: %.2f %%, %.1f M requests/s%n",
-          trace,
-          rule.label(),
-          size,
-          percent,
-          requests * 1e3 / Math.max(1, now - before[0]));
-      err.flush();
-      before[0] = now;
-    };
+  private List<Trace> traces() {
+    if (requests < 1) {
+      throw new ParameterException(spec.commandLine(), "--requests=" + requests + ", must be >= 1");
+    }
+    List<SyntheticTrace.Pattern> chosen =
+        files.isEmpty() && patterns.isEmpty() ? List.of(SyntheticTrace.Pattern.values()) : patterns;
+    return Stream.concat(
+            chosen.stream().map(pattern -> new SyntheticTrace(pattern, requests, seed)),
+            files.stream().map(options::trace))
+        .toList();
   }
 
   private static boolean write(Path file, String page, PrintWriter err) {
@@ -126,14 +157,26 @@ public final class CacheSimulator implements Callable<Integer> {
     }
   }
 
-  private static final class RuleNames implements ITypeConverter<Rule> {
+  private static final class PolicyNames implements ITypeConverter<Policy> {
     @Override
-    public Rule convert(String name) {
+    public Policy convert(String name) {
       try {
-        return Rule.named(name);
+        return Policy.named(name);
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());
       }
+    }
+  }
+
+  private static final class PatternNames implements ITypeConverter<SyntheticTrace.Pattern> {
+    @Override
+    public SyntheticTrace.Pattern convert(String name) {
+      return Stream.of(SyntheticTrace.Pattern.values())
+          .filter(pattern -> pattern.name().replace('_', '-').equalsIgnoreCase(name))
+          .findFirst()
+          .orElseThrow(() ->
+              new TypeConversionException(
+                  "synthetic=" + name + ", must be zipf, scan, loop, zipf-scan or zipf-shift"));
     }
   }
 }

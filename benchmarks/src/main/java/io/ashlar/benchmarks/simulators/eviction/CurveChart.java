@@ -1,14 +1,13 @@
 package io.ashlar.benchmarks.simulators.eviction;
 
-import io.ashlar.benchmarks.simulators.eviction.Played.Curve;
-import java.util.Formatter;
+import io.ashlar.benchmarks.harness.svg.Svg;
+import io.ashlar.benchmarks.simulators.eviction.HitRatios.Curve;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.DoubleStream;
 
-/**
- * The curves of one trace as an SVG of its own: hits in percent over the size, which grows by
- * factors; one line a rule, named where it ends.
- */
+/** Draws hit ratios over a logarithmic axis of sizes: one line for each policy. */
 final class CurveChart {
   private static final int WIDTH = 860;
   private static final int HEIGHT = 420;
@@ -18,116 +17,103 @@ final class CurveChart {
   private static final int BOTTOM = 48;
   private static final int LABEL_HEIGHT = 15;
 
-  private final Played played;
-  private final double least;
-  private final double most;
+  private static final String HEAD =
+      """
+      <!doctype html>
+      <html lang="en">
+      <meta charset="utf-8">
+      <meta name="viewport" content="width=device-width">
+      <title>Hit ratios</title>
+      <style>
+      body { margin: 2rem auto; max-width: 900px; padding: 0 1rem; background: var(--paper);
+        color: var(--ink); font: 15px/1.5 system-ui, "Segoe UI", sans-serif; }
+      h2 { font-size: 1.1rem; margin: 2rem 0 0; } p { color: var(--soft); margin: .25rem 0; }
+      """;
+
+  private final HitRatios result;
+  private final double minSize;
+  private final double maxSize;
   private final double lowest;
   private final double highest;
-  private final Formatter out = new Formatter(Locale.ROOT);
+  private final Svg svg = new Svg();
 
-  private CurveChart(Played played) {
-    this.played = played;
-    least = Math.log(played.sizes().stream().mapToInt(size -> size).min().orElse(1));
-    most = Math.log(played.sizes().stream().mapToInt(size -> size).max().orElse(1));
-    lowest = 10 * Math.floor(percents(played).min().orElse(0) / 10);
-    highest = Math.max(lowest + 10, 10 * Math.ceil(percents(played).max().orElse(100) / 10));
+  private CurveChart(HitRatios result) {
+    this.result = result;
+    minSize = Math.log(result.sizes().stream().mapToInt(size -> size).min().orElse(1));
+    maxSize = Math.log(result.sizes().stream().mapToInt(size -> size).max().orElse(1));
+    lowest = 10 * Math.floor(percents(result).min().orElse(0) / 10);
+    highest = Math.max(lowest + 10, 10 * Math.ceil(percents(result).max().orElse(100) / 10));
   }
 
-  private static java.util.stream.DoubleStream percents(Played played) {
-    return played.curves().stream()
+  private static DoubleStream percents(HitRatios result) {
+    return result.curves().stream()
         .flatMap(curve -> curve.percents().stream())
         .mapToDouble(percent -> percent);
   }
 
-  /** The picture; its colours are the page's, see {@link CurvesPage}. */
-  static String render(Played played) {
-    return new CurveChart(played).render();
+  /** Returns a page with a chart for each trace. It loads no other files. */
+  static String page(List<HitRatios> results) {
+    StringBuilder page = new StringBuilder(HEAD + Svg.THEME + "</style>\n<h1>Hit ratios</h1>\n");
+    for (HitRatios result : results) {
+      page.append("<h2>" + Svg.escape(result.trace()) + "</h2>\n");
+      page.append(String.format(Locale.ROOT, "<p>%,d requests</p>\n", result.requests()));
+      page.append(new CurveChart(result).render());
+    }
+    return page.append("</html>\n").toString();
   }
 
   private String render() {
-    out.format(
-        "<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"hit ratios of %s\">%n",
-        WIDTH, HEIGHT, CurvesPage.escaped(played.trace()));
-    grid();
-    int[] labels = labelHeights();
-    for (int i = 0; i < played.curves().size(); i++) {
-      line(played.curves().get(i), labels[i]);
-    }
-    out.format("</svg>%n");
-    return out.toString();
-  }
-
-  private void grid() {
     double step = highest - lowest > 50 ? 20 : 10;
     for (double percent = lowest; percent <= highest; percent += step) {
-      out.format(
-          "<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>%n",
-          LEFT, WIDTH - RIGHT, y(percent), y(percent));
-      out.format(
-          "<text x=\"%d\" y=\"%.1f\" class=\"tick\" text-anchor=\"end\">%.0f %%</text>%n",
-          LEFT - 8, y(percent) + 4, percent);
+      svg.line("grid", LEFT, y(percent), WIDTH - RIGHT, y(percent));
+      svg.text("small end", LEFT - 8, y(percent) + 4, (int) percent + " %");
     }
-    for (int size : played.sizes()) {
-      out.format(
-          "<text x=\"%.1f\" y=\"%d\" class=\"tick\" text-anchor=\"middle\">%,d</text>%n",
-          x(size), HEIGHT - BOTTOM + 20, size);
+    for (int size : result.sizes()) {
+      String label = String.format(Locale.ROOT, "%,d", size);
+      svg.text("small middle", x(size), HEIGHT - BOTTOM + 20, label);
     }
-    out.format(
-        "<text x=\"%d\" y=\"%d\" class=\"tick\" text-anchor=\"middle\">entries</text>%n",
-        (LEFT + WIDTH - RIGHT) / 2, HEIGHT - 8);
-  }
+    svg.text("small middle", (LEFT + WIDTH - RIGHT) / 2, HEIGHT - 8, "entries");
 
-  /** Names stand where their lines end, pushed apart so that none covers another. */
-  private int[] labelHeights() {
-    List<Curve> curves = played.curves();
-    Integer[] fromTop = new Integer[curves.size()];
-    for (int i = 0; i < fromTop.length; i++) {
-      fromTop[i] = i;
+    // Labels stand where their lines end, pushed apart so that none covers another.
+    List<Curve> fromTop =
+        result.curves().stream().sorted(Comparator.comparingDouble(c -> -last(c))).toList();
+    double free = TOP;
+    for (int i = 0; i < fromTop.size(); i++) {
+      double lowestLabel = HEIGHT - BOTTOM - (fromTop.size() - 1 - i) * LABEL_HEIGHT;
+      double label = Math.min(lowestLabel, Math.max(free, y(last(fromTop.get(i)))));
+      line(fromTop.get(i), label);
+      free = label + LABEL_HEIGHT;
     }
-    java.util.Arrays.sort(
-        fromTop, java.util.Comparator.comparingDouble(i -> y(last(curves.get(i)))));
-    int[] heights = new int[curves.size()];
-    int free = TOP;
-    for (int i : fromTop) {
-      heights[i] = Math.max(free, (int) y(last(curves.get(i))));
-      free = heights[i] + LABEL_HEIGHT;
-    }
-    int over = free - LABEL_HEIGHT - (HEIGHT - BOTTOM);
-    for (int i = fromTop.length - 1; i >= 0 && over > 0; i--) {
-      int ceiling = HEIGHT - BOTTOM - (fromTop.length - 1 - i) * LABEL_HEIGHT;
-      heights[fromTop[i]] = Math.min(heights[fromTop[i]], ceiling);
-    }
-    return heights;
+    String box = "0 0 " + WIDTH + " " + HEIGHT;
+    return svg.inline("", "viewBox", box, "role", "img", "aria-label", result.trace());
   }
 
   private static double last(Curve curve) {
     return curve.percents().get(curve.percents().size() - 1);
   }
 
-  private void line(Curve curve, int labelHeight) {
-    String style = "r-" + curve.rule().name().toLowerCase(Locale.ROOT).replace('_', '-');
-    out.format("<g class=\"%s\"><polyline points=\"", style);
-    for (int at = 0; at < played.sizes().size(); at++) {
-      out.format("%.1f,%.1f ", x(played.sizes().get(at)), y(curve.percents().get(at)));
+  private void line(Curve curve, double labelHeight) {
+    Policy policy = curve.policy();
+    String color = "c" + policy.ordinal();
+    double[] x = result.sizes().stream().mapToDouble(this::x).toArray();
+    double[] y = curve.percents().stream().mapToDouble(this::y).toArray();
+    svg.polyline(color + (policy == Policy.OPTIMAL ? " series dashed" : " series"), x, y);
+    for (int at = 0; at < x.length; at++) {
+      String tooltip =
+          String.format(
+              Locale.ROOT,
+              "%s, %,d entries: %.2f %%",
+              policy.label,
+              result.sizes().get(at),
+              curve.percents().get(at));
+      svg.group("g", "", new Svg().title(tooltip).circle(color, x[at], y[at], 3));
     }
-    out.format("\"/>");
-    for (int at = 0; at < played.sizes().size(); at++) {
-      out.format(
-          "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\"><title>%s, %,d entries: %.2f"
-              + " %%</title></circle>",
-          x(played.sizes().get(at)),
-          y(curve.percents().get(at)),
-          curve.rule().label(),
-          played.sizes().get(at),
-          curve.percents().get(at));
-    }
-    out.format(
-        "<text x=\"%d\" y=\"%d\">%s %.1f</text></g>%n",
-        WIDTH - RIGHT + 12, labelHeight + 4, curve.rule().label(), last(curve));
+    String label = String.format(Locale.ROOT, "%s %.1f", policy.label, last(curve));
+    svg.text(color, WIDTH - RIGHT + 12, labelHeight + 4, label);
   }
 
   private double x(int size) {
-    double share = most == least ? 1 : (Math.log(size) - least) / (most - least);
+    double share = maxSize == minSize ? 1 : (Math.log(size) - minSize) / (maxSize - minSize);
     return LEFT + share * (WIDTH - RIGHT - LEFT);
   }
 

@@ -1,50 +1,156 @@
 package io.ashlar.benchmarks.simulators.eviction;
 
-import io.ashlar.benchmarks.simulators.eviction.Played.Curve;
+import io.ashlar.benchmarks.simulators.eviction.HitRatios.Curve;
 import io.ashlar.benchmarks.simulators.trace.Trace;
 import io.ashlar.cache.policy.PolicySimulator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
- * Plays traces to caches without values: every rule at every size, one after the other over the
- * requests in memory, so that nothing but the rule takes time.
- *
- * @param rules in the order of the table
- * @param sizes entries, each at least 1
+ * Replays traces against every policy at every size in one pass. Each batch of requests goes to one
+ * cache after another, so a trace is never kept in memory. Only the optimum reads it again and
+ * keeps it, because it has to know the future.
  */
-record Player(List<Rule> rules, List<Integer> sizes) {
+final class Player implements AutoCloseable {
   /**
-   * Requests kept in memory, with what the optimum knows 16 bytes each: 44 million fit into 1 GB.
+   * The longest trace for which the optimum is computed. DS1 of the ARC paper, with 44 million
+   * requests of 16 bytes each, fits.
    */
   static final int MAX_TRACE = 50_000_000;
 
-  /** Told what goes on. */
-  interface Listener {
-    /** One rule has played all requests at one size. */
-    void played(Rule rule, int size, long requests, double percent);
+  private static final int BATCH = 1 << 13;
+
+  private final List<Policy> policies;
+  private final List<Integer> sizes;
+  private final Map<Policy, PeerAdapters> peers = new EnumMap<>(Policy.class);
+
+  /**
+   * Creates a player.
+   *
+   * @param sizes maximum numbers of entries, each at least 1
+   * @param jars returns the jars of a peer by name
+   * @throws IllegalStateException if the jars of a peer are missing
+   */
+  Player(List<Policy> policies, List<Integer> sizes, Function<String, List<Path>> jars) {
+    this.policies = policies.stream().distinct().toList();
+    this.sizes = sizes.stream().sorted().distinct().toList();
+    for (Policy peer : List.of(Policy.CAFFEINE, Policy.GUAVA)) {
+      if (policies.contains(peer)) {
+        peers.put(peer, PeerAdapters.of(jars.apply(peer.label)));
+      }
+    }
   }
 
-  Played play(Trace trace, Listener listener) {
-    long[] requests = trace.toArray(MAX_TRACE);
+  /**
+   * Returns the hit ratios of a trace.
+   *
+   * @param progress gets the number of requests so far, every few thousand requests
+   * @throws io.ashlar.benchmarks.simulators.trace.TraceTooLongException if the optimum is requested
+   *     and the trace has more requests than {@link #MAX_TRACE}
+   */
+  HitRatios play(Trace trace, LongConsumer progress) {
+    long[] keys = policies.contains(Policy.OPTIMAL) ? trace.toArray(MAX_TRACE) : new long[0];
+    Pass pass = new Pass(progress);
+    for (Policy policy : policies) {
+      if (policy != Policy.OPTIMAL) {
+        sizes.forEach(size -> pass.caches.add(new Counted(cache(policy, size))));
+      }
+    }
+    trace.forEach(pass);
+    pass.flush();
+
+    var counted = pass.caches.iterator();
     List<Curve> curves = new ArrayList<>();
-    for (Rule rule : rules) {
+    for (Policy policy : policies) {
       List<Double> percents = new ArrayList<>();
       for (int size : sizes) {
-        double percent = percent(requests, rule, size);
-        percents.add(percent);
-        listener.played(rule, size, requests.length, percent);
+        long hits = policy == Policy.OPTIMAL ? optimalHits(keys, size) : counted.next().hits;
+        percents.add(pass.requests == 0 ? 0 : 100.0 * hits / pass.requests);
       }
-      curves.add(new Curve(rule, percents));
+      curves.add(new Curve(policy, percents));
     }
-    return new Played(trace.label(), requests.length, sizes, curves);
+    return new HitRatios(trace.label(), pass.requests, sizes, curves);
   }
 
-  private static double percent(long[] requests, Rule rule, int size) {
-    PolicySimulator cache = new PolicySimulator(rule.policy(size, requests), size);
-    for (long key : requests) {
-      cache.request(key);
+  private LongPredicate cache(Policy policy, int size) {
+    return switch (policy) {
+      case ASHLAR -> RealCaches.ashlar(size);
+      case CAFFEINE -> peer(policy).cache(RealCaches.OfCaffeine.class, size);
+      case GUAVA -> peer(policy).cache(RealCaches.OfGuava.class, size);
+      default -> new PolicySimulator(Objects.requireNonNull(policy.factory), size)::request;
+    };
+  }
+
+  private PeerAdapters peer(Policy policy) {
+    return Objects.requireNonNull(peers.get(policy));
+  }
+
+  /** One size at a time, because each needs 8 bytes per request. */
+  private static long optimalHits(long[] keys, int size) {
+    Counted optimum = new Counted(new PolicySimulator(new Clairvoyant(keys), size)::request);
+    optimum.request(keys, keys.length);
+    return optimum.hits;
+  }
+
+  @Override
+  public void close() {
+    try {
+      for (PeerAdapters loader : peers.values()) {
+        loader.close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return requests.length == 0 ? 0 : 100.0 * cache.hits() / requests.length;
+  }
+
+  private static final class Counted {
+    private final LongPredicate cache;
+    private long hits;
+
+    Counted(LongPredicate cache) {
+      this.cache = cache;
+    }
+
+    void request(long[] keys, int count) {
+      for (int i = 0; i < count; i++) {
+        hits += cache.test(keys[i]) ? 1 : 0;
+      }
+    }
+  }
+
+  private static final class Pass implements LongConsumer {
+    private final List<Counted> caches = new ArrayList<>();
+    private final LongConsumer progress;
+    private final long[] batch = new long[BATCH];
+    private int filled;
+    private long requests;
+
+    Pass(LongConsumer progress) {
+      this.progress = progress;
+    }
+
+    @Override
+    public void accept(long key) {
+      batch[filled++] = key;
+      if (filled == BATCH) {
+        flush();
+      }
+    }
+
+    void flush() {
+      caches.forEach(cache -> cache.request(batch, filled));
+      requests += filled;
+      filled = 0;
+      progress.accept(requests);
+    }
   }
 }

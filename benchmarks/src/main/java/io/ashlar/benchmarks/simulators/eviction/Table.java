@@ -1,67 +1,64 @@
 package io.ashlar.benchmarks.simulators.eviction;
 
-import io.ashlar.benchmarks.simulators.eviction.Played.Curve;
+import static java.util.stream.Collectors.joining;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** Results as text: one row a trace and size, one column a rule. */
-enum Table {
-  /** Columns padded with spaces, for the eye. */
-  ALIGNED {
-    @Override
-    String render(List<Played> results) {
-      List<List<String>> rows = rows(results);
-      List<Integer> widths = new ArrayList<>();
-      for (int column = 0; column < rows.get(0).size(); column++) {
-        int at = column;
-        widths.add(rows.stream().mapToInt(row -> row.get(at).length()).max().orElse(0));
-      }
-      StringBuilder text = new StringBuilder();
-      for (List<String> row : rows) {
-        for (int column = 0; column < row.size(); column++) {
-          String format =
-              column == 0 ? "%-" + widths.get(0) + "s" : "  %" + widths.get(column) + "s";
-          text.append(String.format(Locale.ROOT, format, row.get(column)));
-        }
-        text.append('\n');
-      }
-      return text.toString();
-    }
-  },
-  /** RFC 4180, for programs. */
-  CSV {
-    @Override
-    String render(List<Played> results) {
-      return rows(results).stream()
-          .map(row -> row.stream().map(Table::quoted).collect(Collectors.joining(",", "", "\n")))
-          .collect(Collectors.joining());
-    }
-  };
+/** Hit ratios as text: a row for each trace and size, and a column for each policy. */
+final class Table {
+  private final List<List<String>> rows = new ArrayList<>();
 
-  abstract String render(List<Played> results);
-
-  private static List<List<String>> rows(List<Played> results) {
-    List<List<String>> rows = new ArrayList<>();
+  /** Creates the table of at least one trace. */
+  Table(List<HitRatios> results) {
     List<String> header = new ArrayList<>(List.of("trace", "requests", "size"));
-    results.get(0).curves().forEach(curve -> header.add(curve.rule().label()));
+    results.get(0).curves().forEach(curve -> header.add(curve.policy().label));
     rows.add(header);
-    for (Played played : results) {
-      for (int at = 0; at < played.sizes().size(); at++) {
-        List<String> row =
-            new ArrayList<>(
-                List.of(
-                    played.trace(),
-                    Long.toString(played.requests()),
-                    Integer.toString(played.sizes().get(at))));
-        for (Curve curve : played.curves()) {
+    for (HitRatios result : results) {
+      for (int at = 0; at < result.sizes().size(); at++) {
+        List<String> row = new ArrayList<>();
+        row.addAll(List.of(result.trace(), "" + result.requests(), "" + result.sizes().get(at)));
+        for (HitRatios.Curve curve : result.curves()) {
           row.add(String.format(Locale.ROOT, "%.2f", curve.percents().get(at)));
         }
         rows.add(row);
       }
     }
-    return rows;
+  }
+
+  /** Returns columns padded with spaces. */
+  String aligned() {
+    return rows.stream().map(row -> line(row, "", "  ", "\n")).collect(joining());
+  }
+
+  /** Returns a GitHub-flavoured table. */
+  String markdown() {
+    List<List<String>> all = new ArrayList<>(rows);
+    all.add(
+        1,
+        IntStream.range(0, rows.get(0).size())
+            .mapToObj(column -> "-".repeat(width(column) - 1) + (column == 0 ? "-" : ":"))
+            .toList());
+    return all.stream().map(row -> line(row, "| ", " | ", " |\n")).collect(joining());
+  }
+
+  /** Returns CSV as in RFC 4180. */
+  String csv() {
+    return rows.stream()
+        .map(row -> row.stream().map(Table::quoted).collect(joining(",", "", "\n")))
+        .collect(joining());
+  }
+
+  private String line(List<String> row, String start, String between, String end) {
+    return IntStream.range(0, row.size())
+        .mapToObj(at -> String.format((at == 0 ? "%-" : "%") + width(at) + "s", row.get(at)))
+        .collect(joining(between, start, end));
+  }
+
+  private int width(int column) {
+    return rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow();
   }
 
   private static String quoted(String cell) {

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Compares the speed of our cache with its default policy and with the others, as an experiment
- * without goals. Their hit ratios on real traces are in the table of the hit-ratio runner.
+ * without goals. Their hit ratios on real traces come from {@code ./bench simulate cache}.
  */
 public final class PolicySuite {
   private static final String NAME = "policies";

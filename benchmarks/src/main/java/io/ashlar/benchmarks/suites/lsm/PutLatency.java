@@ -3,6 +3,7 @@ package io.ashlar.benchmarks.suites.lsm;
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.fork.Schedule;
 import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
+import io.ashlar.benchmarks.harness.loop.OpenLoop;
 import io.ashlar.benchmarks.suites.lsm.StoreSubject.Settings;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -10,9 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the latency of puts on a fixed schedule. Each one is timed from when it was due,
- * whatever the store does. If a store stops for a second, this delays all puts that are due in that
- * second. A closed loop would only see a single slow one.
+ * Measures the latency of puts in an {@link OpenLoop}.
  *
  * <p>Without a schedule, it puts as fast as possible and reports the rate.
  */
@@ -82,17 +81,14 @@ public final class PutLatency implements Counting {
 
   private Histogram latencies(StoreSubject store, long length) {
     Histogram latencies = new Histogram(3);
-    double interval = NANOS_PER_SECOND / rate;
-    long start = System.nanoTime();
-    long due = 0;
-    for (long i = 1; due < length; i++) {
-      while (System.nanoTime() - start < due) {
-        Thread.onSpinWait();
-      }
-      put(store);
-      latencies.recordValue(System.nanoTime() - start - due);
-      due = (long) (i * interval);
-    }
+    double puts = length * rate / NANOS_PER_SECOND;
+    new OpenLoop(rate, nanos -> Thread.onSpinWait())
+        .run(
+            count -> count < puts,
+            due -> {
+              put(store);
+              latencies.recordValue(System.nanoTime() - due);
+            });
     return latencies;
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.suites.messaging;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.benchmarks.harness.loop.OpenLoop;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.outbox.Outbox;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.HdrHistogram.Histogram;
@@ -64,18 +64,17 @@ public final class CommitToHandled implements Workload {
 
   private void write(DataSource pool, Outbox outbox, int messages, int rate) throws Exception {
     long total = handled.count() + messages;
-    long start = System.nanoTime();
-    for (int i = 0; i < messages; i++) {
-      long due = start + i * TimeUnit.SECONDS.toNanos(1) / rate;
-      while (System.nanoTime() < due) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
-      try (Connection connection = pool.getConnection()) {
-        connection.setAutoCommit(false);
-        outbox.send(connection, topic, "order-" + i, PAYLOAD, Map.of(DUE, Long.toString(due)));
-        connection.commit();
-      }
-    }
+    new OpenLoop(rate, LockSupport::parkNanos)
+        .run(
+            count -> count < messages,
+            due -> {
+              try (Connection connection = pool.getConnection()) {
+                connection.setAutoCommit(false);
+                Map<String, String> headers = Map.of(DUE, Long.toString(due));
+                outbox.send(connection, topic, "order-" + due, PAYLOAD, headers);
+                connection.commit();
+              }
+            });
     handled.await(total);
   }
 

@@ -1,10 +1,12 @@
 package io.ashlar.benchmarks.suites.raft;
 
 import io.ashlar.benchmarks.harness.fork.Adapters;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -59,6 +61,25 @@ public interface Cluster extends AutoCloseable {
 
     /** The request has failed. */
     void failed(String reason);
+  }
+
+  /** Returns requests as the calls of a closed loop. */
+  static ClosedLoop.Calls calls(Consumer<Answer> request) {
+    return loop -> {
+      Answer callback =
+          new Answer() {
+            @Override
+            public void counted(long value) {
+              loop.completed();
+            }
+
+            @Override
+            public void failed(String reason) {
+              loop.failed(reason);
+            }
+          };
+      return () -> request.accept(callback);
+    };
   }
 
   /**

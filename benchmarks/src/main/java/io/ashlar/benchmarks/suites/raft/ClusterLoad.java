@@ -2,13 +2,13 @@ package io.ashlar.benchmarks.suites.raft;
 
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import io.ashlar.benchmarks.suites.lsm.RawLog;
 import io.ashlar.benchmarks.suites.lsm.StoreSubject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 
@@ -49,9 +49,9 @@ final class ClusterLoad {
     return measure(
         adapter,
         cluster -> {
-          Consumer<Cluster.Answer> request = answer -> cluster.command(command, answer);
-          double unused = Requests.rate(request, inFlight, warmUpOf(cluster));
-          return Map.of(RATE, Requests.rate(request, inFlight, measuring));
+          ClosedLoop.Calls request = Cluster.calls(answer -> cluster.command(command, answer));
+          double unused = ClosedLoop.rate(request, inFlight, warmUpOf(cluster));
+          return Map.of(RATE, ClosedLoop.rate(request, inFlight, measuring));
         });
   }
 
@@ -59,8 +59,8 @@ final class ClusterLoad {
     return measure(
         adapter,
         cluster -> {
-          Histogram unused = Requests.latencies(commandsOf(cluster), warmUpOf(cluster));
-          Histogram latencies = Requests.latencies(commandsOf(cluster), measuring);
+          Histogram unused = ClosedLoop.latencies(commandsOf(cluster), warmUpOf(cluster));
+          Histogram latencies = ClosedLoop.latencies(commandsOf(cluster), measuring);
           return Map.of(
               MEDIAN,
               latencies.getValueAtPercentile(50) / NANOS_PER_MICRO,
@@ -74,9 +74,9 @@ final class ClusterLoad {
         adapter,
         cluster -> {
           // JRaft refuses reads until its leader has committed something.
-          double unusedFirst = Requests.rate(commandsOf(cluster), 1, Duration.ZERO);
-          double unused = Requests.rate(cluster::read, WINDOW, warmUpOf(cluster));
-          return Map.of(RATE, Requests.rate(cluster::read, WINDOW, measuring));
+          ClosedLoop.run(commandsOf(cluster), 1, 1);
+          double unused = ClosedLoop.rate(Cluster.calls(cluster::read), WINDOW, warmUpOf(cluster));
+          return Map.of(RATE, ClosedLoop.rate(Cluster.calls(cluster::read), WINDOW, measuring));
         });
   }
 
@@ -84,9 +84,9 @@ final class ClusterLoad {
     return Duration.ofNanos((long) (warmUp.toNanos() * cluster.warmUpFactor()));
   }
 
-  private static Consumer<Cluster.Answer> commandsOf(Cluster cluster) {
+  private static ClosedLoop.Calls commandsOf(Cluster cluster) {
     byte[] command = new byte[Cluster.COMMAND_BYTES];
-    return answer -> cluster.command(command, answer);
+    return Cluster.calls(answer -> cluster.command(command, answer));
   }
 
   private static Map<String, Double> measure(

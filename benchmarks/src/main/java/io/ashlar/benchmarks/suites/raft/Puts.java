@@ -2,7 +2,7 @@ package io.ashlar.benchmarks.suites.raft;
 
 import io.ashlar.benchmarks.harness.fork.Conformance;
 import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
-import java.time.Duration;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -33,8 +33,7 @@ public final class Puts implements Conformance {
     try (TemporaryFolder folder = TemporaryFolder.create();
         Cluster cluster = Cluster.named(adapter)) {
       cluster.start(folder.path());
-      double unused =
-          Requests.rate(answer -> cluster.command(new byte[1], answer), 100, Duration.ZERO);
+      ClosedLoop.run(Cluster.calls(answer -> cluster.command(new byte[1], answer)), 100, 100);
       ClusterConformance.Single keys = new ClusterConformance.Single();
       cluster.read(keys);
       if (keys.result.join() != 100) {

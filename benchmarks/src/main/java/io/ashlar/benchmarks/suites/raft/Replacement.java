@@ -2,6 +2,8 @@ package io.ashlar.benchmarks.suites.raft;
 
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
+import io.ashlar.benchmarks.harness.loop.OpenLoop;
 import io.ashlar.raft.GroupMember;
 import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftClient;
@@ -21,13 +23,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces a follower with a large state while an outside client writes at half of the maximum
@@ -111,12 +109,12 @@ public final class Replacement implements Counting {
 
   private Map<String, Double> measure(
       RaftClient client, List<ChildJvm> founders, String successor) {
-    Consumer<Cluster.Answer> request = answer -> Puts.report(write(client), answer);
+    ClosedLoop.Calls request = Cluster.calls(answer -> Puts.report(write(client), answer));
     // The leader must have forgotten its first entries, or it would send no snapshot.
     do {
-      double warmUp = Requests.rate(request, 256, phase.multipliedBy(4));
+      double warmUp = ClosedLoop.rate(request, 256, phase.multipliedBy(4));
     } while (writes.get() < 30_000);
-    double load = Requests.rate(request, 256, phase.dividedBy(2)) / 2;
+    double load = ClosedLoop.rate(request, 256, phase.dividedBy(2)) / 2;
     founders.forEach(process -> process.send(""));
     founders.forEach(process -> process.awaitAcknowledged(2));
     Deadline end = Deadline.after(phase);
@@ -151,27 +149,9 @@ public final class Replacement implements Counting {
   }
 
   private long p99(RaftClient client, double perSecond, BooleanSupplier isOver) {
-    Histogram latencies = new org.HdrHistogram.ConcurrentHistogram(3);
-    long begin = System.nanoTime();
-    CompletableFuture<?> last = write(client);
-    AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
-    for (long count = 0; !isOver.getAsBoolean(); LockSupport.parkNanos(500_000)) {
-      for (long due;
-          (due = begin + (long) (count * 1e9 / perSecond)) <= System.nanoTime();
-          count++) {
-        long intended = due;
-        last =
-            write(client)
-                .whenComplete((key, failure) -> {
-                  failed.compareAndSet(null, failure);
-                  latencies.recordValue(System.nanoTime() - intended);
-                });
-      }
-    }
-    last.join();
-    if (failed.get() != null) {
-      throw new AssertionError("a write has failed", failed.get());
-    }
-    return latencies.getValueAtPercentile(99);
+    // Fixed pauses, so that this thread does not wake up for each write.
+    return new OpenLoop(perSecond, nanos -> LockSupport.parkNanos(500_000))
+        .latencies(count -> !isOver.getAsBoolean(), () -> write(client))
+        .getValueAtPercentile(99);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.suites.rpc;
 
 import io.ashlar.benchmarks.harness.fork.Adapters;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -39,6 +40,14 @@ public interface Calling extends AutoCloseable {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     call(answer::complete);
     return answer.join();
+  }
+
+  /** Returns the calls of a closed loop, which checks the size of each response. */
+  default ClosedLoop.Calls calls() {
+    return loop -> {
+      Consumer<byte[]> callback = response -> loop.completed(response.length, SIZE);
+      return () -> call(callback);
+    };
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.suites.rpc;
 
 import io.ashlar.benchmarks.harness.fork.Conformance;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,7 +19,7 @@ public final class CallingConformance implements Conformance {
           || !Arrays.equals(calling.callAndWait(), Calling.payload())) {
         throw new AssertionError(adapter + " does not return the payload");
       }
-      CallWindow.run(calling, 64, 1_000);
+      ClosedLoop.run(calling.calls(), 64, 1_000);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.suites.rpc;
 
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ public class RpcBenchmark {
   @Benchmark
   @OperationsPerInvocation(CALLS)
   public void window(Pair pair) {
-    CallWindow.run(pair.calling(), IN_FLIGHT, CALLS);
+    ClosedLoop.run(pair.calling().calls(), IN_FLIGHT, CALLS);
   }
 
   /** Each thread waits for the response to its call. */

@@ -3,19 +3,18 @@ package io.ashlar.benchmarks.suites.rpc;
 import io.ashlar.benchmarks.harness.fork.Adapters;
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.fork.TemporaryFolder;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
@@ -92,7 +91,7 @@ public final class TwoProcesses implements Counting {
 
   private Map<String, Double> measure(
       Remote remote, ToIntFunction<Remote.Settings> ports, Certificate certificate)
-      throws IOException, InterruptedException {
+      throws IOException {
     Map<String, Double> rates = new HashMap<>();
     try (Remote.Client client =
         remote.connect(
@@ -119,22 +118,14 @@ public final class TwoProcesses implements Counting {
   }
 
   private double rateOf(
-      Consumer<IntConsumer> call, int expected, int inFlight, double warmUpSeconds)
-      throws InterruptedException {
-    Loop loop = new Loop(call, expected, inFlight);
-    for (int i = 0; i < inFlight; i++) {
-      call.accept(loop);
-    }
-    TimeUnit.NANOSECONDS.sleep(nanos(warmUpSeconds));
-    long start = System.nanoTime();
-    long before = loop.responses.sum();
-    TimeUnit.NANOSECONDS.sleep(nanos(1.5));
-    double rate = (loop.responses.sum() - before) * 1e9 / (System.nanoTime() - start);
-    loop.stopped = true;
-    if (!loop.ended.await(1, TimeUnit.MINUTES) || loop.wrong) {
-      throw new AssertionError("a call has failed, or its response is wrong");
-    }
-    return rate;
+      Consumer<IntConsumer> call, int expected, int inFlight, double warmUpSeconds) {
+    ClosedLoop.Calls calls =
+        loop -> {
+          IntConsumer callback = size -> loop.completed(size, expected);
+          return () -> call.accept(callback);
+        };
+    double unused = ClosedLoop.rate(calls, inFlight, Duration.ofNanos(nanos(warmUpSeconds)));
+    return ClosedLoop.rate(calls, inFlight, Duration.ofNanos(nanos(1.5)));
   }
 
   private double streamRate(Remote.Client client, double seconds) {
@@ -148,34 +139,5 @@ public final class TwoProcesses implements Counting {
       messages += count;
     } while (System.nanoTime() - start < nanos(seconds));
     return messages * 1e9 / (System.nanoTime() - start);
-  }
-
-  /** Each response starts the next call. */
-  private static final class Loop implements IntConsumer {
-    final LongAdder responses = new LongAdder();
-    final CountDownLatch ended;
-    private final Consumer<IntConsumer> call;
-    private final int expected;
-    volatile boolean stopped;
-    volatile boolean wrong;
-
-    Loop(Consumer<IntConsumer> call, int expected, int inFlight) {
-      this.call = call;
-      this.expected = expected;
-      this.ended = new CountDownLatch(inFlight);
-    }
-
-    @Override
-    public void accept(int size) {
-      responses.increment();
-      if (size != expected) {
-        wrong = true;
-      }
-      if (stopped || wrong) {
-        ended.countDown();
-      } else {
-        call.accept(this);
-      }
-    }
   }
 }

@@ -3,10 +3,6 @@ package io.ashlar.benchmarks.harness.jmh;
 import io.ashlar.benchmarks.harness.fork.Conformance;
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.fork.Schedule;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 
 /** What a child process of a test checks and counts. */
@@ -21,25 +17,6 @@ public final class TinyBenchmark {
       if (adapter.equals("broken")) {
         throw new AssertionError("broken: answers wrongly");
       }
-    }
-  }
-
-  /** A program that writes into a file how long its JVM has run, in seconds. */
-  public static final class Uptime {
-    private Uptime() {}
-
-    public static void main(String[] arguments) throws IOException {
-      long millis = ManagementFactory.getRuntimeMXBean().getUptime();
-      Files.writeString(Path.of(arguments[0]), Double.toString(millis / 1e3));
-    }
-  }
-
-  /** A program that finds itself in the wrong. */
-  public static final class Failing {
-    private Failing() {}
-
-    public static void main(String[] arguments) {
-      throw new IllegalStateException("answers wrongly");
     }
   }
 

@@ -7,6 +7,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class CacheSimulatorTest {
@@ -39,7 +42,7 @@ class CacheSimulatorTest {
             tiny.trace         6     2   0.00    33.33
             tiny.trace         6     3  50.00    50.00
             """);
-    assertThat(err.toString()).contains("tiny.trace: lru, 2 entries: 0.00 %, ");
+    assertThat(err.toString()).isEmpty();
   }
 
   @Test
@@ -50,7 +53,7 @@ class CacheSimulatorTest {
   }
 
   @Test
-  void playsEveryRule() {
+  void replaysEverySimulatedPolicyByDefault() {
     int exit = run("--sizes=3", trace);
 
     assertThat(exit).isZero();
@@ -100,6 +103,118 @@ class CacheSimulatorTest {
   void rejectsWrongUsageWithTheValue(String option, String message) {
     assertThat(run(option, trace)).isEqualTo(2);
     assertThat(err.toString()).contains(message);
+  }
+
+  @Test
+  void printsMarkdown() {
+    int exit = run("--policies=lru", "--sizes=2", "--markdown", "--format=lirs", trace);
+
+    assertThat(exit).isZero();
+    assertThat(out)
+        .hasToString(
+            """
+            | trace      | requests | size |  lru |
+            | ---------- | -------: | ---: | ---: |
+            | tiny.trace |        6 |    2 | 0.00 |
+            """);
+  }
+
+  @Test
+  void printsCsvAndQuotesALabelThatNeedsIt() throws IOException {
+    String odd = Files.writeString(folder.resolve("a,\"b\".trace"), "1\n1\n").toString();
+
+    int exit = run("--policies=optimal", "--sizes=1", "--csv", odd);
+
+    assertThat(exit).isZero();
+    assertThat(out).hasToString("trace,requests,size,optimal\n\"a,\"\"b\"\".trace\",2,1,50.00\n");
+  }
+
+  @Test
+  void runsTheSyntheticTracesWithoutAFile() {
+    int exit = run("--policies", "lru", "--sizes", "100", "--requests", "5000", "--csv");
+
+    assertThat(exit).isZero();
+    assertThat(out.toString().lines())
+        .extracting(line -> line.substring(0, line.indexOf(',')))
+        .containsExactly("trace", "zipf", "scan", "loop", "zipf-scan", "zipf-shift");
+  }
+
+  @Test
+  void runsChosenSyntheticTracesAlongsideFiles() {
+    int exit =
+        run("--policies", "lru", "--sizes", "9", "--requests", "10", "--synthetic", "loop", trace);
+
+    assertThat(exit).isZero();
+    assertThat(out.toString()).contains("loop ").contains("tiny.trace").doesNotContain("scan");
+  }
+
+  @Test
+  void goesOnAfterABadFileAndExitsWithOne() throws IOException {
+    String bad = Files.writeString(folder.resolve("bad.trace"), "1\ntwo\n").toString();
+    String missing = folder.resolve("missing.trace").toString();
+
+    int exit = run("--policies", "lru", "--sizes", "2", bad, missing, trace);
+
+    assertThat(exit).isEqualTo(1);
+    assertThat(err.toString())
+        .contains(bad + ":2: \"two\", expected one block number")
+        .contains(missing);
+    assertThat(out.toString()).contains("tiny.trace");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--sizes=0",
+        "--sizes=many",
+        "--policies=clock",
+        "--format=pdf",
+        "--synthetic=waltz",
+        "--requests=0",
+        "--csv --markdown",
+        "--unknown"
+      })
+  void rejectsAWrongCommandLineWithTwo(String arguments) {
+    assertThat(run(arguments.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains("Usage: cache");
+    assertThat(out.toString()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"arc", "lirs", "address", "ints", "LONGS"})
+  void takesEveryFormatByName(String format) throws IOException {
+    String empty = Files.createFile(folder.resolve("empty." + format)).toString();
+
+    assertThat(run("--policies=optimal", "--sizes=1", "--format=" + format, empty)).isZero();
+  }
+
+  @Test
+  void explainsItself() {
+    assertThat(run("--help")).isZero();
+    assertThat(out.toString())
+        .contains("zipf-shift")
+        .contains("Exit codes:")
+        .contains("--markdown");
+  }
+
+  @Test
+  void aLongTraceShowsItsProgress() {
+    AtomicLong now = new AtomicLong();
+    Progress progress = new Progress("long", new PrintWriter(err), now::get);
+
+    for (long second : List.of(1L, 2L, 3L, 4L)) {
+      now.set(second * 1_000_000_000L);
+      progress.accept(second * 3_000_000);
+    }
+
+    assertThat(err.toString().lines())
+        .containsExactly("long: 6,000,000 requests, 3.0 M/s", "long: 12,000,000 requests, 3.0 M/s");
+  }
+
+  @Test
+  void replaysRealCaches() {
+    assertThat(run("--policies=ashlar", "--sizes=3", "--csv", trace)).isZero();
+    assertThat(out).hasToString("trace,requests,size,ashlar\ntiny.trace,6,3,50.00\n");
   }
 
   private int run(String... arguments) {

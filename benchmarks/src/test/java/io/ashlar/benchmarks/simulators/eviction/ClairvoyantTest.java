@@ -35,13 +35,15 @@ class ClairvoyantTest {
 
   /** No policy that keeps each new entry has more hits than the one that knows the future. */
   @ParameterizedTest
-  @EnumSource
-  void noPolicyHasMoreHits(Rule rule) {
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"ASHLAR", "CAFFEINE", "GUAVA", "OPTIMAL"})
+  void noPolicyHasMoreHits(Policy simulated) {
     for (int run = 0; run < 100; run++) {
       SplittableRandom random = new SplittableRandom(SEED + run);
       int capacity = 1 + random.nextInt(20);
       long[] trace = random.longs(600, 0, 3L * capacity).toArray();
-      PolicySimulator policy = new PolicySimulator(rule.policy(capacity, trace), capacity);
+      PolicySimulator policy = new PolicySimulator(simulated.factory, capacity);
       Arrays.stream(trace).forEach(policy::request);
 
       assertThat(policy.hits())

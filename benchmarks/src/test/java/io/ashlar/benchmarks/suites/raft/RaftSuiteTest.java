@@ -12,6 +12,7 @@ import io.ashlar.benchmarks.harness.fork.Adapters;
 import io.ashlar.benchmarks.harness.fork.Counting;
 import io.ashlar.benchmarks.harness.jmh.CountCase;
 import io.ashlar.benchmarks.harness.jmh.Versions;
+import io.ashlar.benchmarks.harness.loop.ClosedLoop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,11 +46,11 @@ class RaftSuiteTest {
     cluster.close();
 
     assertThatExceptionOfType(RuntimeException.class)
-        .isThrownBy(() -> Requests.rate(cluster::read, 1, Duration.ofMillis(1)));
+        .isThrownBy(() -> ClosedLoop.rate(Cluster.calls(cluster::read), 1, Duration.ofMillis(1)));
     assertThatExceptionOfType(RuntimeException.class)
         .isThrownBy(() ->
-            Requests.rate(
-                answer -> cluster.command(new byte[Cluster.COMMAND_BYTES], answer),
+            ClosedLoop.rate(
+                Cluster.calls(answer -> cluster.command(new byte[Cluster.COMMAND_BYTES], answer)),
                 1,
                 Duration.ofMillis(1)));
   }
