@@ -56,6 +56,41 @@ class LogExampleTest {
     }
   }
 
+  /** A store that has saved its state with a position replays only the records after it. */
+  @Test
+  void recoversFromACheckpoint() {
+    long checkpoint;
+    try (WriteAheadLog log = WriteAheadLog.open(folder, LogOptions.buffered(), (b, o, l) -> {})) {
+      checkpoint = log.append("in the checkpoint".getBytes(UTF_8));
+      log.append("after the checkpoint".getBytes(UTF_8));
+    }
+    List<String> replayed = new ArrayList<>();
+
+    WriteAheadLog.open(
+            folder,
+            LogOptions.buffered(),
+            checkpoint,
+            RecoveryMode.ABSOLUTE,
+            (position, bytes, offset, length) ->
+                replayed.add(new String(bytes, offset, length, UTF_8)))
+        .close();
+
+    assertThat(replayed).containsExactly("after the checkpoint");
+  }
+
+  @Test
+  void oneFsyncMakesSeveralRecordsDurable() {
+    try (WriteAheadLog log = WriteAheadLog.open(folder, LogOptions.synced(), (b, o, l) -> {})) {
+      long debit = log.append("debit 100".getBytes(UTF_8));
+      long credit = log.append("credit 100".getBytes(UTF_8));
+      assertThat(log.synced()).isLessThan(debit);
+
+      log.sync(credit);
+
+      assertThat(log.synced()).isGreaterThanOrEqualTo(credit);
+    }
+  }
+
   /** Segments let a store free the log in steps: one for each memtable, or for each snapshot. */
   @Test
   void releasesOldSegments() {

@@ -40,7 +40,6 @@ class JCacheExampleTest {
 
   @Test
   void isFoundByTheStandard() {
-    // snippet: jcache
     CacheManager manager = Caching.getCachingProvider().getCacheManager();
     Cache<String, Integer> ages =
         manager.createCache(
@@ -49,7 +48,6 @@ class JCacheExampleTest {
                 .setExpiryPolicyFactory(
                     CreatedExpiryPolicy.factoryOf(new Duration(TimeUnit.MINUTES, 5))));
     ages.put("Ann", 30);
-    // end
 
     assertThat(ages.get("Ann")).isEqualTo(30);
     assertThat(manager.getCachingProvider()).isInstanceOf(AshlarCachingProvider.class);

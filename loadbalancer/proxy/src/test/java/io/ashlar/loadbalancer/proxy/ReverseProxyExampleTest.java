@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code and the configuration in the README. */
+/** The common uses of the proxy. An {@link Origin} is a server that responds with its name. */
 class ReverseProxyExampleTest {
   private static void callThrough(InetSocketAddress address) throws IOException {
     try (Client client = new Client(address)) {
@@ -29,12 +29,69 @@ class ReverseProxyExampleTest {
                   .formatted(origin.port())
               + "routes: [{cluster: a}]\n");
 
-      // snippet: embedded
       ProxyConfig config = ProxyConfig.load(file);
       try (ReverseProxy proxy = ReverseProxy.start(config)) {
         callThrough(proxy.address());
       }
-      // end
+    }
+  }
+
+  private static ProxyConfig config(String yaml, Object... ports) {
+    String local = "listen: 127.0.0.1:0\nadmin: none\nwarmUp: 0s\n";
+    return ProxyConfig.parse("example", local + yaml.formatted(ports));
+  }
+
+  private static String get(ReverseProxy proxy, String path) throws IOException {
+    try (Client client = new Client(proxy.address())) {
+      return client.get(path).response();
+    }
+  }
+
+  @Test
+  void routesByPath() throws IOException {
+    String yaml =
+        """
+        clusters:
+          shop: {endpoints: ["127.0.0.1:%d"]}
+          carts: {endpoints: ["127.0.0.1:%d"]}
+        routes:
+          - {path: /cart, stripPrefix: true, cluster: carts}
+          - {cluster: shop}
+        """;
+    try (Origin shop = Origin.named("shop");
+        Origin carts = Origin.named("carts");
+        ReverseProxy proxy = ReverseProxy.start(config(yaml, shop.port(), carts.port()))) {
+      assertThat(get(proxy, "/books")).endsWith("shop");
+      assertThat(get(proxy, "/cart/7")).endsWith("carts");
+      assertThat(carts.lastRequest()).startsWith("GET /7 ");
+    }
+  }
+
+  @Test
+  void redirectsAnOldPath() throws IOException {
+    String yaml = "routes: [{path: /old, redirect: 'https://shop.example/new'}]";
+
+    try (ReverseProxy proxy = ReverseProxy.start(config(yaml))) {
+      assertThat(get(proxy, "/old")).startsWith("HTTP/1.1 308").contains("shop.example/new");
+    }
+  }
+
+  @Test
+  void limitsTheRateOfEachClient() throws IOException {
+    String yaml = "routes: [{rateLimit: 1/h, respond: {body: welcome}}]";
+
+    try (ReverseProxy proxy = ReverseProxy.start(config(yaml))) {
+      assertThat(get(proxy, "/login")).endsWith("welcome");
+      assertThat(get(proxy, "/login")).startsWith("HTTP/1.1 429");
+    }
+  }
+
+  @Test
+  void switchesToMaintenanceWithoutARestart() throws IOException {
+    try (ReverseProxy proxy = ReverseProxy.start(config("routes: [{respond: 200}]"))) {
+      proxy.reload(config("routes: [{respond: {status: 503, body: back soon}}]"));
+
+      assertThat(get(proxy, "/")).startsWith("HTTP/1.1 503").endsWith("back soon");
     }
   }
 

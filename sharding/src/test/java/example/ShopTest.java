@@ -1,0 +1,18 @@
+package example;
+
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.ashlar.sharding.Databases;
+import org.junit.jupiter.api.Test;
+
+/** Runs the complete program of the README. */
+class ShopTest {
+  @Test
+  void runs() {
+    try (Databases databases = new Databases()) {
+      String[] urls = {databases.create().getJdbcUrl(), databases.create().getJdbcUrl()};
+
+      assertThatNoException().isThrownBy(() -> Shop.main(urls));
+    }
+  }
+}
