@@ -26,6 +26,11 @@ class ArchitectureTest extends ModuleArchitecture {
     return Set.of("call");
   }
 
+  @Test
+  void limitersHaveOnlySmallCycles() {
+    assertCyclesHaveAtMost(5, "io.ashlar.resilience.limiter");
+  }
+
   /**
    * {@code whenComplete} wraps each failure in a new exception with a stack trace for the stage
    * that it returns. That would be much more expensive than a rejection, and no caller uses this

@@ -110,7 +110,17 @@ public abstract class ModuleArchitecture {
    * @param maxFiles the size of the largest strongly connected component that is allowed
    */
   protected final void assertCyclesHaveAtMost(int maxFiles) {
-    Set<String> largest = FileCycles.largest(mainClasses());
+    assertCyclesHaveAtMost(maxFiles, root + "..");
+  }
+
+  /**
+   * Checks the cycles among the source files of some packages.
+   *
+   * @param maxFiles the size of the largest strongly connected component that is allowed
+   * @param packages in ArchUnit's notation
+   */
+  protected final void assertCyclesHaveAtMost(int maxFiles, String packages) {
+    Set<String> largest = FileCycles.largest(mainClasses().that(resideInAPackage(packages)));
     if (largest.size() > maxFiles) {
       throw new AssertionError(largest.size() + " files form a cycle: " + largest);
     }
