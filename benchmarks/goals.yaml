@@ -74,7 +74,7 @@ cache:
       - {kind: ratio, peer: caffeine-direct, floor: 1.8, target: 3.5}
       - {kind: ratio, peer: caffeine-default, floor: 1.8, target: 3.5}
       - {kind: ratio, peer: cache2k, floor: 1.0, target: 1.8}
-  # An evicting put: 40 B (32 B), and 24 B of the key's box, which nobody can do without.
+  # An evicting put: 40 B (32 B), and 24 B of the key's box, which every cache needs.
   put-evict:
     time:
       - {kind: ratio, peer: caffeine-direct, floor: 1.7, target: 4.0}
@@ -193,12 +193,12 @@ resilience:
       - {kind: absolute, floor: 0, target: 0}
     running:
       - {kind: absolute, floor: 90}
-  permit-refused:
+  permit-rejected:
     time:
       - {kind: ratio, peer: bucket4j, floor: 1.1, target: 1.25}
     allocation:
       - {kind: absolute, floor: 0, target: 0}
-  permit-refused-2-threads:
+  permit-rejected-2-threads:
     time:
       - {kind: ratio, peer: bucket4j, floor: 1.1, target: 1.25}
     allocation:
@@ -437,7 +437,7 @@ lsm:
   fill-batches:
     time:
       - {kind: ratio, peer: rocksdb, floor: 2, target: 4}
-  # Both wait for the same force of the same medium.
+  # Both wait for the same fsync of the same disk.
   put-sync:
     time:
       - {kind: ratio, peer: rocksdb, floor: 0.97, target: 1.05}

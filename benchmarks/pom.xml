@@ -12,7 +12,7 @@
 
   <artifactId>ashlar-benchmarks</artifactId>
   <name>Ashlar benchmarks</name>
-  <description>Every core beside its best peer, in one run, with intervals.</description>
+  <description>Every module compared with its best peer, in one run, with intervals.</description>
 
   <properties>
     <!-- An application, not an API: nothing is exported, so nothing needs a published Javadoc. -->

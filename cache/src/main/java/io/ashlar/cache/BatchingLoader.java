@@ -91,12 +91,12 @@ public final class BatchingLoader<K, V extends @Nullable Object> implements Asyn
   @Override
   public CompletionStage<V> load(K key) {
     Map<K, CompletableFuture<V>> batch;
-    CompletableFuture<V> answer;
+    CompletableFuture<V> result;
     boolean full;
     lock.lock();
     try {
       batch = open == null ? gather() : open;
-      answer = batch.computeIfAbsent(key, first -> new CompletableFuture<>());
+      result = batch.computeIfAbsent(key, first -> new CompletableFuture<>());
       full = batch.size() == mostKeys;
       if (full) {
         open = null;
@@ -107,7 +107,7 @@ public final class BatchingLoader<K, V extends @Nullable Object> implements Asyn
     if (full) {
       submit(batch);
     }
-    return answer;
+    return result;
   }
 
   /** Opens a batch and schedules its load after the longest delay. Called with the lock held. */
@@ -142,7 +142,7 @@ public final class BatchingLoader<K, V extends @Nullable Object> implements Asyn
     try {
       LoadNode.runApart(() -> executor.execute(() -> ask(batch)));
     } catch (RuntimeException | Error e) {
-      batch.values().forEach(answer -> answer.completeExceptionally(e));
+      batch.values().forEach(result -> result.completeExceptionally(e));
     }
   }
 
@@ -152,12 +152,12 @@ public final class BatchingLoader<K, V extends @Nullable Object> implements Asyn
           Objects.requireNonNull(
               loader.loadAll(Collections.unmodifiableSet(batch.keySet())),
               "what the loader returned");
-      batch.forEach((key, answer) -> answer.complete(loaded.get(key)));
+      batch.forEach((key, result) -> result.complete(loaded.get(key)));
     } catch (Throwable e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      batch.values().forEach(answer -> answer.completeExceptionally(e));
+      batch.values().forEach(result -> result.completeExceptionally(e));
     }
   }
 }

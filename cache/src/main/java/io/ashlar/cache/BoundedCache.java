@@ -11,7 +11,7 @@ import io.ashlar.cache.statistics.RequestCounts;
 import io.ashlar.cache.statistics.RequestObserver;
 import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
-import io.ashlar.cache.store.Life;
+import io.ashlar.cache.store.Lifetime;
 import io.ashlar.cache.table.Entry;
 import java.time.Duration;
 import java.util.Collection;
@@ -188,13 +188,13 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
     V before;
     int hash = store.hash(key);
     int weight = weigher.weigh(key, value);
-    Life life = store.life(key, value);
+    Lifetime lifetime = store.lifetime(key, value);
     Set<?> tags = store.tags(key, value);
     long now = store.now();
     store.lock.lock();
     try {
       flights.overtake(key, hash, function);
-      before = store.store(key, hash, value, weight, tags, now, life);
+      before = store.store(key, hash, value, weight, tags, now, lifetime);
     } finally {
       store.lock.unlock();
     }
@@ -212,7 +212,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   boolean replaceExactly(K key, @Nullable V seen, @Nullable V value) {
     int hash = store.hash(key);
     int weight = value == null ? 0 : weigher.weigh(key, value);
-    Life life = value == null ? Life.FOREVER : store.life(key, value);
+    Lifetime lifetime = value == null ? Lifetime.FOREVER : store.lifetime(key, value);
     Set<?> tags = value == null ? Set.of() : store.tags(key, value);
     long now = store.now();
     boolean replaced;
@@ -222,7 +222,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
       if (replaced) {
         flights.overtake(key, hash, Overtaken.REPEATS);
         if (value != null) {
-          store.store(key, hash, value, weight, tags, now, life);
+          store.store(key, hash, value, weight, tags, now, lifetime);
         } else {
           store.removeUnderLock(key, hash, now);
         }
@@ -511,14 +511,14 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
     int hash = store.hash(key);
     int weight = weigher.weigh(key, value);
     Set<?> tags = store.tags(key, value);
-    Life life = store.life(key, value).endingAfter(remainingTtl);
+    Lifetime lifetime = store.lifetime(key, value).endingAfter(remainingTtl);
     long now = store.now();
     boolean absent;
     store.lock.lock();
     try {
       absent = reader.valueUnderLock(key, hash, now) == null && flights.find(key, hash) == null;
       if (absent) {
-        store.store(key, hash, value, weight, tags, now, life);
+        store.store(key, hash, value, weight, tags, now, lifetime);
       }
     } finally {
       store.lock.unlock();
@@ -568,7 +568,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   }
 
   /** Returns the number of in-flight loads whose result would be stored; for tests. */
-  long loadsUnderWay() {
+  long loadsInFlight() {
     store.lock.lock();
     try {
       return flights.size();

@@ -214,7 +214,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Expires each entry this long after its key was first put or loaded. Later values of the key do
-   * not extend the entry's life. Default: entries do not expire. Together with {@link
+   * not extend the entry's lifetime. Default: entries do not expire. Together with {@link
    * #expireAfterAccess}, the earlier of the two ends applies.
    *
    * @param duration more than zero; more than 292 years means never
@@ -315,9 +315,9 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   /**
    * Expires each entry this long after it was last put, loaded or read. Default: entries do not
    * expire. A read within a thousandth of the duration after the last one does not extend the
-   * entry's life, which saves frequently read entries a write; so an entry may expire that much too
-   * early, but never too late. Together with {@link #expireAfterWrite} or {@link #timeToLive}, the
-   * earlier of the two ends applies.
+   * entry's lifetime, which saves frequently read entries a write; so an entry may expire that much
+   * too early, but never too late. Together with {@link #expireAfterWrite} or {@link #timeToLive},
+   * the earlier of the two ends applies.
    *
    * @param duration more than zero; more than 292 years means never
    * @return this builder
@@ -452,7 +452,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
     if (weakKeys && (sizeAdvice || recorder != null)) {
       throw new IllegalStateException(
           (sizeAdvice ? "sizeAdvice" : "a recorder")
-              + " knows equal keys for one, weakKeys do not");
+              + " compares keys by equals, but weakKeys compares by identity");
     }
     requireOneRuleOfTime();
     return new BoundedCache<>(this.<K1, V1>narrowed(), loader);
@@ -526,20 +526,21 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
       return null;
     }
     TimeToLive<? super K, ? super @NonNull V> rule = jittered(fixed);
-    long life = rule == null ? nanos(fixed) : Lifetimes.FOREVER;
+    long lifetime = rule == null ? nanos(fixed) : Lifetimes.FOREVER;
     long idle = nanos(expireAfterAccess);
     Duration refresh = refreshAfterWrite;
     if (refresh == null) {
-      return new Lifetimes<>(ticker, rule, life, idle, timeToRefresh, 0, fromCreation);
+      return new Lifetimes<>(ticker, rule, lifetime, idle, timeToRefresh, 0, fromCreation);
     }
     if (rule != null || fromCreation) {
       // The write time can be derived from the end only if it counts from the write and all entries
       // have the same time to live. Otherwise each entry has to store when it becomes stale.
-      return new Lifetimes<>(ticker, rule, life, idle, (key, value) -> refresh, 0, fromCreation);
+      return new Lifetimes<>(
+          ticker, rule, lifetime, idle, (key, value) -> refresh, 0, fromCreation);
     }
     // Caps the time to live so that "end minus time to live" is the write time even if entries do
     // not expire.
-    long countable = Math.min(Lifetimes.LONG_LIFE, life);
+    long countable = Math.min(Lifetimes.MAX_LIFETIME, lifetime);
     return new Lifetimes<>(
         ticker, null, countable, idle, null, Durations.saturatedNanos(refresh), false);
   }
@@ -558,8 +559,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
     };
   }
 
-  private static long nanos(@Nullable Duration life) {
-    return life == null ? Lifetimes.FOREVER : Durations.saturatedNanos(life);
+  private static long nanos(@Nullable Duration lifetime) {
+    return lifetime == null ? Lifetimes.FOREVER : Durations.saturatedNanos(lifetime);
   }
 
   /** Makes the cache's random choices repeatable; for tests. */

@@ -173,7 +173,7 @@ public final class CacheMetrics implements MeterBinder {
           local,
           c -> c.advice().curve().get(at).hitRate(),
           "factor",
-          Double.toString(MiniatureCaches.FACTORS[i]));
+          Double.toString(MiniatureCaches.FACTORS.get(i)));
     }
   }
 

@@ -144,11 +144,11 @@ public final class CacheSnapshot<K, V> {
       int count = header.getInt();
       int checksum = header.getInt();
       if (length < 0 || length > SnapshotLayout.MAXIMUM_BLOCK_BYTES) {
-        throw new SnapshotException("damaged, length of a block=" + length);
+        throw new SnapshotException("corrupted, length of a block=" + length);
       }
       byte[] body = read(in, length);
       if (checksum(headerBytes, 8, body) != checksum) {
-        throw new SnapshotException("damaged, the checksum of a block is wrong");
+        throw new SnapshotException("corrupted, the checksum of a block is wrong");
       }
       if (length == 0) {
         return restored;
@@ -162,7 +162,7 @@ public final class CacheSnapshot<K, V> {
 
   private boolean restore(BoundedCache<K, V> engine, ByteBuffer entries, long passedNanos) {
     if (entries.remaining() < SnapshotLayout.ENTRY_HEADER_BYTES) {
-      throw new SnapshotException("damaged, a block has fewer entries than it says");
+      throw new SnapshotException("corrupted, a block has fewer entries than its header states");
     }
     int keyLength = entries.getInt();
     int valueLength = entries.getInt();
@@ -178,7 +178,7 @@ public final class CacheSnapshot<K, V> {
   private static byte[] take(ByteBuffer entries, int length) {
     if (length < 0 || length > entries.remaining()) {
       throw new SnapshotException(
-          "damaged, length=" + length + ", bytes left in the block=" + entries.remaining());
+          "corrupted, length=" + length + ", bytes left in the block=" + entries.remaining());
     }
     byte[] bytes = new byte[length];
     entries.get(bytes);
@@ -201,7 +201,7 @@ public final class CacheSnapshot<K, V> {
     byte[] bytes = read(in, SnapshotLayout.HEADER_BYTES);
     ByteBuffer header = ByteBuffer.wrap(bytes);
     if (header.getLong() != SnapshotLayout.MAGIC) {
-      throw new SnapshotException("no snapshot of a cache: it begins with other bytes");
+      throw new SnapshotException("not a cache snapshot: wrong magic number");
     }
     int version = Short.toUnsignedInt(header.getShort());
     if (version != SnapshotLayout.VERSION) {
@@ -212,7 +212,7 @@ public final class CacheSnapshot<K, V> {
     long writtenMillis = header.getLong();
     int checked = header.position();
     if (checksum(bytes, checked, new byte[0]) != header.getInt()) {
-      throw new SnapshotException("damaged, the checksum of the header is wrong");
+      throw new SnapshotException("corrupted, the checksum of the header is wrong");
     }
     return writtenMillis;
   }
@@ -225,7 +225,7 @@ public final class CacheSnapshot<K, V> {
   private static byte[] read(InputStream in, int length) throws IOException {
     byte[] bytes = in.readNBytes(length); // allocates as bytes arrive, so a bad length does no harm
     if (bytes.length < length) {
-      throw new SnapshotException("cut off, bytes=" + bytes.length + " of " + length);
+      throw new SnapshotException("truncated, bytes=" + bytes.length + " of " + length);
     }
     return bytes;
   }

@@ -64,7 +64,7 @@ public final class CoarseTicker implements LongSupplier {
   static void set(WeakReference<CoarseTicker> shown, LongSupplier clock) {
     CoarseTicker ticker = shown.get();
     if (ticker == null) {
-      throw new CancellationException("nobody reads it any more"); // ends the periodic task
+      throw new CancellationException("the ticker is no longer used"); // ends the periodic task
     }
     ticker.nanos = clock.getAsLong();
   }

@@ -65,7 +65,7 @@ class AsyncCacheTest {
   void leavesTheCacheSound() {
     log.setLevel(level);
     cache.verify();
-    assertThat(cache.loadsUnderWay()).isZero();
+    assertThat(cache.loadsInFlight()).isZero();
   }
 
   @Test
@@ -105,18 +105,18 @@ class AsyncCacheTest {
     cache.put("young", "1");
     CompletableFuture<String> single = async.get("single", this::later);
     List<Set<String>> requested = new ArrayList<>();
-    CompletableFuture<Map<String, String>> answer = new CompletableFuture<>();
+    CompletableFuture<Map<String, String>> result = new CompletableFuture<>();
 
     CompletableFuture<Map<String, String>> values =
         async.getAll(
             List.of("absent", "young", "old", "missing", "single"),
             keys -> {
               requested.add(Set.copyOf(keys));
-              return answer;
+              return result;
             });
 
     assertThat(requested).containsExactly(Set.of("absent", "old", "missing"));
-    answer.complete(Map.of("absent", "2", "old", "2"));
+    result.complete(Map.of("absent", "2", "old", "2"));
     assertThat(values).as("another load is in flight").isNotDone();
     loads.get(0).complete("3");
     assertThat(values.join())

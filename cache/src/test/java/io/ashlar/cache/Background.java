@@ -79,7 +79,7 @@ public final class Background<T> {
   static void await(CountDownLatch latch) {
     try {
       if (!latch.await(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-        throw new AssertionError("nobody opened the latch");
+        throw new AssertionError("the latch was not opened");
       }
     } catch (InterruptedException e) {
       throw new AssertionError(e);

@@ -49,13 +49,13 @@ class BatchingLoaderTest {
 
   @Test
   void asksOnceForWhatIsMissedWithinTheDelay() {
-    List<CompletableFuture<String>> answers = ask(1, 2, 1);
+    List<CompletableFuture<String>> results = ask(1, 2, 1);
     world.runFor(Duration.ofMillis(4));
     assertThat(questions).isEmpty();
     world.runFor(Duration.ofMillis(1));
 
     assertThat(questions).containsExactly(Set.of(1, 2));
-    assertThat(answers).extracting(CompletableFuture::join).containsExactly("v1", "v2", "v1");
+    assertThat(results).extracting(CompletableFuture::join).containsExactly("v1", "v2", "v1");
   }
 
   @Test
@@ -75,7 +75,7 @@ class BatchingLoaderTest {
     world.runFor(Duration.ofMinutes(2));
     questions.clear();
 
-    assertThat(ask(1, 2)).allSatisfy(answer -> assertThat(answer).isDone());
+    assertThat(ask(1, 2)).allSatisfy(result -> assertThat(result).isDone());
     world.runFor(Duration.ofMillis(5));
 
     assertThat(questions).containsExactly(Set.of(1, 2));
@@ -84,23 +84,23 @@ class BatchingLoaderTest {
 
   @Test
   void tellsAllOfABatchThatItFailed() {
-    List<CompletableFuture<String>> answers = ask(12, 13);
+    List<CompletableFuture<String>> results = ask(12, 13);
 
     world.runFor(Duration.ofMillis(5));
 
-    assertThat(answers)
+    assertThat(results)
         .allSatisfy(
-            answer -> assertThatThrownBy(answer::join).hasRootCauseInstanceOf(IOException.class));
+            result -> assertThatThrownBy(result::join).hasRootCauseInstanceOf(IOException.class));
   }
 
   @Test
   void returnsNullForAKeyThatHasNoValue() {
-    List<CompletableFuture<String>> answers = ask(404, 5);
+    List<CompletableFuture<String>> results = ask(404, 5);
 
     world.runFor(Duration.ofMillis(5));
 
-    assertThat(answers.get(0)).isCompletedWithValue(null);
-    assertThat(answers.get(1)).isCompletedWithValue("v5");
+    assertThat(results.get(0)).isCompletedWithValue(null);
+    assertThat(results.get(1)).isCompletedWithValue("v5");
   }
 
   /**
@@ -158,12 +158,12 @@ class BatchingLoaderTest {
           throw new RejectedExecutionException("full");
         };
 
-    List<CompletableFuture<String>> answers = ask(1, 2);
+    List<CompletableFuture<String>> results = ask(1, 2);
     world.runFor(Duration.ofMillis(5));
 
-    assertThat(answers)
-        .allSatisfy(answer ->
-            assertThatThrownBy(answer::join)
+    assertThat(results)
+        .allSatisfy(result ->
+            assertThatThrownBy(result::join)
                 .hasRootCauseInstanceOf(RejectedExecutionException.class));
   }
 

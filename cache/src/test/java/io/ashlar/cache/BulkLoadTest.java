@@ -29,7 +29,7 @@ class BulkLoadTest {
   @AfterEach
   void leavesTheCacheSound() {
     cache.verify();
-    assertThat(cache.loadsUnderWay()).isZero();
+    assertThat(cache.loadsInFlight()).isZero();
   }
 
   private Map<String, Integer> lengths(Set<String> keys) {
@@ -288,7 +288,7 @@ class BulkLoadTest {
             touchy.getAll(List.of(new Touchy(1, false), new Touchy(2, false)), keys -> Map.of()))
         .hasMessage("no equals");
 
-    assertThat(touchy.loadsUnderWay()).isZero();
+    assertThat(touchy.loadsInFlight()).isZero();
     assertThat(touchy.get(new Touchy(1, false), key -> 1)).isEqualTo(1);
   }
 

@@ -178,11 +178,11 @@ class CacheExampleTest {
   void doesNotKeepThatThereIsNothing() {
     LocalCache<Long, @Nullable User> users = Cache.builder().maximumSize(10_000).build();
 
-    @Nullable User nobody = users.get(7L, id -> null);
-    User somebody = users.get(7L, id -> new User(id, "late"));
+    @Nullable User absent = users.get(7L, id -> null);
+    User present = users.get(7L, id -> new User(id, "late"));
 
-    assertThat(nobody).isNull();
-    assertThat(somebody).isEqualTo(new User(7, "late"));
+    assertThat(absent).isNull();
+    assertThat(present).isEqualTo(new User(7, "late"));
   }
 
   @Test

@@ -55,8 +55,8 @@ class CacheSnapshotTest {
     return Cache.builder().policy(Lru::new).maximumSize(maximum).build();
   }
 
-  private LocalCache<String, String> mortal(Duration life) {
-    return Cache.builder().maximumSize(100).expireAfterWrite(life).ticker(nanos::get).build();
+  private LocalCache<String, String> mortal(Duration lifetime) {
+    return Cache.builder().maximumSize(100).expireAfterWrite(lifetime).ticker(nanos::get).build();
   }
 
   private byte[] write(LocalCache<String, String> cache) throws IOException {
@@ -146,15 +146,16 @@ class CacheSnapshotTest {
   /** Red when a value counts as new because it was restored. */
   @Test
   void keepsTheRefreshTimeOfAValue() throws IOException {
-    for (Duration life : Arrays.asList(null, Duration.ofSeconds(90))) {
-      LocalCache<String, String> before = refreshing(life);
+    for (Duration lifetime : Arrays.asList(null, Duration.ofSeconds(90))) {
+      LocalCache<String, String> before = refreshing(lifetime);
       before.put("a", "old");
       nanos.addAndGet(Duration.ofSeconds(20).toNanos());
       byte[] bytes = write(before);
       wall.set(wall.get().plusSeconds(30));
-      LocalCache<String, String> after = refreshing(life);
+      LocalCache<String, String> after = refreshing(lifetime);
       restore(after, bytes);
-      assertThat(after.inspection().remainingTimeToLive("a").isPresent()).isEqualTo(life != null);
+      assertThat(after.inspection().remainingTimeToLive("a").isPresent())
+          .isEqualTo(lifetime != null);
 
       nanos.addAndGet(Duration.ofSeconds(10).toNanos() - 1);
       after.get("a", key -> "new");
@@ -166,14 +167,14 @@ class CacheSnapshotTest {
   }
 
   /** Loads again what is a minute old. */
-  private LocalCache<String, String> refreshing(@Nullable Duration life) {
+  private LocalCache<String, String> refreshing(@Nullable Duration lifetime) {
     CacheBuilder<String, String> builder =
         Cache.builder()
             .maximumSize(100)
             .timeToRefresh((String key, String value) -> Duration.ofSeconds(60))
             .executor(Runnable::run)
             .ticker(nanos::get);
-    return life == null ? builder.build() : builder.expireAfterWrite(life).build();
+    return lifetime == null ? builder.build() : builder.expireAfterWrite(lifetime).build();
   }
 
   @Test

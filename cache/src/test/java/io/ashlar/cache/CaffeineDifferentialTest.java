@@ -32,7 +32,7 @@ class CaffeineDifferentialTest {
   private static final Duration LIFE = Duration.ofSeconds(60);
   private static final Duration IDLE = Duration.ofSeconds(20);
 
-  private record Value(int serial, Duration life) {}
+  private record Value(int serial, Duration lifetime) {}
 
   private final long[] nanos = new long[1];
 
@@ -126,7 +126,7 @@ class CaffeineDifferentialTest {
       builder.expireAfterAccess(IDLE);
     }
     if (rule.equals("each")) {
-      builder.timeToLive((Integer key, Value value) -> value.life);
+      builder.timeToLive((Integer key, Value value) -> value.lifetime);
     }
     return builder.build();
   }
@@ -148,7 +148,7 @@ class CaffeineDifferentialTest {
       builder.expireAfterAccess(IDLE);
     }
     if (rule.equals("each")) {
-      builder.expireAfter(Expiry.writing((Integer key, Value value) -> value.life));
+      builder.expireAfter(Expiry.writing((Integer key, Value value) -> value.lifetime));
     }
     return builder.build();
   }

@@ -29,7 +29,7 @@ class ExpirationModelTest {
   /** So far that it does not wrap, wherever the clock begins. */
   private static final long FOREVER = 1L << 61;
 
-  private record Value(int serial, int weight, long life) {}
+  private record Value(int serial, int weight, long lifetime) {}
 
   private static final class Dated {
     final Value value;
@@ -37,11 +37,11 @@ class ExpirationModelTest {
     final long idle;
     long end;
 
-    Dated(Value value, long now, long life, long idle) {
+    Dated(Value value, long now, long lifetime, long idle) {
       this.value = value;
-      this.latest = now + life;
+      this.latest = now + lifetime;
       this.idle = idle;
-      this.end = now + Math.min(life, idle);
+      this.end = now + Math.min(lifetime, idle);
     }
 
     /** A use may be overlooked if it would add less than a thousandth. */
@@ -134,7 +134,7 @@ class ExpirationModelTest {
     boolean limited = !rule.equals("access");
     boolean idles = !rule.equals("write") && !rule.equals("each");
     if (each) {
-      builder.timeToLive((Integer key, Value value) -> Duration.ofNanos(value.life));
+      builder.timeToLive((Integer key, Value value) -> Duration.ofNanos(value.lifetime));
     } else if (limited) {
       builder.expireAfterWrite(Duration.ofNanos(LIFE));
     }
@@ -147,8 +147,9 @@ class ExpirationModelTest {
 
     for (int serial = 0; serial < OPERATIONS; serial++) {
       int key = Math.min(random.nextInt(keys), random.nextInt(keys));
-      long life = each ? random.nextLong(1L << random.nextInt(1, 42)) : limited ? LIFE : FOREVER;
-      Value value = new Value(serial, weighted ? random.nextInt(heaviest + 1) : 1, life);
+      long lifetime =
+          each ? random.nextLong(1L << random.nextInt(1, 42)) : limited ? LIFE : FOREVER;
+      Value value = new Value(serial, weighted ? random.nextInt(heaviest + 1) : 1, lifetime);
       Dated present = model.get(key);
       if (present != null && present.end - now[0] <= 0) {
         present = null;
@@ -159,13 +160,13 @@ class ExpirationModelTest {
         use(present, now[0]);
       } else if (operation < 45) {
         if (present == null) {
-          model.put(key, new Dated(value, now[0], life, idle));
+          model.put(key, new Dated(value, now[0], lifetime, idle));
         }
         Value expected = present == null ? value : present.value;
         assertThat(cache.get(key, k -> value)).isSameAs(expected);
         use(present, now[0]);
       } else if (operation < 70) {
-        model.put(key, new Dated(value, now[0], life, idle));
+        model.put(key, new Dated(value, now[0], lifetime, idle));
         cache.put(key, value);
       } else if (operation < 78) {
         model.remove(key);

@@ -80,7 +80,7 @@ class ExpirationTest {
     assertThat(removed).containsExactly("1=a REPLACED", "1=b EXPIRED");
   }
 
-  /** Red when a new value extends the entry's life. */
+  /** Red when a new value extends the entry's lifetime. */
   @Test
   void countsFromTheFirstWriteIfThatIsWanted() {
     for (boolean refreshes : new boolean[] {false, true}) {
@@ -142,7 +142,7 @@ class ExpirationTest {
     assertThat(evictions).hasSize(5_000).first().isNotEqualTo(5_000L);
   }
 
-  /** Red when jitter makes a life of zero longer. */
+  /** Red when jitter makes a lifetime of zero longer. */
   @Test
   void neverShowsAValueWithoutALifeAlsoWithJitter() {
     cache =
@@ -230,7 +230,8 @@ class ExpirationTest {
   }
 
   /**
-   * Red when {@code Lifetimes.renew} compares with the time of the last use, not the end of life.
+   * Red when {@code Lifetimes.renew} compares with the time of the last use, not the end of
+   * lifetime.
    */
   @Test
   void losesAtMostAThousandthOfItsLifeToUsesThatAreNotWritten() {

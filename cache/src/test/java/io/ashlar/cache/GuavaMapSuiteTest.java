@@ -52,7 +52,7 @@ class GuavaMapSuiteTest {
   }
 
   private static void assertGreen(
-      String name, @Nullable PolicyFactory policy, @Nullable Duration life) {
+      String name, @Nullable PolicyFactory policy, @Nullable Duration lifetime) {
     TestSuite suite =
         ConcurrentMapTestSuiteBuilder.using(
                 new TestStringMapGenerator() {
@@ -62,8 +62,8 @@ class GuavaMapSuiteTest {
                     if (policy != null) {
                       builder.policy(policy);
                     }
-                    if (life != null) {
-                      builder.expireAfterAccess(life);
+                    if (lifetime != null) {
+                      builder.expireAfterAccess(lifetime);
                     }
                     Map<String, String> map = builder.<String, String>build().asMap();
                     for (Map.Entry<String, String> entry : entries) {

@@ -28,7 +28,7 @@ class LoadingTest {
   @AfterEach
   void leavesTheCacheSound() {
     cache.verify();
-    assertThat(cache.loadsUnderWay()).isZero();
+    assertThat(cache.loadsInFlight()).isZero();
   }
 
   @Test
@@ -266,7 +266,7 @@ class LoadingTest {
           });
     }
 
-    assertThat(byList.loadsUnderWay()).isZero();
+    assertThat(byList.loadsInFlight()).isZero();
     assertThat(byList.stats().loadSuccesses()).isEqualTo(1_000);
     byList.verify();
   }
@@ -297,7 +297,7 @@ class LoadingTest {
           .hasMessage("no time");
     }
 
-    assertThat(broken.loadsUnderWay()).isZero();
+    assertThat(broken.loadsInFlight()).isZero();
     assertThat(broken.stats().loadFailures()).isEqualTo(1_000);
     assertThat(broken.stats().loadSuccesses()).isZero();
     assertThat(broken.get(0, key -> 2)).isEqualTo(2);
@@ -331,7 +331,7 @@ class LoadingTest {
         .hasMessage("key=1, load failed: java.io.IOException: down");
 
     assertThat(broken.stats().loadFailures()).isEqualTo(1);
-    assertThat(broken.loadsUnderWay()).isZero();
+    assertThat(broken.loadsInFlight()).isZero();
   }
 
   /** Red when {@code settle} counts before it stores: the load would count as both. */
@@ -368,7 +368,7 @@ class LoadingTest {
         .hasMessage("no equals");
     broken.set(false);
 
-    assertThat(touchy.loadsUnderWay()).isZero();
+    assertThat(touchy.loadsInFlight()).isZero();
     assertThat(touchy.stats().loadFailures()).isEqualTo(1);
     assertThat(touchy.stats().loadSuccesses()).isZero();
     assertThat(touchy.get(new Touchy(2, broken), key -> 3)).isEqualTo(3);

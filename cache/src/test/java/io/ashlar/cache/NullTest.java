@@ -10,17 +10,17 @@ import org.junit.jupiter.api.Test;
 class NullTest {
   private final LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
 
-  private static void assertRefused(String parameter, ThrowingCallable call) {
+  private static void assertRejected(String parameter, ThrowingCallable call) {
     assertThatThrownBy(call).isInstanceOf(NullPointerException.class).hasMessage(parameter);
   }
 
   /** Red when a method leaves it to {@code key.hashCode()}. */
   @Test
   void rejectsANullKey() {
-    assertRefused("key", () -> cache.getIfPresent(null));
-    assertRefused("key", () -> cache.get(null, key -> "v"));
-    assertRefused("key", () -> cache.put(null, "v"));
-    assertRefused("key", () -> cache.invalidate(null));
+    assertRejected("key", () -> cache.getIfPresent(null));
+    assertRejected("key", () -> cache.get(null, key -> "v"));
+    assertRejected("key", () -> cache.put(null, "v"));
+    assertRejected("key", () -> cache.invalidate(null));
 
     assertThat(cache.stats()).isEqualTo(new CacheStats(0, 0, 0, 0, 0, 0, 0, 0));
   }
@@ -29,15 +29,15 @@ class NullTest {
   void rejectsANullValueAndANullLoader() {
     cache.put("k", "v");
 
-    assertRefused("value", () -> cache.put("k", null));
-    assertRefused("loader", () -> cache.get("k", null));
+    assertRejected("value", () -> cache.put("k", null));
+    assertRejected("loader", () -> cache.get("k", null));
 
     assertThat(cache.getIfPresent("k")).isEqualTo("v");
   }
 
   @Test
   void rejectsToMeasureNothing() {
-    assertRefused("cache", () -> new CacheMetrics(null));
-    assertRefused("registry", () -> new CacheMetrics(cache).bindTo(null));
+    assertRejected("cache", () -> new CacheMetrics(null));
+    assertRejected("registry", () -> new CacheMetrics(cache).bindTo(null));
   }
 }

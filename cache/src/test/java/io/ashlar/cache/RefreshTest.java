@@ -86,7 +86,7 @@ class RefreshTest {
     assertThat(get()).isEqualTo("v2");
     assertThat(tasks).isEmpty();
     assertThat(removed).containsExactly("1=v1 REPLACED");
-    assertThat(cache.loadsUnderWay()).isZero();
+    assertThat(cache.loadsInFlight()).isZero();
   }
 
   /** The pitfall: a load that takes longer than the interval must land nevertheless. */
@@ -168,7 +168,7 @@ class RefreshTest {
 
     assertThat(get()).isEqualTo("v1");
 
-    assertThat(cache.loadsUnderWay()).isZero();
+    assertThat(cache.loadsInFlight()).isZero();
     assertThat(cache.stats().loadFailures()).isEqualTo(1);
   }
 
@@ -270,14 +270,14 @@ class RefreshTest {
     get();
     cache.put(2, "cold");
 
-    for (int life = 2; life < 10; life++) {
+    for (int lifetime = 2; lifetime < 10; lifetime++) {
       nanos.addAndGet(14);
-      assertThat(get()).isEqualTo("v" + (life - 1));
+      assertThat(get()).isEqualTo("v" + (lifetime - 1));
       assertThat(tasks).isEmpty();
       nanos.addAndGet(1);
-      assertThat(get()).isEqualTo("v" + (life - 1));
+      assertThat(get()).isEqualTo("v" + (lifetime - 1));
       tasks.remove().run();
-      assertThat(loads).hasValue(life);
+      assertThat(loads).hasValue(lifetime);
     }
 
     assertThat(cache.asMap()).containsOnly(Map.entry(1, "v9"));
@@ -516,7 +516,7 @@ class RefreshTest {
 
     assertThat(get.apply(versions)).isEqualTo("v2");
 
-    assertThat(refresh).as("the new load answers it").isCompletedWithValue("v2");
+    assertThat(refresh).as("the new load serves it").isCompletedWithValue("v2");
     never.countDown();
     hanging.result();
     assertThat(versions.getIfPresent(1)).isEqualTo("v2");
@@ -529,12 +529,12 @@ class RefreshTest {
     get();
     nanos.addAndGet(15);
     CountDownLatch asked = new CountDownLatch(1);
-    CountDownLatch answered = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
     cache.get(
         1,
         key -> {
           asked.countDown();
-          Background.await(answered);
+          Background.await(released);
           return "v" + loads.incrementAndGet();
         });
     nanos.addAndGet(10);
@@ -546,7 +546,7 @@ class RefreshTest {
     Background.await(asked);
     Background<String> joining = Background.run(this::get).awaitBlocked();
 
-    answered.countDown();
+    released.countDown();
 
     assertThat(joining.result()).isEqualTo("v2");
     assertThat(refreshing.result()).isTrue();
@@ -571,7 +571,7 @@ class RefreshTest {
     assertThat(loaded).isEqualTo("v2");
     assertThat(cache.getIfPresent(1)).isEqualTo("v2");
     assertThat(loads).hasValue(2);
-    assertThat(cache.loadsUnderWay()).isZero();
+    assertThat(cache.loadsInFlight()).isZero();
   }
 
   @Test

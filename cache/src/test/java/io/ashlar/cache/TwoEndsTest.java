@@ -3,7 +3,7 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.policy.Lru;
-import io.ashlar.cache.store.Life;
+import io.ashlar.cache.store.Lifetime;
 import io.ashlar.cache.store.Lifetimes;
 import io.ashlar.cache.table.Entry;
 import java.time.Duration;
@@ -109,10 +109,10 @@ class TwoEndsTest {
     Lifetimes<Integer, String> lifetimes =
         new Lifetimes<>(nanos::get, (key, value) -> Duration.ZERO, 0, 3 * SECOND, null, 0, false);
     Entry<Integer, String> entry = new Entry.Capped<>(1, 0, "a");
-    lifetimes.date(entry, 0, new Life(3_600 * SECOND, Long.MAX_VALUE));
+    lifetimes.date(entry, 0, new Lifetime(3_600 * SECOND, Long.MAX_VALUE));
 
     boolean sooner =
-        lifetimes.wouldEndSooner(entry, SECOND, new Life(2 * SECOND + 1, Long.MAX_VALUE));
+        lifetimes.wouldEndSooner(entry, SECOND, new Lifetime(2 * SECOND + 1, Long.MAX_VALUE));
 
     assertThat(entry.expiresAt()).isEqualTo(3 * SECOND);
     assertThat(sooner).isTrue();

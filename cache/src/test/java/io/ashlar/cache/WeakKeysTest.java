@@ -174,7 +174,7 @@ class WeakKeysTest {
     tasks.remove().run();
 
     assertThat(cache.getIfPresent(key)).isNull();
-    assertThat(cache.loadsUnderWay()).isZero();
+    assertThat(cache.loadsInFlight()).isZero();
   }
 
   @Test
@@ -192,11 +192,11 @@ class WeakKeysTest {
   void rejectsWhatComparesKeysByEquals(@TempDir Path folder) throws IOException {
     assertThatThrownBy(() -> Cache.builder().maximumSize(1).weakKeys().sizeAdvice().build())
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("sizeAdvice knows equal keys for one, weakKeys do not");
+        .hasMessage("sizeAdvice compares keys by equals, but weakKeys compares by identity");
     try (TraceRecorder recorder = TraceRecorder.to(folder.resolve("trace"))) {
       assertThatThrownBy(() -> Cache.builder().maximumSize(1).weakKeys().recorder(recorder).build())
           .isInstanceOf(IllegalStateException.class)
-          .hasMessage("a recorder knows equal keys for one, weakKeys do not");
+          .hasMessage("a recorder compares keys by equals, but weakKeys compares by identity");
     }
     assertThatThrownBy(() ->
             CacheSnapshot.of(new Codec()).restore(cache, new ByteArrayInputStream(new byte[0])))
@@ -212,7 +212,7 @@ class WeakKeysTest {
 
     @Override
     public Key decodeKey(byte[] bytes) {
-      throw new AssertionError("nobody reads");
+      throw new AssertionError("unexpected read");
     }
 
     @Override
@@ -222,7 +222,7 @@ class WeakKeysTest {
 
     @Override
     public Integer decodeValue(byte[] bytes) {
-      throw new AssertionError("nobody reads");
+      throw new AssertionError("unexpected read");
     }
   }
 }

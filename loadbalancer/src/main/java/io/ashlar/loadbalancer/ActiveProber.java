@@ -109,21 +109,21 @@ final class ActiveProber {
       if (over) {
         return;
       }
-      CompletableFuture<Boolean> answer = new CompletableFuture<>();
+      CompletableFuture<Boolean> result = new CompletableFuture<>();
       ScheduledFuture<?> timer =
           scheduler.schedule(
-              () -> answer.complete(false), checks.timeout().toNanos(), TimeUnit.NANOSECONDS);
+              () -> result.complete(false), checks.timeout().toNanos(), TimeUnit.NANOSECONDS);
       var unused =
-          answer.whenComplete((well, failure) -> {
+          result.whenComplete((well, failure) -> {
             timer.cancel(false);
             judge(Boolean.TRUE.equals(well), failure);
           });
       ask()
           .whenComplete((well, failure) -> {
             if (failure == null) {
-              answer.complete(well);
+              result.complete(well);
             } else {
-              answer.completeExceptionally(failure);
+              result.completeExceptionally(failure);
             }
           });
     }

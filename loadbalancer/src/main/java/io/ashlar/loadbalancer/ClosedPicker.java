@@ -11,7 +11,7 @@ record ClosedPicker(String name) implements Picker {
   }
 
   @Override
-  public int pick(long hash, IntPredicate refused) {
+  public int pick(long hash, IntPredicate rejected) {
     return pick();
   }
 }

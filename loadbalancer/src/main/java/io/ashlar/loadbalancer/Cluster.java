@@ -297,8 +297,8 @@ final class Cluster implements Caretaker {
     }
     CircuitState state = breaker.state();
     boolean isOpen = state == CircuitState.OPEN || state == CircuitState.FORCED_OPEN;
-    boolean refuses = isOpen && breaker.retryAfterNanos() > 0;
-    return refuses
+    boolean rejects = isOpen && breaker.retryAfterNanos() > 0;
+    return rejects
         ? log.raise(member, HealthReason.CIRCUIT_OPEN, "circuit " + state)
         : log.clear(member, HealthReason.CIRCUIT_OPEN, "circuit may be probed");
   }

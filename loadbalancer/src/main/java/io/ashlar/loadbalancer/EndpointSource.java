@@ -71,7 +71,7 @@ public interface EndpointSource {
 
   /**
    * {@return a source that resolves a host name repeatedly and uses all its addresses} If the
-   * answer is empty or fails, the latest list stays and a warning is logged. The JDK caches answers
+   * result is empty or fails, the latest list stays and a warning is logged. The JDK caches results
    * for 30 seconds unless the security property {@code networkaddress.cache.ttl} is set.
    *
    * @param host first resolved by {@link #subscribe}. If it has no address yet, the list is empty

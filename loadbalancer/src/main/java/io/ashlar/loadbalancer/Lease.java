@@ -12,7 +12,7 @@ import java.lang.invoke.VarHandle;
  *
  * <pre>{@code
  * try (Lease lease = balancer.lease()) {
- *   answer = client.get(lease.endpoint().address());
+ *   response = client.get(lease.endpoint().address());
  *   lease.close(Outcome.SUCCESS);
  * }
  * }</pre>

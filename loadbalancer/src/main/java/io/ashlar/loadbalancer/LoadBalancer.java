@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a, b, c)).build();
- * String answer = balancer.call(endpoint -> client.get(endpoint.address()));
+ * String response = balancer.call(endpoint -> client.get(endpoint.address()));
  * }</pre>
  *
  * <p>{@link #call} and {@link #callAsync} make the call and report its outcome. With a {@linkplain
@@ -171,7 +171,7 @@ public final class LoadBalancer implements AutoCloseable {
    * Chooses among some of the endpoints for a call without a key, usually for a retry on another
    * endpoint. Compare the ids of endpoints: everything else can change between two attempts.
    *
-   * @param allowed returns whether an endpoint is accepted; it must not change its answers
+   * @param allowed returns whether an endpoint is accepted; it must not change its results
    * @return a lease, to be closed with the outcome of the call
    * @throws NoEndpointException if no accepted endpoint can be picked
    */
@@ -184,26 +184,26 @@ public final class LoadBalancer implements AutoCloseable {
    * endpoint.
    *
    * @param hash the key's {@link #hash}
-   * @param allowed returns whether an endpoint is accepted; it must not change its answers
+   * @param allowed returns whether an endpoint is accepted; it must not change its results
    * @return a lease, to be closed with the outcome of the call
    * @throws NoEndpointException if no accepted endpoint can be picked
    */
   public Lease lease(long hash, Predicate<? super Endpoint> allowed) {
     long start = fleet.now();
     View now = cluster.view();
-    int index = present(now.picker().pick(hash, refusal(now, allowed)), now);
+    int index = present(now.picker().pick(hash, exclusion(now, allowed)), now);
     Lease lease = begin(now, index, start, false);
     return lease == null ? beginElsewhere(now, index, start, hash, allowed) : lease;
   }
 
-  private static IntPredicate refusal(View now, Predicate<? super Endpoint> allowed) {
+  private static IntPredicate exclusion(View now, Predicate<? super Endpoint> allowed) {
     return index -> !allowed.test(now.snapshot().member(index).endpoint());
   }
 
   private static @Nullable Lease begin(View now, int index, long startNanos, boolean urgent) {
     Member member = now.snapshot().member(index);
     long permit = member.begin(startNanos, urgent);
-    return permit == Member.REFUSED ? null : new Lease(member, startNanos, permit);
+    return permit == Member.REJECTED ? null : new Lease(member, startNanos, permit);
   }
 
   /**
@@ -211,14 +211,14 @@ public final class LoadBalancer implements AutoCloseable {
    * same substitute. If all members reject, those on trial get more than one call.
    */
   private Lease beginElsewhere(
-      View now, int refused, long startNanos, long hash, Predicate<? super Endpoint> allowed) {
-    IntPredicate forbidden = refusal(now, allowed);
+      View now, int rejected, long startNanos, long hash, Predicate<? super Endpoint> allowed) {
+    IntPredicate forbidden = exclusion(now, allowed);
     BitSet tried = new BitSet();
-    int index = refused;
-    while (index != Picker.NOBODY) {
+    int index = rejected;
+    while (index != Picker.NONE) {
       tried.set(index);
       index = now.picker().pick(hash, next -> tried.get(next) || forbidden.test(next));
-      Lease lease = index == Picker.NOBODY ? null : begin(now, index, startNanos, false);
+      Lease lease = index == Picker.NONE ? null : begin(now, index, startNanos, false);
       if (lease != null) {
         return lease;
       }
@@ -233,7 +233,7 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   private int present(int index, View now) {
-    if (index == Picker.NOBODY) {
+    if (index == Picker.NONE) {
       throw noEndpoint(now);
     }
     return index;
@@ -314,8 +314,8 @@ public final class LoadBalancer implements AutoCloseable {
     Lease lease;
     try {
       lease = leaseUntried();
-    } catch (RuntimeException refusal) {
-      return CompletableFuture.failedFuture(refusal);
+    } catch (RuntimeException rejection) {
+      return CompletableFuture.failedFuture(rejection);
     }
     CompletionStage<T> stage = Calls.begin(() -> call.call(lease.endpoint()));
     if (Calls.hasSucceeded(stage)) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Member {
   /** The result of {@link #begin} if the call is rejected. */
-  static final long REFUSED = 0;
+  static final long REJECTED = 0;
 
   /** The permit of a member without a circuit breaker. */
   private static final long FREE = 1;
@@ -350,15 +350,15 @@ public final class Member {
    * Begins a call. The count is raised last, after everything that may reject or throw.
    *
    * @param urgent whether all other members have rejected; a trial is no reason to reject then
-   * @return the permit for {@link #end}, or {@link #REFUSED}
+   * @return the permit for {@link #end}, or {@link #REJECTED}
    */
   long begin(long nowNanos, boolean urgent) {
     long permit = breaker == null ? FREE : breaker.tryAcquire();
-    if (permit != REFUSED && !enter(nowNanos, urgent)) {
+    if (permit != REJECTED && !enter(nowNanos, urgent)) {
       if (breaker != null) {
         breaker.release(permit, nowNanos, Outcome.NONE);
       }
-      return REFUSED;
+      return REJECTED;
     }
     return permit;
   }

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A source that reads its endpoints repeatedly and ignores empty answers.
+ * A source that reads its endpoints repeatedly and ignores empty results.
  *
- * <p>An empty answer is nearly always a fault, for example a name server that has lost a zone or a
+ * <p>An empty result is nearly always a fault, for example a name server that has lost a zone or a
  * file that is being written. Accepting it would turn that fault into an outage. So the last good
- * list stays, also if reading fails. Only the first answer must be good, unless the source {@link
+ * list stays, also if reading fails. Only the first result must be good, unless the source {@link
  * #mayStartEmpty}.
  */
 final class PolledSource implements EndpointSource {
@@ -45,7 +45,7 @@ final class PolledSource implements EndpointSource {
     return poll(new Polling(listener, first()));
   }
 
-  /** Returns a source that begins without endpoints if the first answer is bad. */
+  /** Returns a source that begins without endpoints if the first result is bad. */
   EndpointSource mayStartEmpty() {
     return listener -> {
       List<Endpoint> endpoints = List.of();

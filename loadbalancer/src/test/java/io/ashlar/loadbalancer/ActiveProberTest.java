@@ -23,7 +23,7 @@ class ActiveProberTest {
       new EndpointFeed(List.of(Endpoint.of("a", "a", 1), Endpoint.of("b", "b", 1)));
 
   /** What a says: a response, or nothing at all. */
-  private CompletionStage<Boolean> answer = CompletableFuture.completedFuture(true);
+  private CompletionStage<Boolean> result = CompletableFuture.completedFuture(true);
 
   private final List<Duration> probesOfA = new ArrayList<>();
   private int open;
@@ -47,7 +47,7 @@ class ActiveProberTest {
     }
     probesOfA.add(simulation.elapsed());
     mostOpen = Math.max(mostOpen, ++open);
-    return answer.whenComplete((well, failure) -> open--);
+    return result.whenComplete((well, failure) -> open--);
   }
 
   /** Red without the jitter: balancers that began together would go on together. */
@@ -72,14 +72,14 @@ class ActiveProberTest {
     assertThat(a.health()).isEqualTo(HealthState.HEALTHY);
     assertThat(probesOfA).hasSizeBetween(4, 6);
 
-    answer = CompletableFuture.completedFuture(false);
+    result = CompletableFuture.completedFuture(false);
     probesOfA.clear();
     runUntil(HealthState.UNHEALTHY);
     assertThat(probesOfA).as("and soon after each other").hasSize(3);
     assertThat(probesOfA.get(2).minus(probesOfA.get(0))).isLessThan(Duration.ofSeconds(3));
     assertThat(balancer.pick().endpoint().id()).isEqualTo("b");
 
-    answer = CompletableFuture.completedFuture(true);
+    result = CompletableFuture.completedFuture(true);
     probesOfA.clear();
     runUntil(HealthState.HEALTHY);
     assertThat(probesOfA).hasSize(2);
@@ -87,7 +87,7 @@ class ActiveProberTest {
 
   @Test
   void believesTheFirstProbe() {
-    answer = CompletableFuture.failedFuture(new IllegalStateException("refused"));
+    result = CompletableFuture.failedFuture(new IllegalStateException("refused"));
 
     simulation.runFor(Duration.ofSeconds(1));
 
@@ -97,7 +97,7 @@ class ActiveProberTest {
   /** Red when a probe is planned before the last one is over. */
   @Test
   void neverHasTwoProbesOfOneEndpointInProgress() {
-    answer = new CompletableFuture<>(); // never responds
+    result = new CompletableFuture<>(); // never responds
 
     simulation.runFor(Duration.ofSeconds(10));
 
@@ -112,11 +112,11 @@ class ActiveProberTest {
   @Test
   void neverUndrains() {
     balancer.drain("a");
-    answer = CompletableFuture.completedFuture(false);
+    result = CompletableFuture.completedFuture(false);
     simulation.runFor(Duration.ofMinutes(1));
     assertThat(a.has(HealthReason.PROBE_FAILED)).isTrue();
 
-    answer = CompletableFuture.completedFuture(true);
+    result = CompletableFuture.completedFuture(true);
     simulation.runFor(Duration.ofMinutes(1));
 
     assertThat(a.has(HealthReason.PROBE_FAILED)).isFalse();
@@ -139,16 +139,16 @@ class ActiveProberTest {
   @Test
   void trustsItNoMoreAfterAnOutage() {
     simulation.runFor(Duration.ofMinutes(2));
-    answer = CompletableFuture.completedFuture(false);
+    result = CompletableFuture.completedFuture(false);
     simulation.runFor(Duration.ofHours(1));
-    answer = CompletableFuture.completedFuture(true);
+    result = CompletableFuture.completedFuture(true);
     simulation.runFor(Duration.ofMinutes(2));
 
     assertThat(weightsInSilence()).contains(16, 1);
   }
 
   private List<Integer> weightsInSilence() {
-    answer = new CompletableFuture<>();
+    result = new CompletableFuture<>();
     List<Integer> weights = new ArrayList<>();
     while (a.health() == HealthState.HEALTHY) {
       simulation.runFor(Duration.ofMillis(100));

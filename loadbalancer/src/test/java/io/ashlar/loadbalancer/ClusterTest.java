@@ -116,7 +116,7 @@ class ClusterTest {
   void slowStartsAnEndpointThatJoinsLater() {
     EndpointFeed feed = new EndpointFeed(endpoints(1));
     LoadBalancer balancer = balancer(feed, Duration.ofSeconds(10));
-    assertThat(balancer.snapshot().weight(0)).as("there is nobody else").isEqualTo(16);
+    assertThat(balancer.snapshot().weight(0)).as("there is no other endpoint").isEqualTo(16);
 
     feed.publish(endpoints(2));
     assertThat(balancer.snapshot().weight(1)).isEqualTo(1);

@@ -152,19 +152,19 @@ class EndpointSourceTest {
     assertThat(told).hasSize(2);
   }
 
-  /** Red when an empty answer is passed on: then a name server's fault is an outage. */
+  /** Red when an empty result is passed on: then a name server's fault is an outage. */
   @Test
   void ignoresAnEmptyDnsResponse() throws UnknownHostException {
     InetAddress first = InetAddress.getByName("10.0.0.1");
     InetAddress second = InetAddress.getByName("10.0.0.2");
-    List<InetAddress[]> answers =
+    List<InetAddress[]> responses =
         new ArrayList<>(
             List.of(
                 new InetAddress[] {first, second},
                 new InetAddress[] {}, // nobody
                 new InetAddress[] {second, first}, // the same in another order
                 new InetAddress[] {second}));
-    HostLookup lookup = new HostLookup("stock.example", 80, host -> answers.remove(0));
+    HostLookup lookup = new HostLookup("stock.example", 80, host -> responses.remove(0));
 
     new PolledSource("the DNS", lookup, MINUTE, scheduler).subscribe(told::add);
     simulation.runFor(MINUTE.multipliedBy(5)); // the fifth fails

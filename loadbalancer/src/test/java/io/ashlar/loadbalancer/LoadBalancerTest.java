@@ -199,8 +199,8 @@ class LoadBalancerTest {
           }
 
           @Override
-          public int pick(long hash, IntPredicate refused) {
-            return refused.test(0) ? 1 : 0;
+          public int pick(long hash, IntPredicate rejected) {
+            return rejected.test(0) ? 1 : 0;
           }
         };
     self.set(
@@ -247,7 +247,8 @@ class LoadBalancerTest {
 
     assertThatThrownBy(() -> breaker.call(() -> empty.call(endpoint -> 1)))
         .isInstanceOfSatisfying(
-            CallRejectedException.class, refusal -> assertThat(refusal.name()).isEqualTo("stock"));
+            CallRejectedException.class,
+            rejection -> assertThat(rejection.name()).isEqualTo("stock"));
     assertThat(empty.callAsync(endpoint -> CompletableFuture.completedFuture(1)))
         .isCompletedExceptionally();
 

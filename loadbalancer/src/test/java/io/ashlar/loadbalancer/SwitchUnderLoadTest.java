@@ -62,7 +62,7 @@ class SwitchUnderLoadTest {
         .allSatisfy(member -> assertThat(member.inFlight()).isZero());
   }
 
-  /** Returns how often it was sent to an endpoint that drains, or that nobody has ever listed. */
+  /** Returns how often it was sent to an endpoint that drains, or that was never listed. */
   private Callable<Integer> caller(int seed) {
     return () -> {
       SplittableRandom random = new SplittableRandom(seed);

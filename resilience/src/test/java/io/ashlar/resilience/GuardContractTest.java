@@ -215,7 +215,7 @@ class GuardContractTest {
     int before = subject.inFlight.getAsInt();
     CompletableFuture<Integer> shared = new CompletableFuture<>();
     AtomicInteger started = new AtomicInteger();
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         subject.guard.callAsync(() -> {
           started.incrementAndGet();
           return shared;
@@ -223,12 +223,12 @@ class GuardContractTest {
     Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> started.get() == 1);
     int during = subject.inFlight.getAsInt();
 
-    assertThat(answer.complete(1)).isTrue();
+    assertThat(future.complete(1)).isTrue();
 
     assertThat(shared).isNotDone();
     assertThat(subject.inFlight.getAsInt()).as("permits while the work goes on").isEqualTo(during);
     shared.complete(2);
-    assertThat(answer).isCompletedWithValue(1);
+    assertThat(future).isCompletedWithValue(1);
     Awaitility.await()
         .atMost(Duration.ofSeconds(20))
         .pollDelay(Duration.ZERO)
@@ -240,7 +240,7 @@ class GuardContractTest {
   void cancelsAFutureThatMayBeCancelled(Subject subject) {
     CompletableFuture<Integer> own = new CompletableFuture<>();
     AtomicInteger started = new AtomicInteger();
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         subject.guard.callAsync(
             Call.cancellable(() -> {
               started.incrementAndGet();
@@ -248,7 +248,7 @@ class GuardContractTest {
             }));
     Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> started.get() == 1);
 
-    answer.cancel(true);
+    future.cancel(true);
 
     Awaitility.await()
         .atMost(Duration.ofSeconds(20))

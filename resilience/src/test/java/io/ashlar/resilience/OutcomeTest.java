@@ -163,13 +163,13 @@ class OutcomeTest {
     breaker.transitionTo(CircuitState.HALF_OPEN);
     CompletableFuture<Integer> service = new CompletableFuture<>();
 
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         breaker.callAsync(() -> service).completeOnTimeout(0, 1, TimeUnit.MILLISECONDS);
 
-    assertThat(answer.join()).isZero();
+    assertThat(future.join()).isZero();
     assertThat(breaker.state()).isEqualTo(CircuitState.HALF_OPEN);
     service.completeExceptionally(new IOException("down"));
-    assertThat(breaker.state()).as("the service's own answer").isEqualTo(CircuitState.OPEN);
+    assertThat(breaker.state()).as("the service's own response").isEqualTo(CircuitState.OPEN);
   }
 
   /** Red when a predicate makes a retry wait until the circuit is half-open. */
@@ -213,12 +213,12 @@ class OutcomeTest {
 
     for (int i = 0; i < 2_000 && bulkhead.limit() >= before; i++) {
       CompletableFuture<Integer> service = new CompletableFuture<>();
-      List<CompletableFuture<Integer>> answers = new ArrayList<>();
+      List<CompletableFuture<Integer>> results = new ArrayList<>();
       for (int j = 0; j < before; j++) {
-        answers.add(pipeline.callAsync(() -> service));
+        results.add(pipeline.callAsync(() -> service));
       }
-      answers.forEach(
-          answer -> assertThatThrownBy(answer::join).isInstanceOf(CompletionException.class));
+      results.forEach(
+          future -> assertThatThrownBy(future::join).isInstanceOf(CompletionException.class));
       service.complete(1);
     }
 

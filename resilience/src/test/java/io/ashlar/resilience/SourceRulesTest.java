@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What the sources must not hold: {@code synchronized}, which pins the carrier of a virtual thread
- * before JDK 24, and the common pool, which whoever fills it with waiting takes from everybody. Red
- * when a method of {@code Bulkhead} is made synchronized.
+ * before JDK 24, and the common pool, where one blocked task delays the whole JVM. Red when a
+ * method of {@code Bulkhead} is made synchronized.
  */
 class SourceRulesTest {
   private static final Pattern FORBIDDEN =

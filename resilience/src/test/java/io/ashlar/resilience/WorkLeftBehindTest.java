@@ -69,13 +69,13 @@ class WorkLeftBehindTest {
     Queue<CompletableFuture<Integer>> works = new ConcurrentLinkedQueue<>();
 
     for (int i = 0; i < 20; i++) {
-      CompletableFuture<Integer> answer =
+      CompletableFuture<Integer> future =
           pipeline.callAsync(() -> {
             CompletableFuture<Integer> work = new CompletableFuture<>();
             works.add(work);
             return client.apply(work);
           });
-      assertThatThrownBy(answer::join).hasCauseInstanceOf(ResilienceException.class);
+      assertThatThrownBy(future::join).hasCauseInstanceOf(ResilienceException.class);
     }
 
     assertThat(works).hasSize(2);
@@ -119,7 +119,7 @@ class WorkLeftBehindTest {
     Bulkhead bulkhead = Bulkhead.builder(1).build();
     List<CompletableFuture<String>> attempts = new CopyOnWriteArrayList<>();
     Guard guard = bulkhead.around(Hedge.builder(scheduler).after(SHORT).maxExtra(1, 1).build());
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         guard.callAsync(() -> {
           CompletableFuture<String> attempt = new CompletableFuture<>();
           attempts.add(attempt);
@@ -129,7 +129,7 @@ class WorkLeftBehindTest {
 
     attempts.get(1).complete("fast");
 
-    assertThat(answer.join()).isEqualTo("fast");
+    assertThat(future.join()).isEqualTo("fast");
     assertThat(bulkhead.inFlight()).isEqualTo(1);
     attempts.get(0).complete("slow");
     assertThat(bulkhead.inFlight()).isZero();
@@ -196,7 +196,7 @@ class WorkLeftBehindTest {
     List<CompletableFuture<String>> attempts = new CopyOnWriteArrayList<>();
     Hedge hedge =
         Hedge.builder(scheduler).after(SHORT).maxExtra(1, 1).onUnclaimed(closed::add).build();
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         hedge.callAsync(() -> {
           CompletableFuture<String> attempt = new CompletableFuture<>();
           attempts.add(attempt);
@@ -207,7 +207,7 @@ class WorkLeftBehindTest {
     attempts.get(1).complete("fast");
     attempts.get(0).complete("slow");
 
-    assertThat(answer.join()).isEqualTo("fast");
+    assertThat(future.join()).isEqualTo("fast");
     assertThat(closed).containsExactly("slow");
   }
 
@@ -218,8 +218,8 @@ class WorkLeftBehindTest {
     TimeLimiter limiter =
         TimeLimiter.builder(Duration.ofMinutes(1)).onUnclaimed(closed::add).build();
     CompletableFuture<String> work = new CompletableFuture<>();
-    CompletableFuture<String> answer = limiter.callAsync(() -> work);
-    answer.cancel(false);
+    CompletableFuture<String> future = limiter.callAsync(() -> work);
+    future.cancel(false);
 
     work.complete("too late");
 

@@ -142,7 +142,7 @@ class EngineTest {
 
     List<CaseOutcome> outcomes = run(List.of(broken, sound), SEVEN, journal());
 
-    assertThat(outcomes.get(0).failure()).isEqualTo("peer: answered wrongly");
+    assertThat(outcomes.get(0).failure()).isEqualTo("peer: responded incorrectly");
     assertThat(outcomes.get(0).rounds()).hasSize(2);
     assertThat(outcomes.get(1).failure()).isNull();
     assertThat(progress.lines).contains("begin fake/broken 1/2", "end fake/sound");

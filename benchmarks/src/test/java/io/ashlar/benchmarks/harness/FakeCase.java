@@ -50,7 +50,7 @@ public final class FakeCase implements Case {
     return code.getOrDefault(subject, Set.of());
   }
 
-  /** This case without anybody beside ours. */
+  /** This case without a peer. */
   public FakeCase alone() {
     alone = true;
     return this;
@@ -141,7 +141,7 @@ public final class FakeCase implements Case {
     seeds.add(round.seed());
     double value = time.applyAsDouble(subject, round.number());
     if (value < 0) {
-      throw new MeasurementException("answered wrongly");
+      throw new MeasurementException("responded incorrectly");
     }
     return new Measurement(
         Map.of("time", value, "allocation", 0.001, "share", 50.0), "[{\"score\" : 1.50}]");

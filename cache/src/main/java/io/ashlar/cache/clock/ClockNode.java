@@ -25,7 +25,7 @@ public abstract class ClockNode<N extends ClockNode<N>> {
   public static final int HASH_BITS = 0xFFFF_FF00;
 
   /** The highest count of uses. */
-  public static final int MOST_USES = 3;
+  public static final int MAX_USES = 3;
 
   private static final int USES = 0x7F;
   private static final int WATCHED = 0x80;
@@ -71,13 +71,13 @@ public abstract class ClockNode<N extends ClockNode<N>> {
    *     count is at the limit
    */
   public final boolean noticesUse() {
-    return (hashAndUses & ~HASH_BITS) != MOST_USES;
+    return (hashAndUses & ~HASH_BITS) != MAX_USES;
   }
 
   /** Counts a use. Any thread may call this, without a lock. */
   public final void use() {
     int seen = hashAndUses;
-    if ((seen & USES) < MOST_USES) {
+    if ((seen & USES) < MAX_USES) {
       hashAndUses = seen + 1;
     }
   }
@@ -85,7 +85,7 @@ public abstract class ClockNode<N extends ClockNode<N>> {
   /**
    * Returns the number of uses since the hand last reduced it.
    *
-   * @return from 0 to {@link #MOST_USES}
+   * @return from 0 to {@link #MAX_USES}
    */
   public final int uses() {
     return hashAndUses & USES;

@@ -12,7 +12,7 @@ import java.util.Objects;
  */
 public final class DurationOptions {
   /** 146 years in nanoseconds. */
-  public static final long LONGEST_NANOS = 1L << 62;
+  public static final long MAX_NANOS = 1L << 62;
 
   private DurationOptions() {}
 
@@ -21,7 +21,7 @@ public final class DurationOptions {
    *
    * @param option the name of the option, for the message
    * @param value the duration
-   * @return the duration in nanoseconds, from 1 to {@link #LONGEST_NANOS}
+   * @return the duration in nanoseconds, from 1 to {@link #MAX_NANOS}
    * @throws IllegalArgumentException if it is zero or less
    */
   public static long positive(String option, Duration value) {
@@ -37,7 +37,7 @@ public final class DurationOptions {
    *
    * @param option the name of the option, for the message
    * @param value the duration
-   * @return the duration in nanoseconds, from 0 to {@link #LONGEST_NANOS}
+   * @return the duration in nanoseconds, from 0 to {@link #MAX_NANOS}
    * @throws IllegalArgumentException if it is less than zero
    */
   public static long notNegative(String option, Duration value) {
@@ -49,6 +49,6 @@ public final class DurationOptions {
   }
 
   private static long capped(Duration value) {
-    return value.compareTo(Duration.ofNanos(LONGEST_NANOS)) < 0 ? value.toNanos() : LONGEST_NANOS;
+    return value.compareTo(Duration.ofNanos(MAX_NANOS)) < 0 ? value.toNanos() : MAX_NANOS;
   }
 }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Lazy updates</h2>
  *
  * An entry whose expiration is postponed stays where it is. When its slot is reached, the entry
- * turns out not to have expired and is placed again. So a use that extends an entry's life does not
- * touch the wheel. A removed entry also stays, until its slot is reached or too many removed
+ * turns out not to have expired and is placed again. So a use that extends an entry's lifetime does
+ * not touch the wheel. A removed entry also stays, until its slot is reached or too many removed
  * entries have accumulated. Then each further removal searches a few chunks, so that none has to
  * search the whole wheel.
  *

@@ -46,7 +46,7 @@ final class AsyncBatch<K, V extends @Nullable Object> implements AsyncLoader<K, 
     try {
       loader
           .apply(Collections.unmodifiableSet(collected.keySet()))
-          .thenAccept(this::answer)
+          .thenAccept(this::complete)
           .whenComplete((done, failure) -> {
             if (failure != null) {
               fail(failure);
@@ -57,7 +57,7 @@ final class AsyncBatch<K, V extends @Nullable Object> implements AsyncLoader<K, 
     }
   }
 
-  private void answer(Map<K, V> values) {
+  private void complete(Map<K, V> values) {
     Objects.requireNonNull(values, "what the loader returned");
     collected.forEach((key, value) -> value.complete(values.get(key)));
   }

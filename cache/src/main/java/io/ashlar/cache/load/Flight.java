@@ -11,7 +11,7 @@ import io.ashlar.cache.LoadTimeoutException;
 import io.ashlar.cache.Weigher;
 import io.ashlar.cache.expiry.Durations;
 import io.ashlar.cache.store.EntryStore;
-import io.ashlar.cache.store.Life;
+import io.ashlar.cache.store.Lifetime;
 import io.ashlar.cache.table.Entry;
 import java.time.Duration;
 import java.util.Collections;
@@ -65,7 +65,7 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
   // load; published by the latch.
   private @Nullable V value;
   private int weight;
-  private Life life = Life.FOREVER;
+  private Lifetime lifetime = Lifetime.FOREVER;
   private Set<?> tags = Set.of();
   private @Nullable Throwable failure;
 
@@ -207,8 +207,8 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
   }
 
   /**
-   * Runs the loader in the calling thread, then determines the weight, life and tags of the value,
-   * and records the outcome. Throws nothing.
+   * Runs the loader in the calling thread, then determines the weight, lifetime and tags of the
+   * value, and records the outcome. Throws nothing.
    */
   void run(
       CacheLoader<? super K, ? extends V> loader,
@@ -319,7 +319,7 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
       EntryStore<K, @NonNull V> store) {
     if (loaded != null) {
       weight = weigher.weigh(key, loaded);
-      life = store.life(key, loaded);
+      lifetime = store.lifetime(key, loaded);
       tags = store.tags(key, loaded);
       keyHasChanged = !place().hasHash(store.hash(key));
       value = loaded;
@@ -350,8 +350,8 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
   }
 
   /** Returns how long {@link #loaded} may live. */
-  Life life() {
-    return life;
+  Lifetime lifetime() {
+    return lifetime;
   }
 
   /** Returns the tags of {@link #loaded}. */
@@ -399,7 +399,7 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
    * @param began whether that caller began this flight
    * @param invalidations the number of invalidations it knew of at that time
    */
-  boolean answers(boolean began, long invalidations) {
+  boolean serves(boolean began, long invalidations) {
     return began ? !abandoned : isFreshFor(invalidations);
   }
 
@@ -430,7 +430,7 @@ final class Flight<K, V extends @Nullable Object> extends LoadNode {
    * Returns the outcome as a future, for callers that did not wait. Valid after the flight has
    * landed.
    */
-  CompletableFuture<V> answer() {
+  CompletableFuture<V> asFuture() {
     return failure == null
         ? CompletableFuture.completedFuture(outcome())
         : CompletableFuture.failedFuture(new CacheLoadException(key, failure));

@@ -169,7 +169,7 @@ public final class Flights<K, V extends @Nullable Object> {
     int hash = flight.place().hash();
     V value = flight.loaded();
     if (value != null && !spoiled) {
-      store.store(key, hash, value, flight.weight(), flight.tags(), now, flight.life());
+      store.store(key, hash, value, flight.weight(), flight.tags(), now, flight.lifetime());
     } else if (flight.refreshes() || flight.updates()) {
       store.removeUnderLock(key, hash, now); // there is no value any more
     }

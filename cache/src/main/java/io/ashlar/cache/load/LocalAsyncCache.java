@@ -105,8 +105,8 @@ public final class LocalAsyncCache<K, V extends @Nullable Object> implements Asy
     return flight
         .landing()
         .thenCompose(landed ->
-            flight.answers(boarding.begins(), boarding.known())
-                ? flight.answer()
+            flight.serves(boarding.begins(), boarding.known())
+                ? flight.asFuture()
                 // The load began before an invalidation that this request came after, so its value
                 // may be outdated; or its outcome concerns another caller only.
                 : load(key, hash, store.now(), loader, new RequestCounts()));

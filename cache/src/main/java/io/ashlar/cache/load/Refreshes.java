@@ -118,7 +118,7 @@ public final class Refreshes<K, V extends @Nullable Object> {
     return flight
         .landing()
         .thenCompose(
-            landed -> flight.answers(isNew, known) ? flight.answer() : refresh(key, hash, loader));
+            landed -> flight.serves(isNew, known) ? flight.asFuture() : refresh(key, hash, loader));
   }
 
   /** Returns a refresh that the caller has to start, or null if none is needed. */

@@ -29,7 +29,7 @@ import java.util.function.IntConsumer;
 public final class S3Fifo implements EvictionPolicy {
   private static final int SMALL = 0;
   private static final int MAIN = 1;
-  private static final int MOST_USES = 3;
+  private static final int MAX_USES = 3;
   private static final int USES_TO_STAY = 2;
 
   private final EntryLists lists = new EntryLists(2);
@@ -59,7 +59,7 @@ public final class S3Fifo implements EvictionPolicy {
 
   @Override
   public void use(int id) {
-    if (uses[id] < MOST_USES) {
+    if (uses[id] < MAX_USES) {
       uses[id]++;
     }
   }

@@ -149,7 +149,7 @@ public final class BloomGuard<K> implements Predicate<K> {
     Objects.requireNonNull(keys, "keys");
     requireNotNegative(expectedKeys);
     if (!rebuilding.compareAndSet(false, true)) {
-      throw new IllegalStateException("the guard is being rebuilt already");
+      throw new IllegalStateException("the guard is already being rebuilt");
     }
     BlockedBloomFilter current = filters.current;
     BlockedBloomFilter installed = current;

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>This implementation makes two additions. With {@code delta = 0} (a value that was put, or a
  * clock that did not advance) there is no early refresh. And the gap never reaches into the first
- * half of a value's life; otherwise a value that takes longer to load than it lives would be
+ * half of a value's lifetime; otherwise a value that takes longer to load than it lives would be
  * reloaded continuously.
  *
  * @param beta above 1 refreshes earlier, below 1 later; 0 never
@@ -32,9 +32,9 @@ record EarlyRefresh(double beta, RandomGenerator random) {
   /** The largest value of -ln(u), rounded up: the smallest u is 2^-53, which gives 36.7. */
   private static final double MAX_GAP = 37;
 
-  boolean isDue(long remainingNanos, long lifeNanos, long deltaNanos) {
+  boolean isDue(long remainingNanos, long lifetimeNanos, long deltaNanos) {
     double mean = beta * deltaNanos;
-    if (remainingNanos > mean * MAX_GAP || remainingNanos > lifeNanos / 2) {
+    if (remainingNanos > mean * MAX_GAP || remainingNanos > lifetimeNanos / 2) {
       return false; // nearly every read ends here, without a random draw
     }
     double u = 1 - random.nextDouble();

@@ -179,7 +179,8 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     long remaining = kept.remainingNanos(now);
     if (remaining > 0) {
       fresh.increment();
-      if (earlyRefresh != null && earlyRefresh.isDue(remaining, kept.lifeNanos, kept.loadNanos)) {
+      if (earlyRefresh != null
+          && earlyRefresh.isDue(remaining, kept.lifetimeNanos, kept.loadNanos)) {
         renew(key, kept, now);
       }
       return kept.value;
@@ -318,13 +319,13 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
 
   private @Nullable V ask(K key) throws Exception {
     loaded.increment();
-    boolean answered = false;
+    boolean succeeded = false;
     try {
       V value = loader.load(key);
-      answered = true;
+      succeeded = true;
       return value;
     } finally {
-      failed.add(answered ? 0 : 1);
+      failed.add(succeeded ? 0 : 1);
     }
   }
 
@@ -340,7 +341,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
 
   private Kept<V> kept(V value, long now, long loadNanos) {
     return new Kept<>(
-        value, now, loadNanos, new Kept.Lives(deviation.of(freshNanos), staleNanos, errorNanos));
+        value, now, loadNanos, new Kept.Periods(deviation.of(freshNanos), staleNanos, errorNanos));
   }
 
   /**

@@ -28,7 +28,7 @@ public final class GuardedCacheBuilder<K> {
    * The longest duration: long enough to be irrelevant, and short enough that three of them can be
    * added without overflow.
    */
-  private static final long LONGEST_NANOS = DurationOptions.LONGEST_NANOS / 4;
+  private static final long MAX_NANOS = DurationOptions.MAX_NANOS / 4;
 
   String name = "cache";
   Predicate<? super K> mightExist = key -> true;
@@ -248,7 +248,7 @@ public final class GuardedCacheBuilder<K> {
       throw new IllegalStateException("no bound: set maximumSize");
     }
     if (freshFor == null) {
-      throw new IllegalStateException("no life: set freshFor");
+      throw new IllegalStateException("no time to live: set freshFor");
     }
     return new GuardedCache<>((GuardedCacheBuilder<K1>) this, loader);
   }
@@ -294,6 +294,6 @@ public final class GuardedCacheBuilder<K> {
   }
 
   private static long capped(long nanos) {
-    return Math.min(nanos, LONGEST_NANOS);
+    return Math.min(nanos, MAX_NANOS);
   }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Kept<V> {
   final V value;
-  final long lifeNanos;
+  final long lifetimeNanos;
   final long servableNanos;
   final long loadNanos;
   private final long freshUntil;
@@ -36,14 +36,14 @@ final class Kept<V> {
    */
   private volatile long retryAt;
 
-  Kept(V value, long now, long loadNanos, Lives lives) {
+  Kept(V value, long now, long loadNanos, Periods periods) {
     this.value = value;
-    this.lifeNanos = lives.freshNanos();
-    this.servableNanos = lives.allNanos();
+    this.lifetimeNanos = periods.freshNanos();
+    this.servableNanos = periods.allNanos();
     this.loadNanos = loadNanos;
-    freshUntil = now + lives.freshNanos();
-    staleUntil = freshUntil + lives.staleNanos();
-    errorUntil = freshUntil + lives.errorNanos();
+    freshUntil = now + periods.freshNanos();
+    staleUntil = freshUntil + periods.staleNanos();
+    errorUntil = freshUntil + periods.errorNanos();
     retryAt = now;
     claimableAt = new AtomicLong(now);
   }
@@ -52,7 +52,7 @@ final class Kept<V> {
    * How long a value is fresh, and how long after that it may be served while it is refreshed or if
    * the refresh fails. The sum of any two fits in a long.
    */
-  record Lives(long freshNanos, long staleNanos, long errorNanos) {
+  record Periods(long freshNanos, long staleNanos, long errorNanos) {
     long allNanos() {
       return freshNanos + Math.max(staleNanos, errorNanos);
     }
@@ -89,7 +89,7 @@ final class Kept<V> {
 
   /** Keeps the right to refresh this value until it is released. */
   void begin(long now) {
-    claimableAt.set(now + DurationOptions.LONGEST_NANOS);
+    claimableAt.set(now + DurationOptions.MAX_NANOS);
   }
 
   void release(long now) {

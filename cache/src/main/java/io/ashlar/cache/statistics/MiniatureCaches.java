@@ -41,7 +41,7 @@ public final class MiniatureCaches {
   static final int SAMPLE = 1024;
 
   /** The sizes to estimate, as multiples of the present one. */
-  public static final double[] FACTORS = {0.25, 0.5, 1, 2, 4};
+  public static final List<Double> FACTORS = List.of(0.25, 0.5, 1.0, 2.0, 4.0);
 
   /**
    * The number of samples after which counts are halved, so that the advice reflects the recent
@@ -65,7 +65,7 @@ public final class MiniatureCaches {
 
   private double rate;
   private final List<PolicySimulator> miniatures = new ArrayList<>();
-  private final double[] hits = new double[FACTORS.length];
+  private final double[] hits = new double[FACTORS.size()];
   private double sampled;
   private double expected;
   private double settled;
@@ -146,11 +146,11 @@ public final class MiniatureCaches {
     try {
       settle();
       List<SizeAdvice.Point> curve = new ArrayList<>();
-      for (int i = 0; i < FACTORS.length; i++) {
+      for (int i = 0; i < FACTORS.size(); i++) {
         double corrected = (hits[i] + expected - sampled) / expected;
         curve.add(
             new SizeAdvice.Point(
-                Math.max(1, Math.round(maximum * FACTORS[i])),
+                Math.max(1, Math.round(maximum * FACTORS.get(i))),
                 sampled == 0 ? Double.NaN : Math.max(0, Math.min(1, corrected))));
       }
       return new SizeAdvice(maximum, Math.round(sampled), curve);

@@ -202,7 +202,9 @@ public final class EntryReader<K, V> {
     long left = entry.expiresAt() - now;
     // An end this far away does not count as one: it only serves to derive the write time, which
     // may lie years back, before a restart.
-    return left > Lifetimes.LONG_LIFE / 2 ? Optional.empty() : Optional.of(Duration.ofNanos(left));
+    return left > Lifetimes.MAX_LIFETIME / 2
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(left));
   }
 
   /** Returns the remaining time to live of an entry, counted from its write; at least 0. */

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryStore<K, V> {
   /** The number of expired entries that one operation removes along the way. */
-  private static final int EXPIRED_AT_ONCE = 64;
+  private static final int EXPIRED_PER_OPERATION = 64;
 
   private static final int ALL_EXPIRED = Integer.MAX_VALUE;
 
@@ -152,8 +152,8 @@ public final class EntryStore<K, V> {
   }
 
   /** Returns how long a value may live. Runs user functions, so it is called without the lock. */
-  public Life life(K key, V value) {
-    return lifetimes == null ? Life.FOREVER : lifetimes.life(key, value);
+  public Lifetime lifetime(K key, V value) {
+    return lifetimes == null ? Lifetime.FOREVER : lifetimes.lifetime(key, value);
   }
 
   /** Returns the tags of a value. Runs a user function, so it is called without the lock. */
@@ -199,7 +199,7 @@ public final class EntryStore<K, V> {
    * Called with the lock held.
    */
   public @Nullable V store(
-      K key, int hash, V value, int newWeight, Set<?> valueTags, long now, Life newLife) {
+      K key, int hash, V value, int newWeight, Set<?> valueTags, long now, Lifetime newLifetime) {
     puts++;
     expireSome(now);
     Entry<K, V> old = table.findUnderLock(key, hash);
@@ -209,19 +209,22 @@ public final class EntryStore<K, V> {
       old = null;
     }
     V before = old == null ? null : old.value();
-    Life life = old == null || lifetimes == null ? newLife : lifetimes.lifeAfter(old, now, newLife);
-    if (old != null && mayStay(old, newWeight, now, life)) {
+    Lifetime lifetime =
+        old == null || lifetimes == null
+            ? newLifetime
+            : lifetimes.lifetimeAfter(old, now, newLifetime);
+    if (old != null && mayStay(old, newWeight, now, lifetime)) {
       departures.replace(old, value);
       old.setValue(value);
       order.use(old);
       if (lifetimes != null) {
-        lifetimes.date(old, now, life);
+        lifetimes.date(old, now, lifetime);
       }
       return before;
     }
     Entry<K, V> entry = order.newEntry(held(key, hash), hash, value, newWeight);
     if (lifetimes != null) {
-      lifetimes.date(entry, now, life);
+      lifetimes.date(entry, now, lifetime);
     }
     if (old != null) {
       departures.replace(old, value);
@@ -274,8 +277,8 @@ public final class EntryStore<K, V> {
    * Removes some entries that have expired or whose keys were collected. Called with the lock held.
    */
   public void expireSome(long now) {
-    expire(now, EXPIRED_AT_ONCE);
-    removeCollected(EXPIRED_AT_ONCE);
+    expire(now, EXPIRED_PER_OPERATION);
+    removeCollected(EXPIRED_PER_OPERATION);
   }
 
   /**
@@ -450,10 +453,10 @@ public final class EntryStore<K, V> {
   }
 
   /** Returns whether the new value can be stored in the existing entry. */
-  private boolean mayStay(Entry<K, V> entry, int newWeight, long now, Life life) {
+  private boolean mayStay(Entry<K, V> entry, int newWeight, long now, Lifetime lifetime) {
     return entry.weight() == newWeight
         && tags == null
-        && (lifetimes == null || !lifetimes.wouldEndSooner(entry, now, life));
+        && (lifetimes == null || !lifetimes.wouldEndSooner(entry, now, lifetime));
   }
 
   /**

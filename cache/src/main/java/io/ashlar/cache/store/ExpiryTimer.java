@@ -96,7 +96,10 @@ final class ExpiryTimer {
     } catch (RejectedExecutionException e) {
       // The time stays on the stack, so after the scheduler has shut down, this is logged only once
       // for each earlier end.
-      LOG.warn("cache={}, the scheduler takes no task: expired entries stay", cacheName, e);
+      LOG.warn(
+          "cache={}, the scheduler rejected a task, so expired entries are not removed",
+          cacheName,
+          e);
     }
   }
 
@@ -110,7 +113,7 @@ final class ExpiryTimer {
     } catch (RuntimeException e) {
       // Thrown by the ticker, since exceptions of listeners are caught. The next write schedules
       // another task.
-      LOG.warn("cache={}, expired entries stay for want of a time", name, e);
+      LOG.warn("cache={}, the ticker failed, so expired entries are not removed", name, e);
     }
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry expires a certain time after its last write or after its last use. If both apply, the
  * earlier end counts. Only then does an entry store both ({@link Entry.Capped}), since a use
- * extends its life up to the end that counts from the write.
+ * extends its lifetime up to the end that counts from the write.
  *
  * <p>{@link #now}, {@link #isOver} and {@link #renew} may be called by any thread; everything else
  * is called with the cache's lock held.
@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 public final class Lifetimes<K, V> {
-  /** A use extends an entry's life only if the gain exceeds this fraction of the idle time. */
+  /** A use extends an entry's lifetime only if the gain exceeds this fraction of the idle time. */
   private static final int NEGLIGIBLE_PART = 1024;
 
   /** The duration of a value that does not expire. */
   public static final long FOREVER = Long.MAX_VALUE;
 
   /** 146 years in nanoseconds. */
-  public static final long LONG_LIFE = 1L << 62;
+  public static final long MAX_LIFETIME = 1L << 62;
 
   private final LongSupplier ticker;
   private final long origin;
@@ -49,8 +49,8 @@ public final class Lifetimes<K, V> {
   /** The age at which values become stale if it is the same for all; 0 means never. */
   private final long refreshNanos;
 
-  /** The life of every value for which no rule applies. */
-  private final Life common;
+  /** The lifetime of every value for which no rule applies. */
+  private final Lifetime common;
 
   /** Whether a new value of a present key keeps the end of the old one. */
   private final boolean fromCreation;
@@ -63,7 +63,7 @@ public final class Lifetimes<K, V> {
    *
    * @param rule determines how long a value lives after its write, or null if all have the same
    *     time to live
-   * @param lifeNanos the common time to live, if there is no such rule
+   * @param lifetimeNanos the common time to live, if there is no such rule
    * @param idleNanos the longest time between uses
    * @param refreshRule determines how long after its write each value becomes stale, or null
    * @param refreshNanos the age at which values become stale, if all have the same time to live and
@@ -73,7 +73,7 @@ public final class Lifetimes<K, V> {
   public Lifetimes(
       LongSupplier ticker,
       @Nullable TimeToLive<? super K, ? super V> rule,
-      long lifeNanos,
+      long lifetimeNanos,
       long idleNanos,
       @Nullable TimeToLive<? super K, ? super V> refreshRule,
       long refreshNanos,
@@ -84,8 +84,8 @@ public final class Lifetimes<K, V> {
     this.idleNanos = idleNanos;
     this.refreshRule = refreshRule;
     this.refreshNanos = refreshNanos;
-    common = new Life(lifeNanos, FOREVER);
-    boolean writesCount = rule != null || lifeNanos != FOREVER;
+    common = new Lifetime(lifetimeNanos, FOREVER);
+    boolean writesCount = rule != null || lifetimeNanos != FOREVER;
     boolean two = writesCount && idleNanos != FOREVER;
     ends = refreshRule != null ? Ends.TWO_AND_REFRESH : two ? Ends.TWO : Ends.ONE;
     origin = ticker.getAsLong();
@@ -107,15 +107,15 @@ public final class Lifetimes<K, V> {
   }
 
   /** Returns how long a value may live. Runs user functions, so it is called without the lock. */
-  Life life(K key, V value) {
+  Lifetime lifetime(K key, V value) {
     if (rule == null && refreshRule == null) {
       return common;
     }
     long toLive = nanos(rule, key, value, common.nanosToLive());
     return refreshRule == null
-        ? new Life(toLive, FOREVER)
+        ? new Lifetime(toLive, FOREVER)
         // A finite end allows a snapshot to derive the value's age.
-        : new Life(Math.min(LONG_LIFE, toLive), nanos(refreshRule, key, value, FOREVER));
+        : new Lifetime(Math.min(MAX_LIFETIME, toLive), nanos(refreshRule, key, value, FOREVER));
   }
 
   private static <K, V> long nanos(
@@ -126,10 +126,11 @@ public final class Lifetimes<K, V> {
   }
 
   /** Returns how long a value may live that replaces the value of a present entry. */
-  Life lifeAfter(Entry<K, V> old, long now, Life life) {
+  Lifetime lifetimeAfter(Entry<K, V> old, long now, Lifetime lifetime) {
     return fromCreation
-        ? new Life(Math.min(life.nanosToLive(), remainingTtl(old, now)), life.nanosToRefresh())
-        : life;
+        ? new Lifetime(
+            Math.min(lifetime.nanosToLive(), remainingTtl(old, now)), lifetime.nanosToRefresh())
+        : lifetime;
   }
 
   static long expiry(long now, long nanosToLive) {
@@ -137,11 +138,11 @@ public final class Lifetimes<K, V> {
   }
 
   /** Sets the ends of an entry when it is written. */
-  public void date(Entry<K, V> entry, long now, Life life) {
-    long latest = expiry(now, life.nanosToLive());
+  public void date(Entry<K, V> entry, long now, Lifetime lifetime) {
+    long latest = expiry(now, lifetime.nanosToLive());
     entry.capAt(latest);
     if (refreshRule != null) {
-      entry.refreshAt(expiry(now, life.nanosToRefresh()));
+      entry.refreshAt(expiry(now, lifetime.nanosToRefresh()));
     }
     entry.expireAt(firstEnd(now, latest));
   }
@@ -149,10 +150,10 @@ public final class Lifetimes<K, V> {
   /**
    * Returns whether a write would make an entry expire sooner. It then needs a new place in the
    * wheel. The cap must not decrease either, since a thread that has already read it may be about
-   * to extend the entry's life.
+   * to extend the entry's lifetime.
    */
-  public boolean wouldEndSooner(Entry<K, V> entry, long now, Life life) {
-    long latest = expiry(now, life.nanosToLive());
+  public boolean wouldEndSooner(Entry<K, V> entry, long now, Lifetime lifetime) {
+    long latest = expiry(now, lifetime.nanosToLive());
     return firstEnd(now, latest) < entry.expiresAt()
         || (ends != Ends.ONE && latest < entry.latestEnd());
   }
@@ -197,20 +198,21 @@ public final class Lifetimes<K, V> {
   }
 
   /**
-   * Returns the end that counts from the write. If uses do not extend an entry's life, it is the
-   * only end.
+   * Returns the end that counts from the write. If uses do not extend an entry's lifetime, it is
+   * the only end.
    */
   private long endOfWrite(Entry<K, V> entry) {
     return idleNanos == FOREVER ? entry.expiresAt() : entry.latestEnd();
   }
 
-  /** Extends the life of an entry that is used. */
+  /** Extends the lifetime of an entry that is used. */
   public void renew(Entry<K, V> entry, long now) {
     if (idleNanos != FOREVER) {
       long seen = entry.expiresAt();
       long expiresAt = firstEnd(now, entry.latestEnd());
       if (expiresAt - seen > idleNanos / NEGLIGIBLE_PART) {
-        // A thread that read the clock before a put must not shorten the life that the put has set.
+        // A thread that read the clock before a put must not shorten the lifetime that the put has
+        // set.
         entry.prolong(seen, expiresAt);
       }
     }

@@ -126,7 +126,9 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
   /** Sets when the value becomes stale. Does nothing in entries without such a time. */
   public void refreshAt(long nanos) {}
 
-  /** Extends the entry's life, unless another thread has changed it since {@code seen} was read. */
+  /**
+   * Extends the entry's lifetime, unless another thread has changed it since {@code seen} was read.
+   */
   public void prolong(long seen, long nanos) {
     throw new UnsupportedOperationException();
   }
@@ -143,7 +145,7 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
       }
     }
 
-    /** Extended by the threads that read the entry, if reads extend its life. */
+    /** Extended by the threads that read the entry, if reads extend its lifetime. */
     private long expiresAt;
 
     public Expiring(K key, int hash, V value) {
@@ -182,8 +184,8 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
   }
 
   /**
-   * An entry whose life is extended by uses, but not beyond an end that counts from its write: 48
-   * bytes.
+   * An entry whose lifetime is extended by uses, but not beyond an end that counts from its write:
+   * 48 bytes.
    */
   public static class Capped<K, V> extends Expiring<K, V> {
     private static final VarHandle LATEST_END;

@@ -114,9 +114,9 @@ final class ClusterRoutes implements RedisRoutes {
       byte[] key, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
     int slot = SlotHash.getSlot(key);
     return sendToOwner(slot, request)
-        .<CompletionStage<T>>handle((answer, failure) ->
+        .<CompletionStage<T>>handle((response, failure) ->
             failure == null
-                ? CompletableFuture.completedFuture(answer)
+                ? CompletableFuture.completedFuture(response)
                 : redirect(slot, request, failure))
         .thenCompose(stage -> stage);
   }
@@ -159,7 +159,7 @@ final class ClusterRoutes implements RedisRoutes {
           connection.async().asking();
           return request
               .apply(connection.async())
-              .whenComplete((answer, failure) -> connection.closeAsync());
+              .whenComplete((response, failure) -> connection.closeAsync());
         });
   }
 
@@ -183,11 +183,11 @@ final class ClusterRoutes implements RedisRoutes {
   }
 
   /** Converts the byte arrays in a response to strings, as the parser requires. */
-  private static Object texts(Object answer) {
-    if (answer instanceof List<?> list) {
+  private static Object texts(Object response) {
+    if (response instanceof List<?> list) {
       return list.stream().map(ClusterRoutes::texts).toList();
     }
-    return answer instanceof byte[] bytes ? new String(bytes, US_ASCII) : answer;
+    return response instanceof byte[] bytes ? new String(bytes, US_ASCII) : response;
   }
 
   private List<RedisLink> informants() {

@@ -90,8 +90,8 @@ final class Copies<K, V> {
   }
 
   /** Stores a response if it still has its token. */
-  void keep(K key, CompletableFuture<@Nullable V> token, V value, long lifeNanos) {
-    Copy<V> copy = new Copy<>(lifeNanos);
+  void keep(K key, CompletableFuture<@Nullable V> token, V value, long lifetimeNanos) {
+    Copy<V> copy = new Copy<>(lifetimeNanos);
     local.put(key, copy); // may replace a newer copy, which costs one more request
     if (tokens.remove(key, token)) {
       copy.show(value);

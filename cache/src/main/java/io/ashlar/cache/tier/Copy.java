@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
  * is certain that the key was not invalidated meanwhile.
  */
 final class Copy<V> {
-  private final long lifeNanos;
+  private final long lifetimeNanos;
 
   /** Written once, by the thread that created the placeholder. */
   private volatile @Nullable V value;
 
-  Copy(long lifeNanos) {
-    this.lifeNanos = lifeNanos;
+  Copy(long lifetimeNanos) {
+    this.lifetimeNanos = lifetimeNanos;
   }
 
   void show(V shown) {
@@ -25,7 +25,7 @@ final class Copy<V> {
     return value;
   }
 
-  Duration life() {
-    return Duration.ofNanos(lifeNanos);
+  Duration ttl() {
+    return Duration.ofNanos(lifetimeNanos);
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * from the moment the first link is down until the last one is up again.
  */
 final class LinkStates implements RedisLink.Owner {
-  private static final RemoteListener NOBODY =
+  private static final RemoteListener NO_LISTENER =
       new RemoteListener() {
         @Override
         public void invalidated(byte[] key) {}
@@ -37,7 +37,7 @@ final class LinkStates implements RedisLink.Owner {
   private final Set<RedisLink> down = new HashSet<>();
 
   /** Written once, under the lock. */
-  private volatile RemoteListener listener = NOBODY;
+  private volatile RemoteListener listener = NO_LISTENER;
 
   LinkStates(UnaryOperator<byte[]> strip) {
     this.strip = strip;
@@ -46,7 +46,7 @@ final class LinkStates implements RedisLink.Owner {
   void listen(RemoteListener newListener) {
     lock.lock();
     try {
-      if (!NOBODY.equals(listener)) {
+      if (!NO_LISTENER.equals(listener)) {
         throw new IllegalStateException("this store has a listener: each cache needs its own");
       }
       listener = newListener;

@@ -109,7 +109,7 @@ public final class RedisStore implements RemoteStore {
     try {
       routes.open().toCompletableFuture().get(CONNECT_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("Redis is not there yet, trying on: {}", String.valueOf(e.getCause()));
+      LOG.warn("Redis is not reachable yet, retrying: {}", String.valueOf(e.getCause()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -166,23 +166,23 @@ public final class RedisStore implements RemoteStore {
   }
 
   @Override
-  public CompletionStage<Void> put(byte[] key, byte[] value, Duration life) {
+  public CompletionStage<Void> put(byte[] key, byte[] value, Duration ttl) {
     byte[] redisKey = prefixed(key);
     return routes.send(
-        redisKey, commands -> commands.set(redisKey, value, lasting(life)).thenApply(ok -> null));
+        redisKey, commands -> commands.set(redisKey, value, lasting(ttl)).thenApply(ok -> null));
   }
 
-  private static SetArgs lasting(Duration life) {
+  private static SetArgs lasting(Duration ttl) {
     SetArgs arguments = new SetArgs();
-    return isForEver(life) ? arguments : arguments.px(millis(life));
+    return isForever(ttl) ? arguments : arguments.px(millis(ttl));
   }
 
-  private static boolean isForEver(Duration life) {
-    return life.compareTo(Duration.ofDays(100 * 365)) > 0;
+  private static boolean isForever(Duration ttl) {
+    return ttl.compareTo(Duration.ofDays(100 * 365)) > 0;
   }
 
-  private static long millis(Duration life) {
-    return Math.max(1, life.toMillis());
+  private static long millis(Duration ttl) {
+    return Math.max(1, ttl.toMillis());
   }
 
   @Override
@@ -193,10 +193,10 @@ public final class RedisStore implements RemoteStore {
 
   @Override
   public CompletionStage<Boolean> replace(
-      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration life) {
+      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration ttl) {
     byte[] redisKey = prefixed(key);
     if (expected != null) {
-      String mode = value == null ? "remove" : isForEver(life) ? "" : "" + millis(life);
+      String mode = value == null ? "remove" : isForever(ttl) ? "" : "" + millis(ttl);
       byte[][] arguments = {expected, mode.getBytes(UTF_8), value == null ? new byte[0] : value};
       return routes.send(
           redisKey,
@@ -204,11 +204,11 @@ public final class RedisStore implements RemoteStore {
               commands.eval(REPLACE, ScriptOutputType.BOOLEAN, new byte[][] {redisKey}, arguments));
     }
     if (value == null) {
-      throw new IllegalArgumentException("nothing to replace by nothing");
+      throw new IllegalArgumentException("the expected and the new value are both null");
     }
     return routes.send(
         redisKey,
-        commands -> commands.set(redisKey, value, lasting(life).nx()).thenApply("OK"::equals));
+        commands -> commands.set(redisKey, value, lasting(ttl).nx()).thenApply("OK"::equals));
   }
 
   @Override

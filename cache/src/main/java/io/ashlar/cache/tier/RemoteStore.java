@@ -43,10 +43,10 @@ public interface RemoteStore extends AutoCloseable {
    *
    * @param key the key
    * @param value the value
-   * @param life the time to live, more than zero
+   * @param ttl the time to live, more than zero
    * @return a stage that completes when the value is written
    */
-  CompletionStage<Void> put(byte[] key, byte[] value, Duration life);
+  CompletionStage<Void> put(byte[] key, byte[] value, Duration ttl);
 
   /**
    * Removes a value, if there is one.
@@ -62,11 +62,11 @@ public interface RemoteStore extends AutoCloseable {
    * @param key the key
    * @param expected the expected value, or null if there must be none
    * @param value the new value, or null to remove it
-   * @param life the time to live, more than zero
+   * @param ttl the time to live, more than zero
    * @return a stage with true if the value was changed
    */
   CompletionStage<Boolean> replace(
-      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration life);
+      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration ttl);
 
   /**
    * Returns some of the keys that have a value, for warming up a cache.

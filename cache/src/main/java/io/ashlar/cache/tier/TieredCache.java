@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   private static final int REMOVALS_IN_FLIGHT = 256;
-  private static final Duration LONGEST = Duration.ofNanos(DurationOptions.LONGEST_NANOS);
+  private static final Duration LONGEST = Duration.ofNanos(DurationOptions.MAX_NANOS);
 
   private final LocalCache<K, Copy<V>> local;
   private final Copies<K, V> copies;
@@ -78,7 +78,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     this.loader = loader;
     this.remote = options.remote;
     this.codec = options.codec;
-    this.local = options.local.timeToLive((K key, Copy<V> copy) -> copy.life()).build();
+    this.local = options.local.timeToLive((K key, Copy<V> copy) -> copy.ttl()).build();
     if (local.inspection().comparesByIdentity()) {
       throw new IllegalStateException(
           "cache=" + local.name() + ", weakKeys: no change would find the copy of its key");
@@ -218,8 +218,8 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   private void watchOver(K key, byte[] lease) {
     remote
         .get(codec.encodeKey(key))
-        .thenAccept(answer -> {
-          if (answer == null || !Arrays.equals(answer.bytes(), lease)) {
+        .thenAccept(response -> {
+          if (response == null || !Arrays.equals(response.bytes(), lease)) {
             forget(key); // it had changed before this read
           }
         });
@@ -249,8 +249,9 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
       asked.computeIfAbsent(Objects.requireNonNull(key, "key"), this::findOrAsk);
     }
     Map<K, V> found = new LinkedHashMap<>();
-    asked.forEach((key, answer) -> {
-      V value = await(key, whenMissing == null ? answer : answer.exceptionally(failure -> null));
+    asked.forEach((key, response) -> {
+      V value =
+          await(key, whenMissing == null ? response : response.exceptionally(failure -> null));
       if (value == null && whenMissing != null) {
         value = get(key, whenMissing);
       }
@@ -282,7 +283,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
       question = CompletableFuture.failedFuture(e);
     }
     question
-        .thenApply(answer -> answer == null ? null : take(key, token, answer, askedAt))
+        .thenApply(response -> response == null ? null : take(key, token, response, askedAt))
         .whenComplete((value, failure) -> {
           copies.end(key, token);
           if (failure != null) {
@@ -297,19 +298,19 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   }
 
   private @Nullable V take(
-      K key, CompletableFuture<@Nullable V> token, RemoteValue answer, long askedAt) {
-    if (Lease.isLease(answer.bytes())) {
+      K key, CompletableFuture<@Nullable V> token, RemoteValue response, long askedAt) {
+    if (Lease.isLease(response.bytes())) {
       return null; // another process is about to store the value
     }
     V value;
     try {
-      value = codec.decodeValue(answer.bytes());
+      value = codec.decodeValue(response.bytes());
     } catch (RuntimeException | Error e) { // an Error if a class is missing
-      throw new UnreadableValueException(answer.bytes(), e);
+      throw new UnreadableValueException(response.bytes(), e);
     }
-    long life = localTimeToLive(answer.remainingTtl(), options.ticker.getAsLong() - askedAt);
-    if (life > 0) {
-      copies.keep(key, token, value, life);
+    long ttl = localTimeToLive(response.remainingTtl(), options.ticker.getAsLong() - askedAt);
+    if (ttl > 0) {
+      copies.keep(key, token, value, ttl);
     }
     return value;
   }
@@ -320,13 +321,13 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    */
   private long localTimeToLive(Duration remoteTimeToLive, long passedNanos) {
     boolean endsSomeDay = remoteTimeToLive.compareTo(LONGEST) < 0;
-    long life =
+    long ttl =
         endsSomeDay
             ? Math.min(options.localNanos, remoteTimeToLive.toNanos() - passedNanos)
             : options.localNanos;
-    return options.jitter == 0 || life <= 0
-        ? life
-        : Math.max(1, (long) (life * (1 - options.jitter * options.random.nextDouble())));
+    return options.jitter == 0 || ttl <= 0
+        ? ttl
+        : Math.max(1, (long) (ttl * (1 - options.jitter * options.random.nextDouble())));
   }
 
   /**
@@ -401,9 +402,9 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * callers can continue to share it.
    */
   private CompletableFuture<Boolean> replace(
-      K key, byte @Nullable [] expected, byte @Nullable [] value, Duration life) {
+      K key, byte @Nullable [] expected, byte @Nullable [] value, Duration ttl) {
     return changed(
-        key, remote.replace(codec.encodeKey(key), expected, value, life), copies::invalidate);
+        key, remote.replace(codec.encodeKey(key), expected, value, ttl), copies::invalidate);
   }
 
   /**

@@ -24,7 +24,7 @@ public final class TieredCacheBuilder<K, V> {
   final SnapshotCodec<K, V> codec;
   Duration remoteTimeToLive = RemoteValue.FOREVER;
   Duration leaseTime = Duration.ofSeconds(10);
-  long localNanos = DurationOptions.LONGEST_NANOS;
+  long localNanos = DurationOptions.MAX_NANOS;
   long staleNanos;
   double jitter;
   LongSupplier ticker = System::nanoTime;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * WriteBehindCache<Long, User> users =
  *     WriteBehindCache.builder(cache, repository::find, repository::write).build();
- * users.put(42L, user); // returns at once
+ * users.put(42L, user); // returns immediately
  * users.close(); // returns when everything is written, or throws
  * }</pre>
  *
@@ -413,7 +413,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
         return;
       }
     } catch (Throwable e) { // an Error, too, must not leave the key taken indefinitely
-      LOG.warn("cache={}, a value that was written cannot be kept", cache.name(), e);
+      LOG.warn("cache={}, a written value cannot be cached", cache.name(), e);
     }
     cache.invalidate(change.key());
   }
@@ -462,7 +462,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     try {
       deadLetters.handle(change, failure);
     } catch (Throwable e) { // an Error, too, must not prevent the end of close
-      LOG.error("cache={}, the dead letters' handler failed, a change is lost", cache.name(), e);
+      LOG.error("cache={}, the dead-letter handler failed, a change is lost", cache.name(), e);
     } finally {
       lock.lock();
       try {

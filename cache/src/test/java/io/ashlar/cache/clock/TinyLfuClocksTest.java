@@ -127,7 +127,7 @@ class TinyLfuClocksTest {
     int size = 50_000;
     TinyLfuClocks<Node> clocks = new TinyLfuClocks<>(size, 1);
     List<Node> nodes = fill(clocks, size);
-    for (int i = 0; i < ClockNode.MOST_USES; i++) {
+    for (int i = 0; i < ClockNode.MAX_USES; i++) {
       nodes.forEach(Node::use);
     }
     Node.visits = 0;

@@ -158,7 +158,7 @@ class BloomGuardTest {
           guard.add(2);
           assertThatThrownBy(() -> guard.rebuild(List.of(), 1))
               .isInstanceOf(IllegalStateException.class)
-              .hasMessage("the guard is being rebuilt already");
+              .hasMessage("the guard is already being rebuilt");
           throw new IllegalArgumentException("the store is down");
         };
 

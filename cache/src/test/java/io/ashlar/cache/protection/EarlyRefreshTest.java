@@ -60,7 +60,7 @@ class EarlyRefreshTest {
     assertThat(sum / 100_000).isCloseTo(LIFE, within(1_000.0));
   }
 
-  /** The pitfall: no jitter makes a life of zero or less. Red without the {@code Math.max}. */
+  /** The pitfall: no jitter makes a lifetime of zero or less. Red without the {@code Math.max}. */
   @Test
   void leavesALifeOfANanosecondAtLeast() {
     Jitter jitter = new Jitter(0.99, SeededRandom.of(5));

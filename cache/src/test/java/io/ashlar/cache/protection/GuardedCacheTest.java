@@ -546,7 +546,7 @@ class GuardedCacheTest {
     assertThat(values.get("a")).isEqualTo(1);
     assertThat(values.get("a")).isEqualTo(1);
 
-    assertThat(asked).as("the third load was refused").hasSize(2);
+    assertThat(asked).as("the third load was rejected").hasSize(2);
     assertThat(values.stats().failures()).isEqualTo(2);
     assertThatThrownBy(() -> values.get("b"))
         .isInstanceOf(CacheLoadException.class)
@@ -584,7 +584,7 @@ class GuardedCacheTest {
   void rejectsWhatMakesNoSense() {
     assertThatThrownBy(() -> GuardedCache.builder().maximumSize(1).build(key -> 1))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("no life: set freshFor");
+        .hasMessage("no time to live: set freshFor");
     assertThatThrownBy(() -> GuardedCache.builder().freshFor(Duration.ofSeconds(1)).build(key -> 1))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("no bound: set maximumSize");

@@ -79,7 +79,7 @@ class StampedeTest {
 
     hot.run(cache);
 
-    assertThat(hot.loads).as("a life of 10 s and 200 ms to load").isEqualTo(353);
+    assertThat(hot.loads).as("a lifetime of 10 s and 200 ms to load").isEqualTo(353);
     assertThat(hot.waited).as("only those who came while there was nothing yet").isEqualTo(200);
   }
 

@@ -37,11 +37,11 @@ final class MapStore implements RemoteStore {
     return value == null ? null : new String(value.bytes(), UTF_8);
   }
 
-  private <T> CompletionStage<T> answer(String request, Supplier<T> answer) {
+  private <T> CompletionStage<T> respond(String request, Supplier<T> response) {
     requests.add(request);
     return fails
         ? CompletableFuture.failedFuture(new IllegalStateException("gone"))
-        : CompletableFuture.completedFuture(answer.get());
+        : CompletableFuture.completedFuture(response.get());
   }
 
   @Override
@@ -52,16 +52,16 @@ final class MapStore implements RemoteStore {
   @Override
   public CompletionStage<@Nullable RemoteValue> get(byte[] key) {
     String name = new String(key, UTF_8);
-    return answer("get " + name, () -> values.get(name));
+    return respond("get " + name, () -> values.get(name));
   }
 
   @Override
-  public CompletionStage<Void> put(byte[] key, byte[] value, Duration life) {
+  public CompletionStage<Void> put(byte[] key, byte[] value, Duration lifetime) {
     String name = new String(key, UTF_8);
-    return answer(
+    return respond(
         "put " + name,
         () -> {
-          values.put(name, new RemoteValue(value, life));
+          values.put(name, new RemoteValue(value, lifetime));
           return null;
         });
   }
@@ -69,7 +69,7 @@ final class MapStore implements RemoteStore {
   @Override
   public CompletionStage<Void> remove(byte[] key) {
     String name = new String(key, UTF_8);
-    return answer(
+    return respond(
         "remove " + name,
         () -> {
           values.remove(name);
@@ -79,9 +79,9 @@ final class MapStore implements RemoteStore {
 
   @Override
   public CompletionStage<Boolean> replace(
-      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration life) {
+      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration lifetime) {
     String name = new String(key, UTF_8);
-    return answer(
+    return respond(
         "replace " + name,
         () -> {
           RemoteValue present = values.get(name);
@@ -91,7 +91,7 @@ final class MapStore implements RemoteStore {
           if (value == null) {
             values.remove(name);
           } else {
-            values.put(name, new RemoteValue(value, life));
+            values.put(name, new RemoteValue(value, lifetime));
           }
           return true;
         });
@@ -99,7 +99,7 @@ final class MapStore implements RemoteStore {
 
   @Override
   public CompletionStage<List<byte[]>> keys(int most) {
-    return answer(
+    return respond(
         "keys",
         () -> values.keySet().stream().limit(most).map(key -> key.getBytes(UTF_8)).toList());
   }

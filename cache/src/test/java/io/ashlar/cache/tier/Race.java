@@ -84,9 +84,9 @@ final class Race {
 
   private void findStaleCopies() {
     for (String key : keys) {
-      CompletableFuture<@Nullable String> answer = subject.get(key);
-      if (answer.isDone() && !answer.join().equals(redis.value(key))) {
-        wrong.add(key + ": holds " + answer.join() + ", server has " + redis.value(key));
+      CompletableFuture<@Nullable String> response = subject.get(key);
+      if (response.isDone() && !response.join().equals(redis.value(key))) {
+        wrong.add(key + ": holds " + response.join() + ", server has " + redis.value(key));
       }
     }
   }
@@ -105,9 +105,9 @@ final class Race {
     if (store.arriving() > 0) {
       may.accept("a message arrives", store::messageArrives);
     }
-    for (int i = 0; i < store.answers(); i++) {
-      int answer = i;
-      may.accept("answer " + i + " is handed over", () -> store.handOver(answer));
+    for (int i = 0; i < store.responses(); i++) {
+      int response = i;
+      may.accept("response " + i + " is handed over", () -> store.handOver(response));
     }
     if (!store.isConnected()) {
       may.accept("connected again", store::reconnect);

@@ -137,19 +137,19 @@ class RedisStoreTest {
     byte[] key = "a".getBytes(UTF_8);
     byte[] one = "1".getBytes(UTF_8);
     byte[] two = "2".getBytes(UTF_8);
-    Duration life = Duration.ofSeconds(100);
+    Duration lifetime = Duration.ofSeconds(100);
 
-    assertThat(result(store.replace(key, null, one, life))).isTrue();
-    assertThat(result(store.replace(key, null, two, life))).isFalse();
-    assertThat(result(store.replace(key, two, one, life))).isFalse();
-    assertThat(result(store.replace(key, one, two, life))).isTrue();
+    assertThat(result(store.replace(key, null, one, lifetime))).isTrue();
+    assertThat(result(store.replace(key, null, two, lifetime))).isFalse();
+    assertThat(result(store.replace(key, two, one, lifetime))).isFalse();
+    assertThat(result(store.replace(key, one, two, lifetime))).isTrue();
     assertThat(others.get("words:a")).isEqualTo("2");
     assertThat(others.pttl("words:a")).isPositive();
     assertThat(result(store.replace(key, two, one, RemoteValue.FOREVER))).isTrue();
     assertThat(others.pttl("words:a")).isEqualTo(-1);
-    assertThat(result(store.replace(key, one, null, life))).isTrue();
+    assertThat(result(store.replace(key, one, null, lifetime))).isTrue();
     assertThat(others.exists("words:a")).isZero();
-    assertThatThrownBy(() -> store.replace(key, null, null, life))
+    assertThatThrownBy(() -> store.replace(key, null, null, lifetime))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -28,7 +28,7 @@ final class SimulatedStore implements RemoteStore {
   private final Queue<Runnable> requests = new ArrayDeque<>();
 
   /** Arrived, not handed over. */
-  private final List<Runnable> answers = new ArrayList<>();
+  private final List<Runnable> responses = new ArrayList<>();
 
   /** Those that wait, to be failed when the connection is lost. */
   private final List<CompletableFuture<?>> waiting = new ArrayList<>();
@@ -71,8 +71,8 @@ final class SimulatedStore implements RemoteStore {
     return client == null ? 0 : client.arriving.size();
   }
 
-  int answers() {
-    return answers.size();
+  int responses() {
+    return responses.size();
   }
 
   void serverReads() {
@@ -83,8 +83,8 @@ final class SimulatedStore implements RemoteStore {
     Objects.requireNonNull(client).arriving.remove().run();
   }
 
-  void handOver(int answer) {
-    answers.remove(answer).run();
+  void handOver(int response) {
+    responses.remove(response).run();
   }
 
   /** The connection breaks. What was sent may still be read by the server. */
@@ -93,7 +93,7 @@ final class SimulatedStore implements RemoteStore {
     client = null;
     Objects.requireNonNull(listener).lost();
     for (CompletableFuture<?> asked : List.copyOf(waiting)) {
-      answers.add(() -> asked.completeExceptionally(new IllegalStateException("lost")));
+      responses.add(() -> asked.completeExceptionally(new IllegalStateException("lost")));
     }
     waiting.clear();
   }
@@ -113,10 +113,10 @@ final class SimulatedStore implements RemoteStore {
     CompletableFuture<T> asked = new CompletableFuture<>();
     waiting.add(asked);
     requests.add(() -> {
-      T answer = request.apply(sender);
+      T response = request.apply(sender);
       sender.arriving.add(() -> {
         waiting.remove(asked);
-        answers.add(() -> asked.complete(answer));
+        responses.add(() -> asked.complete(response));
       });
     });
     return asked;
@@ -131,7 +131,7 @@ final class SimulatedStore implements RemoteStore {
   }
 
   @Override
-  public CompletionStage<Void> put(byte[] key, byte[] value, Duration life) {
+  public CompletionStage<Void> put(byte[] key, byte[] value, Duration lifetime) {
     return send(sender -> {
       sender.set(new String(key, UTF_8), new String(value, UTF_8));
       return null;
@@ -148,7 +148,7 @@ final class SimulatedStore implements RemoteStore {
 
   @Override
   public CompletionStage<Boolean> replace(
-      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration life) {
+      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration lifetime) {
     throw new UnsupportedOperationException("not part of the schedules");
   }
 

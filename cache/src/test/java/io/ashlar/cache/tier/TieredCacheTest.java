@@ -389,9 +389,9 @@ class TieredCacheTest {
 
   @Test
   void letsAWaitingThreadBeInterrupted() {
-    RemoteStore neverAnswers = new SimulatedStore(new SimulatedRedis(), true);
+    RemoteStore neverResponds = new SimulatedStore(new SimulatedRedis(), true);
     TieredCache<String, String> cache =
-        TieredCache.of(Cache.builder().maximumSize(1), neverAnswers, new Texts());
+        TieredCache.of(Cache.builder().maximumSize(1), neverResponds, new Texts());
 
     Thread.currentThread().interrupt();
 

@@ -13,7 +13,7 @@ class WriteBehindCacheBuilderTest {
   private final WriteBehindCacheBuilder<String, Integer> builder =
       WriteBehindCache.builder(Cache.builder().maximumSize(1).build(), key -> null, changes -> {});
 
-  private static void refuses(ThrowingCallable option, String message) {
+  private static void rejects(ThrowingCallable option, String message) {
     assertThatThrownBy(option).isInstanceOf(IllegalArgumentException.class).hasMessage(message);
   }
 
@@ -21,16 +21,16 @@ class WriteBehindCacheBuilderTest {
   void rejectsWhatMakesNoSense() {
     Duration second = Duration.ofSeconds(1);
 
-    refuses(() -> builder.delay(Duration.ofNanos(-1)), "delay=PT-0.000000001S, must be >= 0");
-    refuses(() -> builder.maxBatch(0), "maxBatch=0, must be >= 1");
-    refuses(() -> builder.maxDirty(0), "maxDirty=0, must be >= 1");
-    refuses(() -> builder.writers(-1), "writers=-1, must be >= 1");
-    refuses(() -> builder.onDeadLetter(0, (change, e) -> {}), "maximumAttempts=0, must be >= 1");
-    refuses(() -> builder.retry(Duration.ZERO, second), "first=PT0S, must be > 0");
-    refuses(
+    rejects(() -> builder.delay(Duration.ofNanos(-1)), "delay=PT-0.000000001S, must be >= 0");
+    rejects(() -> builder.maxBatch(0), "maxBatch=0, must be >= 1");
+    rejects(() -> builder.maxDirty(0), "maxDirty=0, must be >= 1");
+    rejects(() -> builder.writers(-1), "writers=-1, must be >= 1");
+    rejects(() -> builder.onDeadLetter(0, (change, e) -> {}), "maximumAttempts=0, must be >= 1");
+    rejects(() -> builder.retry(Duration.ZERO, second), "first=PT0S, must be > 0");
+    rejects(
         () -> builder.retry(second, Duration.ofMillis(1)),
         "first=PT1S, must be <= longest=PT0.001S");
-    refuses(() -> builder.closeTimeout(Duration.ZERO), "closeTimeout=PT0S, must be > 0");
+    rejects(() -> builder.closeTimeout(Duration.ZERO), "closeTimeout=PT0S, must be > 0");
     assertThatThrownBy(() -> builder.whenFull(null)).hasMessage("overflow");
     assertThatThrownBy(() -> Change.put("a", null)).hasMessage("value");
     assertThatThrownBy(() -> Change.delete(null)).hasMessage("key");

@@ -252,7 +252,7 @@ class WriteBehindCacheTest {
 
   @Test
   void delaysNoOtherKeyWhenAKeyFails() {
-    WriteBehindCache<String, Integer> values = builder(refusing("bad")).maxBatch(4).build();
+    WriteBehindCache<String, Integer> values = builder(rejecting("bad")).maxBatch(4).build();
 
     for (String key : List.of("a", "bad", "b", "c")) {
       values.put(key, 1);
@@ -268,10 +268,10 @@ class WriteBehindCacheTest {
     assertThat(values.stats().dirty()).isEqualTo(1);
   }
 
-  private StoreWriter<String, Integer> refusing(String key) {
+  private StoreWriter<String, Integer> rejecting(String key) {
     return changes -> {
       if (changes.stream().anyMatch(change -> change.key().equals(key))) {
-        throw new IOException("refused");
+        throw new IOException("rejected");
       }
       store.write(changes);
     };
@@ -280,7 +280,7 @@ class WriteBehindCacheTest {
   @Test
   void givesUpAfterSoManyAttemptsAndSaysWhat() {
     WriteBehindCache<String, Integer> values =
-        builder(refusing("bad"))
+        builder(rejecting("bad"))
             .onDeadLetter(3, (change, failure) -> deadLetters.add(change + " " + failure))
             .build();
     store.values.put("bad", 7);
@@ -290,7 +290,7 @@ class WriteBehindCacheTest {
     pass(10_000);
 
     assertThat(deadLetters)
-        .containsExactly("Change[key=bad, value=1] java.io.IOException: refused");
+        .containsExactly("Change[key=bad, value=1] java.io.IOException: rejected");
     assertThat(store.values).containsEntry("good", 1);
     assertThat(values.get("bad")).as("the store's value").isEqualTo(7);
     WriteBehindStats stats = values.stats();
@@ -302,7 +302,7 @@ class WriteBehindCacheTest {
   @Test
   void triesANewerChangeAsOftenAsAnyOther() {
     WriteBehindCache<String, Integer> values =
-        builder(refusing("bad"))
+        builder(rejecting("bad"))
             .onDeadLetter(2, (change, failure) -> deadLetters.add(change.toString()))
             .build();
     values.put("bad", 1);
@@ -320,7 +320,7 @@ class WriteBehindCacheTest {
     LocalCache<String, Integer> picky =
         Cache.builder().maximumWeight(10).weigher((String key, Integer value) -> value).build();
     WriteBehindCache<String, Integer> values =
-        WriteBehindCache.builder(picky, store::load, refusing("bad"))
+        WriteBehindCache.builder(picky, store::load, rejecting("bad"))
             .delay(DELAY)
             .scheduler(simulation.executor())
             .ticker(simulation.ticker())
@@ -374,7 +374,7 @@ class WriteBehindCacheTest {
   @Test
   void closesAfterTheHandlerOfDeadLettersThrewAnError() {
     WriteBehindCache<String, Integer> values =
-        builder(refusing("bad"))
+        builder(rejecting("bad"))
             .onDeadLetter(
                 1,
                 (change, failure) -> {
@@ -400,7 +400,7 @@ class WriteBehindCacheTest {
     List<CompletableFuture<Void>> closing = new ArrayList<>();
     List<Boolean> closedEarly = new ArrayList<>();
     self.add(
-        builder(refusing("bad"))
+        builder(rejecting("bad"))
             .onDeadLetter(
                 1,
                 (change, failure) -> {
@@ -561,13 +561,13 @@ class WriteBehindCacheTest {
     assertThatThrownBy(values::close).isInstanceOf(UnwrittenChangesException.class);
     int calls = (int) values.stats().calls();
     pass(60_000);
-    assertThat(values.stats().calls()).as("nobody tries any more").isEqualTo(calls);
+    assertThat(values.stats().calls()).as("no further retries").isEqualTo(calls);
   }
 
   @Test
   void namesWhatItGaveUpWhileItClosed() {
     WriteBehindCache<String, Integer> values =
-        builder(refusing("bad"))
+        builder(rejecting("bad"))
             .onDeadLetter(2, (change, failure) -> deadLetters.add(change.key()))
             .build();
     values.put("bad", 1);
@@ -606,7 +606,7 @@ class WriteBehindCacheTest {
 
   @Test
   void namesWhatItCannotWriteWhenTheSchedulerIsGone() {
-    WriteBehindCache<String, Integer> values = builder(refusing("bad")).maxBatch(1).build();
+    WriteBehindCache<String, Integer> values = builder(rejecting("bad")).maxBatch(1).build();
     values.put("a", 1);
     values.put("bad", 1);
     values.put("b", 1);

@@ -73,7 +73,7 @@ class WriteBehindFaultsTest {
     /** What was accepted of each key, in order. */
     private final Map<Integer, List<@Nullable Integer>> accepted = new HashMap<>();
 
-    /** Keys of which nobody can know what the store has: a caller was told of a failure. */
+    /** Keys whose value in the store is unknown: a caller was told of a failure. */
     private final Set<Integer> unknown = new HashSet<>();
 
     private final int poison;
@@ -168,7 +168,7 @@ class WriteBehindFaultsTest {
 
     private @Nullable Integer load(Integer key) throws IOException {
       if (random.nextDouble() < failing) {
-        throw new IOException("no answer");
+        throw new IOException("no response");
       }
       Integer value = stored.get(key);
       meanwhile(key);

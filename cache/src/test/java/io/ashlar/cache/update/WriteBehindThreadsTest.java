@@ -40,7 +40,7 @@ class WriteBehindThreadsTest {
   private void slowly(List<Change<String, Integer>> changes) throws Exception {
     writing.countDown();
     if (!release.await(20, TimeUnit.SECONDS)) {
-      throw new AssertionError("nobody released the store");
+      throw new AssertionError("the store was not released");
     }
     store.write(changes);
   }

@@ -50,7 +50,7 @@ class WriteThroughCacheTest {
   }
 
   /**
-   * Nobody knows which value the store has. Red when {@code write} keeps the key after a failure.
+   * It is unknown which value the store has. Red when {@code write} keeps the key after a failure.
    */
   @Test
   void forgetsAKeyWhoseWriteFailed() {

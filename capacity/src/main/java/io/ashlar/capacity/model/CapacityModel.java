@@ -66,7 +66,7 @@ public final class CapacityModel {
   /**
    * Reads a model from a file.
    *
-   * @param file a YAML file; files that it names are found beside it
+   * @param file a YAML file; files that it names are found next to it
    * @return the model
    * @throws IOException if the file cannot be read
    * @throws InputFileException if the model makes no sense; the message names file, line and value

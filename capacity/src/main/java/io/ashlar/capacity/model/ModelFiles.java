@@ -46,7 +46,7 @@ final class ModelFiles {
     }
   }
 
-  /** Reads a file that a model names: beside the model, or else from this module's jar. */
+  /** Reads a file that a model names: next to the model, or else from this module's jar. */
   static String beside(Path model, String name) {
     Path file = model.resolveSibling(name);
     if (Files.notExists(file)) {

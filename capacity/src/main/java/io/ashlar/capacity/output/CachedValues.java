@@ -14,7 +14,7 @@ import java.util.zip.ZipOutputStream;
 /**
  * Adds the values of formulas to a workbook.
  *
- * <p>A viewer that does not calculate shows the value stored beside a formula, and 0 without one.
+ * <p>A viewer that does not calculate shows the value stored next to a formula, and 0 without one.
  * The library writes formulas alone. So each formula is given to it with its value in an XML
  * comment, and the finished file is copied with the values at their place. Its times are removed on
  * the way: the same model gives the same bytes.

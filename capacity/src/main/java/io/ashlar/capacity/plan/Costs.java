@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 public record Costs(
     String currency, double months, boolean isExample, boolean isGrowing, List<Item> items) {
-  /** The result that a model with costs has beside its own: the sum of a month. */
+  /** The result that a model with costs has in addition to its own: the sum of a month. */
   public static final String MONTHLY = "monthly_cost";
 
   /** The sum over the period, with what is paid once. */

@@ -335,7 +335,7 @@ public final class PlanReader {
     try {
       text = files.apply(value.text());
     } catch (IllegalArgumentException noSuchFile) {
-      throw value.error("there is no price book '" + value.text() + "' beside the model");
+      throw value.error("there is no price book '" + value.text() + "' next to the model");
     }
     return PriceBook.parse(value.text(), text);
   }

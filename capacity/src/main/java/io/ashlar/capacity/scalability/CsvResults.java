@@ -138,7 +138,7 @@ final class CsvResults {
         continue;
       }
       parent = label;
-      // A transaction controller logs a row of its own beside those of its requests.
+      // A transaction controller logs a row of its own in addition to those of its requests.
       if (!cell("responseMessage").startsWith("Number of samples in transaction")) {
         hasSamples = true;
         // In a distributed test, each worker counts its own threads and prefixes their names.

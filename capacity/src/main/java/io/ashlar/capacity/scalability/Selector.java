@@ -110,7 +110,7 @@ final class Selector {
           "no column has a known name for the " + kind + "; name it with --" + kind + allColumns());
     }
     List<String> candidates = new ArrayList<>(found);
-    // Beside connections, the threads are those of the load generator.
+    // Besides connections, the threads are those of the load generator.
     if (found.stream()
         .anyMatch(name -> letters(name).startsWith("conn") && values(name).size() > 1)) {
       candidates.removeIf(name -> letters(name).endsWith("threads"));

@@ -281,7 +281,7 @@ class ModelLanguageTest {
         "results: {a: {note: x}}              | a has no `formula`",
         "results: {a: }                       | a has no value",
         "results: {a: {formula: 1,000 B}}     | within braces a comma ends the value",
-        "{prices: x.yaml, results: {a: 1}}    | there is no price book 'x.yaml' beside the model",
+        "{prices: x.yaml, results: {a: 1}}    | there is no price book 'x.yaml' next to the model",
         "results: {a-b: 1}                    | 'a-b' is not a name",
         "results: {in: 1}                     | 'in' is not a name",
         "results: [1]                         | a map (name: value) is expected here",

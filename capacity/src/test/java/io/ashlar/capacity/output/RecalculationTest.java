@@ -151,7 +151,7 @@ class RecalculationTest {
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 
-  /** A cell of a result, with the unit beside it. */
+  /** A cell of a result, with the unit next to it. */
   private record Cell(double value, String unit) {}
 
   private Map<String, Cell> recalculate(Path workbook) throws IOException, InterruptedException {

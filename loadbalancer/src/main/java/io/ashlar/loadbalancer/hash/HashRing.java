@@ -190,13 +190,13 @@ public final class HashRing<T> implements Placement<T> {
   /** Returns the owner of the next point of an available member. */
   private int next(long keyHash, IntPredicate available) {
     int start = pointAt(keyHash);
-    int refused = -1;
+    int rejected = -1;
     for (int i = start; i < start + size(); i++) {
       int owner = owners[i < size() ? i : i - size()];
-      if (owner != refused && available.test(owner)) {
+      if (owner != rejected && available.test(owner)) {
         return owner;
       }
-      refused = owner;
+      rejected = owner;
     }
     return -1;
   }

@@ -24,7 +24,7 @@ final class KeyOwners {
     Set<String> ids = new HashSet<>();
     for (KeyOwner<T> member : members) {
       if (!ids.add(member.id())) {
-        throw new IllegalArgumentException("id=" + member.id() + " is there twice");
+        throw new IllegalArgumentException("id=" + member.id() + " is a duplicate");
       }
     }
     return List.copyOf(members);

@@ -71,8 +71,8 @@ public final class HttpProbe implements HealthProbe {
     return ProbeConnection.open(
         endpoint,
         timeout,
-        (channel, answer) ->
-            new Exchange(channel, answer).write(ByteBuffer.wrap(request.getBytes(ISO_8859_1))));
+        (channel, result) ->
+            new Exchange(channel, result).write(ByteBuffer.wrap(request.getBytes(ISO_8859_1))));
   }
 
   private static String host(InetSocketAddress address) {
@@ -86,12 +86,12 @@ public final class HttpProbe implements HealthProbe {
   /** Sends the request and reads until the final status is known. */
   private final class Exchange {
     private final AsynchronousSocketChannel channel;
-    private final CompletableFuture<Boolean> answer;
+    private final CompletableFuture<Boolean> result;
     private final ByteBuffer received = ByteBuffer.allocate(MAX_BYTES);
 
-    Exchange(AsynchronousSocketChannel channel, CompletableFuture<Boolean> answer) {
+    Exchange(AsynchronousSocketChannel channel, CompletableFuture<Boolean> result) {
       this.channel = channel;
-      this.answer = answer;
+      this.result = result;
     }
 
     void write(ByteBuffer request) {
@@ -99,7 +99,7 @@ public final class HttpProbe implements HealthProbe {
           request,
           null,
           new ProbeConnection.Step<Integer>(
-              answer,
+              result,
               written -> {
                 if (request.hasRemaining()) {
                   write(request);
@@ -110,7 +110,7 @@ public final class HttpProbe implements HealthProbe {
     }
 
     private void read() {
-      channel.read(received, null, new ProbeConnection.Step<Integer>(answer, this::parse));
+      channel.read(received, null, new ProbeConnection.Step<Integer>(result, this::parse));
     }
 
     private void parse(int read) throws IOException {
@@ -122,7 +122,7 @@ public final class HttpProbe implements HealthProbe {
       while (text.length() >= start + STATUS_LENGTH) {
         int status = status(text.substring(start, start + STATUS_LENGTH));
         if (status >= 200) {
-          answer.complete(healthy.test(status));
+          result.complete(healthy.test(status));
           return;
         }
         int end = text.indexOf("\r\n\r\n", start);

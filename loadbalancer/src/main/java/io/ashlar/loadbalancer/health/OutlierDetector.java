@@ -81,11 +81,12 @@ public final class OutlierDetector {
   }
 
   private double mostLatency(List<CallTotals> windows) {
-    List<CallTotals> answering = windows.stream().filter(window -> window.succeeded() > 0).toList();
-    if (rules.latencyFactor() == 0 || answering.size() < MIN_FOR_MEDIAN) {
+    List<CallTotals> responding =
+        windows.stream().filter(window -> window.succeeded() > 0).toList();
+    if (rules.latencyFactor() == 0 || responding.size() < MIN_FOR_MEDIAN) {
       return Double.POSITIVE_INFINITY;
     }
-    double[] latencies = sorted(answering, CallTotals::meanLatencyNanos);
+    double[] latencies = sorted(responding, CallTotals::meanLatencyNanos);
     return rules.latencyFactor() * latencies[latencies.length / 2];
   }
 

@@ -23,27 +23,27 @@ final class ProbeConnection {
   /** Uses a new connection. Completes the result, which closes the connection. */
   @FunctionalInterface
   interface Exchange {
-    void begin(AsynchronousSocketChannel channel, CompletableFuture<Boolean> answer);
+    void begin(AsynchronousSocketChannel channel, CompletableFuture<Boolean> response);
   }
 
   /** Connects and begins an exchange. The result fails after the time-out. */
   static CompletableFuture<Boolean> open(Endpoint endpoint, Duration timeout, Exchange exchange) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    CompletableFuture<Boolean> response = new CompletableFuture<>();
+    response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
     InetSocketAddress address = endpoint.address();
     if (address.isUnresolved()) {
       // Name servers can be slow, and the calling thread has other endpoints to probe.
       var unused =
-          CompletableFuture.runAsync(() -> connect(resolved(address), exchange, answer))
+          CompletableFuture.runAsync(() -> connect(resolved(address), exchange, response))
               .whenComplete((nothing, failure) -> {
                 if (failure != null) {
-                  answer.completeExceptionally(failure);
+                  response.completeExceptionally(failure);
                 }
               });
     } else {
-      connect(address, exchange, answer);
+      connect(address, exchange, response);
     }
-    return answer;
+    return response;
   }
 
   private static InetSocketAddress resolved(InetSocketAddress address) {
@@ -51,17 +51,17 @@ final class ProbeConnection {
   }
 
   private static void connect(
-      InetSocketAddress address, Exchange exchange, CompletableFuture<Boolean> answer) {
+      InetSocketAddress address, Exchange exchange, CompletableFuture<Boolean> response) {
     try {
       if (address.isUnresolved()) {
         throw new UnknownHostException(address.getHostString());
       }
       AsynchronousSocketChannel channel = AsynchronousSocketChannel.open();
-      var unused = answer.whenComplete((well, failure) -> close(channel));
+      var unused = response.whenComplete((well, failure) -> close(channel));
       channel.connect(
-          address, null, new Step<Void>(answer, connected -> exchange.begin(channel, answer)));
+          address, null, new Step<Void>(response, connected -> exchange.begin(channel, response)));
     } catch (IOException | RuntimeException e) {
-      answer.completeExceptionally(e);
+      response.completeExceptionally(e);
     }
   }
 
@@ -74,7 +74,7 @@ final class ProbeConnection {
   }
 
   /** Continues after one operation. Any failure becomes that of the result. */
-  record Step<V extends @Nullable Object>(CompletableFuture<Boolean> answer, Next<V> next)
+  record Step<V extends @Nullable Object>(CompletableFuture<Boolean> response, Next<V> next)
       implements CompletionHandler<V, @Nullable Void> {
     @FunctionalInterface
     interface Next<V extends @Nullable Object> {
@@ -86,13 +86,13 @@ final class ProbeConnection {
       try {
         next.accept(result);
       } catch (IOException | RuntimeException e) {
-        answer.completeExceptionally(e);
+        response.completeExceptionally(e);
       }
     }
 
     @Override
     public void failed(Throwable failure, @Nullable Void attachment) {
-      answer.completeExceptionally(failure);
+      response.completeExceptionally(failure);
     }
   }
 }

@@ -14,6 +14,6 @@ public final class TcpProbe implements HealthProbe {
 
   @Override
   public CompletionStage<Boolean> probe(Endpoint endpoint, Duration timeout) {
-    return ProbeConnection.open(endpoint, timeout, (channel, answer) -> answer.complete(true));
+    return ProbeConnection.open(endpoint, timeout, (channel, result) -> result.complete(true));
   }
 }

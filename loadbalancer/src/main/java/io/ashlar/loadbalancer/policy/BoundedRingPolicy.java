@@ -32,7 +32,7 @@ final class BoundedRingPolicy implements BalancingPolicy {
     Placement<Endpoint> placement = ring.placement(snapshot);
     return placement instanceof HashRing<Endpoint> table
         ? new BoundedPicker(table, snapshot, context)
-        : new PlacementPolicy.NobodyPicker();
+        : new PlacementPolicy.EmptyPicker();
   }
 
   private static final class BoundedPicker implements Picker {
@@ -86,25 +86,25 @@ final class BoundedRingPolicy implements BalancingPolicy {
       if (load(owner) != 0) {
         owner = bound.ownerIndex(hash, load, total());
       }
-      return owner == NOBODY || shares.takes(owner, hash)
+      return owner == NONE || shares.takes(owner, hash)
           ? owner
           : instead(owner, hash, index -> shares.isFull(index) ? load(index) : -1);
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
-      int owner = bound.ownerIndex(hash, index -> refused.test(index) ? -1 : load(index), total());
-      return owner == NOBODY || shares.takes(owner, hash)
+    public int pick(long hash, IntPredicate rejected) {
+      int owner = bound.ownerIndex(hash, index -> rejected.test(index) ? -1 : load(index), total());
+      return owner == NONE || shares.takes(owner, hash)
           ? owner
           : instead(
               owner,
               hash,
-              index -> shares.isFull(index) && !refused.test(index) ? load(index) : -1);
+              index -> shares.isFull(index) && !rejected.test(index) ? load(index) : -1);
     }
 
     private int instead(int owner, long hash, IntToLongFunction loads) {
       int other = bound.ownerIndex(hash, loads, total());
-      return other == NOBODY ? owner : other;
+      return other == NONE ? owner : other;
     }
 
     @Override

@@ -65,13 +65,13 @@ final class Choice {
     return members[place].inFlight() * scales[place] + 1;
   }
 
-  /** Samples the place of a member that is not rejected; {@link Picker#NOBODY} if all are. */
-  int drawOther(Lottery lottery, IntPredicate refused, RandomGenerator random) {
+  /** Samples the place of a member that is not rejected; {@link Picker#NONE} if all are. */
+  int drawOther(Lottery lottery, IntPredicate rejected, RandomGenerator random) {
     return Substitutes.draw(
         () -> lottery.draw(random.nextLong()),
         indexes.length,
         this::share,
-        place -> refused.test(indexes[place]),
+        place -> rejected.test(indexes[place]),
         random);
   }
 }

@@ -95,19 +95,19 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
+    public int pick(long hash, IntPredicate rejected) {
       int size = choice.size();
       int start = size > MAX_COMPARED ? context.random().get().nextInt(size) : 0;
       double now = mean.time;
-      int best = NOBODY;
+      int best = NONE;
       double least = Double.POSITIVE_INFINITY;
       double accepted = 0; // weight, in multiples of the mean
-      int refusals = 0;
+      int rejections = 0;
       int tried = 0;
-      for (; tried < size && (tried < MAX_COMPARED || best == NOBODY); tried++) {
+      for (; tried < size && (tried < MAX_COMPARED || best == NONE); tried++) {
         int place = start + tried < size ? start + tried : start + tried - size;
-        if (refused.test(choice.index(place))) {
-          refusals++;
+        if (rejected.test(choice.index(place))) {
+          rejections++;
         } else {
           accepted += choice.share(place);
           double load = base + choice.load(place) + ahead(place, now);
@@ -118,12 +118,12 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
           }
         }
       }
-      if (best == NOBODY) {
-        return NOBODY;
+      if (best == NONE) {
+        return NONE;
       }
       clocks[best].time = now + ahead(best, now) + choice.scale(best);
       // The mean follows the members that take part. Otherwise all of them would be ahead of it.
-      mean.time = now + (refusals == 0 ? 1.0 : tried / accepted) / size;
+      mean.time = now + (rejections == 0 ? 1.0 : tried / accepted) / size;
       return choice.index(best);
     }
 

@@ -37,31 +37,31 @@ final class LeastTimePolicy implements BalancingPolicy {
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
+    public int pick(long hash, IntPredicate rejected) {
       int size = choice.size();
       if (size == 0) {
-        return NOBODY;
+        return NONE;
       }
       // Of members that cost the same, the first one gets the call. So it is sampled by weight.
       RandomGenerator random = context.random().get();
       int start = lottery.draw(random.nextLong());
-      if (refused.test(choice.index(start))) {
-        start = choice.drawOther(lottery, refused, random);
-        if (start == NOBODY) {
-          return NOBODY;
+      if (rejected.test(choice.index(start))) {
+        start = choice.drawOther(lottery, rejected, random);
+        if (start == NONE) {
+          return NONE;
         }
       }
-      int best = NOBODY;
+      int best = NONE;
       double least = Double.POSITIVE_INFINITY;
-      for (int tried = 0; tried < size && (tried < MAX_COMPARED || best == NOBODY); tried++) {
+      for (int tried = 0; tried < size && (tried < MAX_COMPARED || best == NONE); tried++) {
         int place = start + tried < size ? start + tried : start + tried - size;
         double cost = Cost.LATENCY.of(choice.member(place), choice.load(place));
-        if (cost < Cost.CLEARLY * least && !refused.test(choice.index(place))) {
+        if (cost < Cost.CLEARLY * least && !rejected.test(choice.index(place))) {
           least = cost;
           best = place;
         }
       }
-      return choice.index(best == NOBODY ? start : best);
+      return choice.index(best == NONE ? start : best);
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * <pre>{@code
  * int before = meter.begin();
  * long start = System.nanoTime();
- * answer(request);
+ * respond(request);
  * meter.end(before, System.nanoTime() - start);
  * }</pre>
  *

@@ -14,7 +14,7 @@ public interface LoadProbe {
    * Sends a request and returns immediately.
    *
    * @param endpoint the server
-   * @param answer receives the report in any thread; not called if there is no response
+   * @param callback receives the report in any thread; not called if there is no response
    */
-  void send(Endpoint endpoint, Consumer<LoadReport> answer);
+  void send(Endpoint endpoint, Consumer<LoadReport> callback);
 }

@@ -11,12 +11,12 @@ import java.util.function.IntPredicate;
  */
 public interface Picker {
   /** The result if no member can be picked. */
-  int NOBODY = -1;
+  int NONE = -1;
 
   /**
    * Picks a member for a call without a key.
    *
-   * @return its index in the snapshot, or {@link #NOBODY}
+   * @return its index in the snapshot, or {@link #NONE}
    */
   int pick();
 
@@ -24,7 +24,7 @@ public interface Picker {
    * Picks a member for a call with a key. Policies that ignore keys pick as for any other call.
    *
    * @param hash the key's {@link #hash}
-   * @return its index in the snapshot, or {@link #NOBODY}
+   * @return its index in the snapshot, or {@link #NONE}
    */
   default int pick(long hash) {
     return pick();
@@ -46,10 +46,10 @@ public interface Picker {
    * longer than a first pick.
    *
    * @param hash the key's {@link #hash}
-   * @param refused returns by index whether a member is rejected; it must not change its answers
-   * @return its index in the snapshot, or {@link #NOBODY} if all are rejected
+   * @param rejected returns by index whether a member is rejected; it must not change its results
+   * @return its index in the snapshot, or {@link #NONE} if all are rejected
    */
-  int pick(long hash, IntPredicate refused);
+  int pick(long hash, IntPredicate rejected);
 
   /**
    * Describes why a member was picked, for {@link io.ashlar.loadbalancer.LoadBalancer#explain}.

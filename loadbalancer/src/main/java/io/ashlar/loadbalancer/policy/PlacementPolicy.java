@@ -55,7 +55,7 @@ final class PlacementPolicy implements BalancingPolicy {
   public Picker picker(ClusterSnapshot snapshot) {
     Placement<Endpoint> latest = placement(snapshot);
     return latest == null
-        ? new NobodyPicker()
+        ? new EmptyPicker()
         : new PlacementPicker(latest, hashing, snapshot, context);
   }
 
@@ -115,21 +115,21 @@ final class PlacementPolicy implements BalancingPolicy {
       if (!available.test(owner)) {
         owner = placement.ownerIndex(hash, available);
       }
-      return owner == NOBODY || shares.takes(owner, hash) ? owner : instead(owner, hash, full);
+      return owner == NONE || shares.takes(owner, hash) ? owner : instead(owner, hash, full);
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
+    public int pick(long hash, IntPredicate rejected) {
       int owner =
-          placement.ownerIndex(hash, index -> available.test(index) && !refused.test(index));
-      return owner == NOBODY || shares.takes(owner, hash)
+          placement.ownerIndex(hash, index -> available.test(index) && !rejected.test(index));
+      return owner == NONE || shares.takes(owner, hash)
           ? owner
-          : instead(owner, hash, index -> full.test(index) && !refused.test(index));
+          : instead(owner, hash, index -> full.test(index) && !rejected.test(index));
     }
 
     private int instead(int owner, long hash, IntPredicate accepted) {
       int other = placement.ownerIndex(hash, accepted);
-      return other == NOBODY ? owner : other;
+      return other == NONE ? owner : other;
     }
 
     @Override
@@ -139,15 +139,15 @@ final class PlacementPolicy implements BalancingPolicy {
   }
 
   /** The picker without members that can own a key. */
-  record NobodyPicker() implements Picker {
+  record EmptyPicker() implements Picker {
     @Override
     public int pick() {
-      return NOBODY;
+      return NONE;
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
-      return NOBODY;
+    public int pick(long hash, IntPredicate rejected) {
+      return NONE;
     }
   }
 }

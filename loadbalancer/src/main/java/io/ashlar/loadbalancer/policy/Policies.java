@@ -40,7 +40,7 @@ public final class Policies {
           entry("least-response-time", LeastTimePolicy::new),
           entry("two-choices", context -> new TwoChoicesPolicy(Cost.IN_FLIGHT, context)),
           entry("peak-ewma", context -> new TwoChoicesPolicy(Cost.LATENCY, context)),
-          entry("prequal", context -> new PrequalPolicy((endpoint, answer) -> {}, context)),
+          entry("prequal", context -> new PrequalPolicy((endpoint, callback) -> {}, context)),
           entry("ring", context -> placement(KeyTables::ring, context)),
           entry("bounded-ring", BoundedRingPolicy::new),
           entry("ketama", context -> new PlacementPolicy(KeyTables::ketama, Ketama::hash, context)),

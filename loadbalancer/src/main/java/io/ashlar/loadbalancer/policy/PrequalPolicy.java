@@ -114,24 +114,24 @@ final class PrequalPolicy implements BalancingPolicy {
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
+    public int pick(long hash, IntPredicate rejected) {
       if (choice.size() == 0) {
-        return NOBODY;
+        return NONE;
       }
       RandomGenerator random = context.random().get();
-      int place = best(refused, true);
-      if (place == NOBODY) {
-        place = best(refused, false);
+      int place = best(rejected, true);
+      if (place == NONE) {
+        place = best(rejected, false);
       }
       for (int question = 0; question < PROBES; question++) {
         int next = lottery.draw(random.nextLong());
         pool.set(asked.getAndIncrement() & (POOL - 1), next);
         probe.send(choice.member(next).endpoint(), reports.get(next));
       }
-      if (place == NOBODY) {
-        place = choice.drawOther(lottery, refused, random);
+      if (place == NONE) {
+        place = choice.drawOther(lottery, rejected, random);
       }
-      return place == NOBODY ? NOBODY : choice.index(place);
+      return place == NONE ? NONE : choice.index(place);
     }
 
     /**
@@ -139,9 +139,9 @@ final class PrequalPolicy implements BalancingPolicy {
      *
      * @param reported whether only members with a report are considered
      */
-    private int best(IntPredicate refused, boolean reported) {
+    private int best(IntPredicate rejected, boolean reported) {
       double hot = bound.inFlight;
-      int best = NOBODY;
+      int best = NONE;
       int bestSlot = 0;
       double fewest = Double.POSITIVE_INFINITY; // of the hot members
       double fastest = Double.POSITIVE_INFINITY; // of the cold members
@@ -150,16 +150,16 @@ final class PrequalPolicy implements BalancingPolicy {
       for (int age = 1; age <= POOL; age++) {
         int slot = (start - age) & (POOL - 1);
         int place = pool.get(slot);
-        if (place == NOBODY) {
+        if (place == NONE) {
           continue;
         }
         Member member = choice.member(place);
         int inFlight = reported ? member.reportedInFlight() : member.inFlight();
-        if (inFlight < 0 || refused.test(choice.index(place))) {
+        if (inFlight < 0 || rejected.test(choice.index(place))) {
           continue;
         }
         double load = inFlight * choice.scale(place);
-        if (best == NOBODY) {
+        if (best == NONE) {
           bound.observe(load);
         }
         boolean fails = member.failureShare() > 0.5;
@@ -180,8 +180,8 @@ final class PrequalPolicy implements BalancingPolicy {
           }
         }
       }
-      if (best != NOBODY) {
-        pool.compareAndSet(bestSlot, best, NOBODY);
+      if (best != NONE) {
+        pool.compareAndSet(bestSlot, best, NONE);
       }
       return best;
     }

@@ -131,10 +131,10 @@ final class PriorityPolicy implements BalancingPolicy {
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
-      int index = level(mixed(hash)).pick(hash, refused);
-      for (int level = 0; index == NOBODY && level < pickers.size(); level++) {
-        index = pickers.get(level).pick(hash, refused);
+    public int pick(long hash, IntPredicate rejected) {
+      int index = level(mixed(hash)).pick(hash, rejected);
+      for (int level = 0; index == NONE && level < pickers.size(); level++) {
+        index = pickers.get(level).pick(hash, rejected);
       }
       return index;
     }

@@ -21,7 +21,7 @@ final class RandomPolicy implements BalancingPolicy {
       implements Picker {
     @Override
     public int pick() {
-      return choice.size() == 0 ? NOBODY : choice.index(draw());
+      return choice.size() == 0 ? NONE : choice.index(draw());
     }
 
     @Override
@@ -34,9 +34,9 @@ final class RandomPolicy implements BalancingPolicy {
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
-      int place = choice.drawOther(lottery, refused, context.random().get());
-      return place == NOBODY ? NOBODY : choice.index(place);
+    public int pick(long hash, IntPredicate rejected) {
+      int place = choice.drawOther(lottery, rejected, context.random().get());
+      return place == NONE ? NONE : choice.index(place);
     }
   }
 }

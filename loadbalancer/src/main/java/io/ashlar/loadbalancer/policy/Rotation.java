@@ -110,7 +110,7 @@ final class Rotation implements Picker {
   private int pickAfterEnd(int turn) {
     if (turns.length == 0) {
       next.set(NEXT, 0);
-      return NOBODY;
+      return NONE;
     }
     int again = turn % turns.length;
     if (again == 0) {
@@ -121,9 +121,9 @@ final class Rotation implements Picker {
 
   /** Returns the member of the next turn. If it is rejected, a substitute is chosen by weight. */
   @Override
-  public int pick(long hash, IntPredicate refused) {
+  public int pick(long hash, IntPredicate rejected) {
     int first = pick();
-    if (first == NOBODY || !refused.test(first)) {
+    if (first == NONE || !rejected.test(first)) {
       return first;
     }
     RandomGenerator random = context.random().get();
@@ -135,9 +135,9 @@ final class Rotation implements Picker {
             },
             members.length,
             candidate -> weights[candidate],
-            candidate -> refused.test(indexes[candidate]),
+            candidate -> rejected.test(indexes[candidate]),
             random);
-    return place == NOBODY ? NOBODY : indexes[place];
+    return place == NONE ? NONE : indexes[place];
   }
 
   /** Returns the turns that each member should have had until now, minus those that it had. */

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * rejected members before it in addition to its own.
  */
 final class Substitutes {
-  /** After as many refused draws, only few members are accepted, and all are examined once. */
+  /** After as many rejected samples, only few members are accepted, and all are examined once. */
   private static final int MAX_DRAWS = 8;
 
   private Substitutes() {}
@@ -23,25 +23,25 @@ final class Substitutes {
    * @param places samples any place by weight
    * @param size number of places
    * @param weight returns the weight of a place, above 0
-   * @param refused returns whether a place is rejected
-   * @return the place, or {@link Picker#NOBODY} if all are rejected
+   * @param rejected returns whether a place is rejected
+   * @return the place, or {@link Picker#NONE} if all are rejected
    */
   static int draw(
       IntSupplier places,
       int size,
       IntToDoubleFunction weight,
-      IntPredicate refused,
+      IntPredicate rejected,
       RandomGenerator random) {
     for (int draws = 0; draws < MAX_DRAWS && size > 0; draws++) {
       int place = places.getAsInt();
-      if (!refused.test(place)) {
+      if (!rejected.test(place)) {
         return place;
       }
     }
-    int drawn = Picker.NOBODY;
+    int drawn = Picker.NONE;
     double sum = 0;
     for (int place = 0; place < size; place++) {
-      if (!refused.test(place)) {
+      if (!rejected.test(place)) {
         sum += weight.applyAsDouble(place);
         if (random.nextDouble() * sum < weight.applyAsDouble(place)) {
           drawn = place;

@@ -37,7 +37,7 @@ final class TwoChoicesPolicy implements BalancingPolicy {
     @Override
     public int pick() {
       if (choice.size() < 2) {
-        return choice.size() == 0 ? NOBODY : choice.index(0);
+        return choice.size() == 0 ? NONE : choice.index(0);
       }
       RandomGenerator random = context.random().get();
       int place = better(random);
@@ -69,16 +69,16 @@ final class TwoChoicesPolicy implements BalancingPolicy {
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
+    public int pick(long hash, IntPredicate rejected) {
       int first = pick();
-      if (first == NOBODY || !refused.test(first)) {
+      if (first == NONE || !rejected.test(first)) {
         return first;
       }
       RandomGenerator random = context.random().get();
-      int place = choice.drawOther(lottery, refused, random);
-      return place == NOBODY
-          ? NOBODY
-          : choice.index(cheaper(place, choice.drawOther(lottery, refused, random)));
+      int place = choice.drawOther(lottery, rejected, random);
+      return place == NONE
+          ? NONE
+          : choice.index(cheaper(place, choice.drawOther(lottery, rejected, random)));
     }
   }
 }

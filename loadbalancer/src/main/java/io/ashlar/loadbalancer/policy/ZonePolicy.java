@@ -57,10 +57,10 @@ final class ZonePolicy implements BalancingPolicy {
     }
 
     @Override
-    public int pick(long hash, IntPredicate refused) {
-      int near = home.pick(hash, refused);
-      int far = away.pick(hash, refused);
-      return near == NOBODY || far == NOBODY ? Math.max(near, far) : better(near, far);
+    public int pick(long hash, IntPredicate rejected) {
+      int near = home.pick(hash, rejected);
+      int far = away.pick(hash, rejected);
+      return near == NONE || far == NONE ? Math.max(near, far) : better(near, far);
     }
 
     @Override

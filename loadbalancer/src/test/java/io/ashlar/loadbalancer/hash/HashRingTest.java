@@ -141,7 +141,7 @@ class HashRingTest {
     assertThat(movedNeedlessly(before, after, "n99", keys)).isZero();
   }
 
-  /** Red when somebody builds a ring of the healthy ones with other points for each. */
+  /** Red when the code builds a ring of the healthy ones with other points for each. */
   @Test
   void skipsAnUnavailableMemberAsIfItHadLeft() {
     List<KeyOwner<String>> members = members(20);
@@ -239,7 +239,7 @@ class HashRingTest {
         .hasMessageContaining("at least one of a weight above 0");
     assertThatThrownBy(() -> HashRing.of(members(1), 0)).hasMessageContaining("pointsPerMember=0");
     assertThatThrownBy(() -> HashRing.of(List.of(member("a", 1), member("a", 2)), 1))
-        .hasMessageContaining("id=a is there twice");
+        .hasMessageContaining("id=a is a duplicate");
     assertThatThrownBy(() -> HashRing.of(members(10), 10_000_000))
         .hasMessageContaining("points=100000000, must be <= 16777216");
     assertThatThrownBy(() -> member("a", -1)).hasMessageContaining("weight=-1.0 of a");

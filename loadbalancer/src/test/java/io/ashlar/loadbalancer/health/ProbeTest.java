@@ -108,25 +108,26 @@ class ProbeTest {
   /** The status is the result. Red if the connection stays open for the body. */
   @Test
   void hangsUpOnABodyThatNeverEnds() throws Exception {
-    assertThat(answerTo("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n")).isTrue();
+    assertThat(isHealthyAfter("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n")).isTrue();
   }
 
   @Test
   void waitsForTheFinalStatus() throws Exception {
-    assertThat(answerTo("HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 503 Busy\r\n\r\n")).isFalse();
+    assertThat(isHealthyAfter("HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 503 Busy\r\n\r\n"))
+        .isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"SSH-2.0-OpenSSH_9.2\r\n", "HTTP/1.1", "HTTP/1.1 99 What\r\n\r\n"})
   void failsWithoutAnHttpResponse(String response) {
-    assertThatThrownBy(() -> answerTo(response)).hasCauseInstanceOf(IOException.class);
+    assertThatThrownBy(() -> isHealthyAfter(response)).hasCauseInstanceOf(IOException.class);
   }
 
   /** Sends a response to a probe, and waits until the probe has closed the connection. */
-  private static boolean answerTo(String response) throws Exception {
+  private static boolean isHealthyAfter(String response) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Endpoint endpoint = Endpoint.of("a", "127.0.0.1", server.getLocalPort());
-      CompletableFuture<Boolean> answer =
+      CompletableFuture<Boolean> result =
           new HttpProbe("/").probe(endpoint, PATIENCE).toCompletableFuture();
       try (Socket connection = server.accept()) {
         connection.setSoTimeout((int) PATIENCE.toMillis());
@@ -134,7 +135,7 @@ class ProbeTest {
         connection.shutdownOutput();
         connection.getInputStream().readAllBytes();
       }
-      return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
   }
 

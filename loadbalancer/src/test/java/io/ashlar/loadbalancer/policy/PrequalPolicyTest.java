@@ -23,9 +23,9 @@ class PrequalPolicyTest {
                   .source(EndpointSource.fixed(Picks.endpoints(1, 1, 1, 1, 1)))
                   .policy(Policies.prequal(this::probe)));
 
-  private void probe(Endpoint endpoint, Consumer<LoadReport> answer) {
+  private void probe(Endpoint endpoint, Consumer<LoadReport> callback) {
     probes++;
-    answer.accept(servers.getOrDefault(endpoint.id(), new LoadReport(5, 10_000_000)));
+    callback.accept(servers.getOrDefault(endpoint.id(), new LoadReport(5, 10_000_000)));
   }
 
   @Test

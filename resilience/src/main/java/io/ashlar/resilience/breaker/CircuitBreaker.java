@@ -205,11 +205,11 @@ public final class CircuitBreaker implements Guard {
           PHASE.compareAndSet(this, ramp, new Phase.Passing(ramp));
           continue;
         }
-        return ramp.admits(nowNanos) ? ramp.permit : refuse();
+        return ramp.admits(nowNanos) ? ramp.permit : reject();
       }
       if (present instanceof Phase.Waiting waiting) {
         if (!waiting.isOver(nowNanos)) {
-          return refuse();
+          return reject();
         }
         replace(waiting, probation(waiting, nowNanos), "its wait has ended");
         continue;
@@ -226,12 +226,12 @@ public final class CircuitBreaker implements Guard {
       expired.add(probation.expire(nowNanos));
       conclude(probation);
       if (phase == probation) {
-        return refuse();
+        return reject();
       }
     }
   }
 
-  private long refuse() {
+  private long reject() {
     rejected.increment();
     return Permit.NONE;
   }

@@ -320,7 +320,7 @@ public final class CircuitBreakerBuilder {
 
   /**
    * Admits calls gradually after the circuit has closed: first a share of them, then more and more.
-   * Default: all calls at once.
+   * Default: all calls immediately.
    *
    * @param firstShare the share at the beginning, above 0, at most 1
    * @param duration the time until all calls pass, from 1 nanosecond to 366 days

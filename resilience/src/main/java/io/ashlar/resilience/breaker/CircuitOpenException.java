@@ -33,6 +33,6 @@ public final class CircuitOpenException extends CallRejectedException {
 
   @Override
   public String getMessage() {
-    return "circuit " + name() + " refused, state=" + state + ", " + retryAfterText();
+    return "circuit " + name() + " rejected the call, state=" + state + ", " + retryAfterText();
   }
 }

@@ -66,14 +66,14 @@ final class Description {
 
   static String ramp(CircuitBreakerBuilder.Options options) {
     return options.rampNanos() == 0
-        ? "none, all pass at once"
+        ? "none, all pass immediately"
         : "from " + number(options.firstShare() * 100) + " % in " + duration(options.rampNanos());
   }
 
   static String counts(CircuitStats stats) {
     return String.format(
         Locale.ROOT,
-        "%,d calls in the window, %,d failed, %,d slow; %,d refused, opened %,d times",
+        "%,d calls in the window, %,d failed, %,d slow; %,d rejected, opened %,d times",
         stats.calls(),
         stats.failed(),
         stats.slow(),

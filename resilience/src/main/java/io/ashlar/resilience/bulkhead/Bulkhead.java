@@ -108,7 +108,7 @@ public final class Bulkhead implements Guard {
 
     @Override
     void wake() {
-      Relay.run(super.admitted ? future::admit : () -> future.refuse(rejection()));
+      Relay.run(super.admitted ? future::admit : () -> future.reject(rejection()));
     }
   }
 
@@ -338,9 +338,9 @@ public final class Bulkhead implements Guard {
         if (enqueue(waiter)) {
           return wait == Waits.UNLIMITED
               ? waiter.future
-              : waiter.future.refuseAfter(waiter::leftNanos, SharedThreads.TIMER, this::rejection);
+              : waiter.future.rejectAfter(waiter::leftNanos, SharedThreads.TIMER, this::rejection);
         }
-        waiter.future.refuse(rejection());
+        waiter.future.reject(rejection());
         return waiter.future;
       }
       return CompletableFuture.failedFuture(rejection());

@@ -53,7 +53,7 @@ public final class BulkheadBuilder {
   }
 
   /**
-   * Sets how long a caller waits for a permit. A nearer {@link io.ashlar.resilience.Deadline}
+   * Sets how long a caller waits for a permit. A shorter {@link io.ashlar.resilience.Deadline}
    * shortens the wait. Default: zero; without a limit if a {@link #queue} is set.
    *
    * @param maxWait not negative

@@ -225,14 +225,14 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
               nothing -> {}) {
             @Override
             protected void onNeverBegins() {
-              answered(null, new CancellationException("the call did not begin"), true);
+              onDelivery(null, new CancellationException("the call did not begin"), true);
             }
 
             // The caller's context could not be entered.
             @Override
             protected void setException(Throwable failure) {
               super.setException(failure);
-              answered(null, failure, true);
+              onDelivery(null, failure, true);
             }
           };
     }
@@ -245,7 +245,7 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
     @Override
     protected boolean give(@Nullable T result, @Nullable Throwable failure, boolean ended) {
       boolean closed = failure instanceof CancellationException && executor.isShutdown();
-      return answer(result, closed ? closed(failure) : failure, ended)
+      return deliver(result, closed ? closed(failure) : failure, ended)
           || (failure == null && unclaimed.take(result));
     }
 

@@ -55,7 +55,7 @@ public final class PoolBulkheadBuilder {
   }
 
   /**
-   * Sets how long a caller waits for a thread. A nearer {@link io.ashlar.resilience.Deadline}
+   * Sets how long a caller waits for a thread. A shorter {@link io.ashlar.resilience.Deadline}
    * shortens the wait. Default: zero; without a limit if a {@link #queue} is set.
    *
    * @param maxWait not negative

@@ -62,7 +62,7 @@ public abstract class AttemptsFuture<T extends @Nullable Object> extends CallFut
   /** Gives the result. Returns whether a result has reached a caller. */
   protected final boolean finish(@Nullable T result, @Nullable Throwable failure) {
     return finished.compareAndSet(false, true)
-        && answer(result, failure, open.decrementAndGet() == 0);
+        && deliver(result, failure, open.decrementAndGet() == 0);
   }
 
   /** Stops the guards inside, whose results are unwanted. */

@@ -53,16 +53,16 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
      * @param ended whether the work has ended, too; {@link #ended} is not called then
      * @return whether a result has reached a caller
      */
-    boolean answered(@Nullable T result, @Nullable Throwable failure, boolean ended);
+    boolean onDelivery(@Nullable T result, @Nullable Throwable failure, boolean ended);
 
-    /** Called once if the work ends after the result; perhaps while {@link #answered} runs. */
+    /** Called once if the work ends after the result; perhaps while {@link #onDelivery} runs. */
     void ended();
   }
 
   private record Watch<T extends @Nullable Object>(Watcher<T> watcher, @Nullable Watch<T> next) {}
 
   private record Progress<T extends @Nullable Object>(
-      boolean answered,
+      boolean hasResult,
       @Nullable T result,
       @Nullable Throwable failure,
       boolean ended,
@@ -91,12 +91,12 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
    * @return whether a result has reached a caller
    */
   @SuppressWarnings("NullAway") // a result is null only where T allows it
-  protected final boolean answer(@Nullable T result, @Nullable Throwable failure, boolean ended) {
+  protected final boolean deliver(@Nullable T result, @Nullable Throwable failure, boolean ended) {
     Progress<T> before;
     Progress<T> after;
     do {
       before = progress;
-      if (before.answered) {
+      if (before.hasResult) {
         return false;
       }
       boolean over = ended || before.ended;
@@ -104,7 +104,7 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     } while (!PROGRESS.compareAndSet(this, before, after));
     boolean claimed = false;
     for (Watch<T> watch = before.watchers; watch != null; watch = watch.next) {
-      claimed |= watch.watcher.answered(result, failure, after.ended);
+      claimed |= watch.watcher.onDelivery(result, failure, after.ended);
     }
     boolean open = failure == null ? super.complete(result) : super.completeExceptionally(failure);
     return claimed || (open && before.watchers == null);
@@ -122,12 +122,12 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
         this,
         before,
         new Progress<>(
-            before.answered,
+            before.hasResult,
             before.result,
             before.failure,
             true,
-            before.answered ? null : before.watchers)));
-    for (Watch<T> w = before.answered ? before.watchers : null; w != null; w = w.next) {
+            before.hasResult ? null : before.watchers)));
+    for (Watch<T> w = before.hasResult ? before.watchers : null; w != null; w = w.next) {
       w.watcher.ended();
     }
   }
@@ -137,20 +137,20 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     WANTED.getAndAdd(this, 1);
     while (true) {
       Progress<T> before = progress;
-      if (before.answered && before.ended) {
-        watcher.answered(before.result, before.failure, true);
+      if (before.hasResult && before.ended) {
+        watcher.onDelivery(before.result, before.failure, true);
         return;
       }
       Progress<T> after =
           new Progress<>(
-              before.answered,
+              before.hasResult,
               before.result,
               before.failure,
               before.ended,
               new Watch<>(watcher, before.watchers));
       if (PROGRESS.compareAndSet(this, before, after)) {
-        if (before.answered) {
-          watcher.answered(before.result, before.failure, false);
+        if (before.hasResult) {
+          watcher.onDelivery(before.result, before.failure, false);
         }
         return;
       }
@@ -167,7 +167,7 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
 
   final boolean hasSucceeded() {
     Progress<T> now = progress;
-    return now.answered && now.ended && now.failure == null && !isCompletedExceptionally();
+    return now.hasResult && now.ended && now.failure == null && !isCompletedExceptionally();
   }
 
   final boolean hasEnded() {
@@ -179,7 +179,8 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     watch(
         new Watcher<>() {
           @Override
-          public boolean answered(@Nullable T result, @Nullable Throwable failure, boolean ended) {
+          public boolean onDelivery(
+              @Nullable T result, @Nullable Throwable failure, boolean ended) {
             if (ended) {
               task.run();
             }

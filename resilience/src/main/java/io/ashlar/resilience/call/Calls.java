@@ -49,7 +49,7 @@ public final class Calls {
 
   /**
    * Returns whether a stage has succeeded and all of its work has ended, so that there is nothing
-   * to wait for. The test of the class excludes minimal stages, which do not answer questions.
+   * to wait for. The test of the class excludes minimal stages, which cannot be queried.
    */
   public static boolean hasSucceeded(CompletionStage<?> stage) {
     if (stage.getClass() == CompletableFuture.class) {

@@ -56,21 +56,21 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
       stage.handle((result, failure) -> {
         Throwable cause = Calls.cause(failure);
         if (source == null || source.hasEnded()) {
-          answered(result, cause, true);
+          onDelivery(result, cause, true);
         } else {
-          answered(result, cause, false);
+          onDelivery(result, cause, false);
           source.whenEnded(this::ended);
         }
         return true;
       });
     } catch (RuntimeException brokenStage) {
-      answered(null, brokenStage, true);
+      onDelivery(null, brokenStage, true);
     }
     return this;
   }
 
   @Override
-  public final boolean answered(@Nullable T result, @Nullable Throwable failure, boolean ended) {
+  public final boolean onDelivery(@Nullable T result, @Nullable Throwable failure, boolean ended) {
     boolean claimed;
     try {
       onResult(result, failure);
@@ -88,7 +88,7 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
 
   /** Passes the result on. */
   protected boolean give(@Nullable T result, @Nullable Throwable failure, boolean ended) {
-    return answer(result, failure, ended);
+    return deliver(result, failure, ended);
   }
 
   @Override

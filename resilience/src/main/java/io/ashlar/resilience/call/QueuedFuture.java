@@ -58,10 +58,10 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
   }
 
   /** Rejects the call. */
-  public final void refuse(Throwable reason) {
+  public final void reject(Throwable reason) {
     if (phase.compareAndSet(Phase.WAITING, Phase.LEFT)) {
       stopWaiting();
-      answer(null, reason, true);
+      deliver(null, reason, true);
     }
   }
 
@@ -75,7 +75,7 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
    *
    * @param leftNanos returns the time that the call may still wait
    */
-  public final QueuedFuture<T> refuseAfter(
+  public final QueuedFuture<T> rejectAfter(
       LongSupplier leftNanos,
       ScheduledExecutorService scheduler,
       Supplier<? extends Throwable> reason) {
@@ -97,10 +97,10 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
       ScheduledExecutorService scheduler,
       Supplier<? extends Throwable> reason) {
     if (leftNanos.getAsLong() > 0) {
-      refuseAfter(leftNanos, scheduler, reason);
+      rejectAfter(leftNanos, scheduler, reason);
     } else {
       leaveQueue();
-      refuse(reason.get());
+      reject(reason.get());
     }
   }
 
@@ -120,7 +120,7 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
   protected final void onUnwanted() {
     if (phase.get() == Phase.WAITING) {
       leaveQueue();
-      refuse(new CallAbandonedException("the caller left before the call began", null));
+      reject(new CallAbandonedException("the caller left before the call began", null));
     }
     super.onUnwanted();
   }

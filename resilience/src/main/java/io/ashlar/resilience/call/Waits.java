@@ -31,7 +31,7 @@ public final class Waits {
         : maxWait.toNanos();
   }
 
-  /** Returns the time that the current caller can wait: less if its deadline is nearer. */
+  /** Returns the time that the current caller can wait: less if its deadline is shorter. */
   public static long withinDeadline(long maxWaitNanos) {
     if (maxWaitNanos <= 0) {
       return 0;

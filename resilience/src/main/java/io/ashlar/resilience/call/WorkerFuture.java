@@ -27,14 +27,14 @@ public final class WorkerFuture<T extends @Nullable Object> extends CallFuture<T
             nothing -> {}) {
           @Override
           protected void onNeverBegins() {
-            answer(null, new CallRejectedException("worker", "the call did not begin", 0), true);
+            deliver(null, new CallRejectedException("worker", "the call did not begin", 0), true);
           }
 
           // The caller's context could not be entered.
           @Override
           protected void setException(Throwable failure) {
             super.setException(failure);
-            answer(null, failure, true);
+            deliver(null, failure, true);
           }
         };
   }
@@ -56,10 +56,10 @@ public final class WorkerFuture<T extends @Nullable Object> extends CallFuture<T
     try {
       result = Calls.make(call);
     } catch (Throwable failure) {
-      answer(null, failure, true);
+      deliver(null, failure, true);
       return;
     }
-    if (!answer(result, null, true)) {
+    if (!deliver(result, null, true)) {
       unclaimed.take(result);
     }
   }

@@ -20,5 +20,5 @@ public interface BatchCall<K, V extends @Nullable Object> {
    * @return the results by key; if the stage fails, all requests fail
    * @throws Exception if all requests fail
    */
-  CompletionStage<Map<K, BatchResult<V>>> answer(List<K> keys) throws Exception;
+  CompletionStage<Map<K, BatchResult<V>>> call(List<K> keys) throws Exception;
 }

@@ -106,7 +106,7 @@ public final class Collapser<K, V extends @Nullable Object> {
    */
   public CompletableFuture<V> get(K key) {
     Objects.requireNonNull(key, "key");
-    CompletableFuture<V> answer = new CompletableFuture<>();
+    CompletableFuture<V> result = new CompletableFuture<>();
     Batch<K, V> batch;
     boolean begun;
     boolean full;
@@ -114,12 +114,12 @@ public final class Collapser<K, V extends @Nullable Object> {
     try {
       begun = gathering == null;
       batch = gathering == null ? new Batch<>() : gathering;
-      batch.requests.computeIfAbsent(key, k -> new ArrayList<>(1)).add(answer);
+      batch.requests.computeIfAbsent(key, k -> new ArrayList<>(1)).add(result);
       full = batch.requests.size() >= maxBatch;
       gathering = full ? null : batch;
     } catch (RuntimeException failure) {
-      answer.completeExceptionally(failure); // of the key's own code
-      return answer;
+      result.completeExceptionally(failure); // of the key's own code
+      return result;
     } finally {
       lock.unlock();
     }
@@ -128,7 +128,7 @@ public final class Collapser<K, V extends @Nullable Object> {
     } else if (begun) {
       time(batch);
     }
-    return answer;
+    return result;
   }
 
   private void sendNow(Batch<K, V> batch) {
@@ -143,9 +143,9 @@ public final class Collapser<K, V extends @Nullable Object> {
     try {
       batch.timer =
           scheduler.schedule(() -> windowIsOver(batch), windowNanos, TimeUnit.NANOSECONDS);
-    } catch (RuntimeException nobodyTimesIt) {
+    } catch (RuntimeException noTimer) {
       if (leaves(batch)) {
-        failAll(batch, nobodyTimesIt);
+        failAll(batch, noTimer);
       }
     }
   }
@@ -186,40 +186,40 @@ public final class Collapser<K, V extends @Nullable Object> {
     }
     List<K> keys = List.copyOf(batch.requests.keySet());
     CompletionStage<Map<K, BatchResult<V>>> stage =
-        Calls.begin(() -> Context.none().call(() -> answered(keys)));
-    stage.handle((answers, failure) -> {
+        Calls.begin(() -> Context.none().call(() -> callBatch(keys)));
+    stage.handle((results, failure) -> {
       if (failure != null) {
         failAll(batch, Objects.requireNonNullElse(Calls.cause(failure), failure));
       } else {
-        handOut(batch, answers);
+        handOut(batch, results);
       }
       return true;
     });
   }
 
   /** Declares fewer exceptions than the call, for the lambda above. */
-  private CompletionStage<Map<K, BatchResult<V>>> answered(List<K> keys) throws Exception {
-    return call.answer(keys);
+  private CompletionStage<Map<K, BatchResult<V>>> callBatch(List<K> keys) throws Exception {
+    return call.call(keys);
   }
 
-  private void handOut(Batch<K, V> batch, Map<K, BatchResult<V>> answers) {
+  private void handOut(Batch<K, V> batch, Map<K, BatchResult<V>> results) {
     batch.requests.forEach((key, requests) -> {
-      BatchResult<V> answer = answerFor(key, answers);
+      BatchResult<V> result = resultFor(key, results);
       boolean claimed = false;
       for (CompletableFuture<V> request : requests) {
-        claimed |= answer.completes(request);
+        claimed |= result.completes(request);
       }
-      if (!claimed && answer.hasValue()) {
-        unclaimed.take(answer.value());
+      if (!claimed && result.hasValue()) {
+        unclaimed.take(result.value());
       }
     });
   }
 
   /** If the map throws for one key, only that key fails. */
-  private BatchResult<V> answerFor(K key, Map<K, BatchResult<V>> answers) {
+  private BatchResult<V> resultFor(K key, Map<K, BatchResult<V>> results) {
     try {
-      BatchResult<V> answer = answers.get(key);
-      return answer == null ? BatchResult.failure(new MissingAnswerException(key)) : answer;
+      BatchResult<V> result = results.get(key);
+      return result == null ? BatchResult.failure(new MissingResultException(key)) : result;
     } catch (RuntimeException | Error failure) {
       return BatchResult.failure(failure);
     }

@@ -126,7 +126,7 @@ public final class FlightRecorderEvents implements Consumer<ResilienceEvent> {
   }
 
   @Name("ashlar.resilience.CallRejected")
-  @Label("Call Refused")
+  @Label("Call Rejected")
   @Category({"Ashlar", "Resilience"})
   @StackTrace(false)
   static final class Rejection extends Event {

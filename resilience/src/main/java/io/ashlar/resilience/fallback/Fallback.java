@@ -45,7 +45,7 @@ public final class Fallback<T extends @Nullable Object> {
 
   /** One step of the chain. */
   record Step<T extends @Nullable Object>(
-      Predicate<? super Throwable> applies, FallbackBuilder.Alternative<? extends T> answer) {}
+      Predicate<? super Throwable> applies, FallbackBuilder.Alternative<? extends T> alternative) {}
 
   Fallback(List<Step<T>> steps) {
     this.steps = List.copyOf(steps);
@@ -115,7 +115,7 @@ public final class Fallback<T extends @Nullable Object> {
       @Override
       protected boolean give(@Nullable T value, @Nullable Throwable failure, boolean ended) {
         Result<T> result = failure == null || unwanted ? null : resultIn(context, failure);
-        return result == null ? answer(value, failure, ended) : answer(result.value, null, ended);
+        return result == null ? deliver(value, failure, ended) : deliver(result.value, null, ended);
       }
     }.follow(stage);
   }
@@ -137,7 +137,7 @@ public final class Fallback<T extends @Nullable Object> {
     for (Step<T> step : steps) {
       try {
         if (step.applies.test(failure)) {
-          T value = step.answer.to(failure);
+          T value = step.alternative.to(failure);
           degraded.increment();
           return new Result<>(value);
         }

@@ -35,25 +35,25 @@ public final class FallbackBuilder<T extends @Nullable Object> {
   /**
    * Adds a step for all exceptions.
    *
-   * @param answer supplies the result
+   * @param alternative supplies the result
    * @return this builder
    */
-  public FallbackBuilder<T> to(Alternative<? extends T> answer) {
-    return to(failure -> true, answer);
+  public FallbackBuilder<T> to(Alternative<? extends T> alternative) {
+    return to(failure -> true, alternative);
   }
 
   /**
    * Adds a step for some exceptions.
    *
    * @param applies returns true for these exceptions; if it throws, the step does not apply
-   * @param answer supplies the result
+   * @param alternative supplies the result
    * @return this builder
    */
   public FallbackBuilder<T> to(
-      Predicate<? super Throwable> applies, Alternative<? extends T> answer) {
+      Predicate<? super Throwable> applies, Alternative<? extends T> alternative) {
     Objects.requireNonNull(applies, "applies");
-    Objects.requireNonNull(answer, "answer");
-    steps.add(new Fallback.Step<>(applies, answer));
+    Objects.requireNonNull(alternative, "alternative");
+    steps.add(new Fallback.Step<>(applies, alternative));
     return this;
   }
 

@@ -95,23 +95,23 @@ public final class Hedge implements Guard {
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
     Objects.requireNonNull(call, "call");
-    CompletableFuture<T> answer =
+    CompletableFuture<T> future =
         callAsync(() -> WorkerFuture.start(call, options.executor(), unclaimed));
     try {
       Deadline deadline = Deadline.current();
       return deadline == null
-          ? answer.get()
-          : answer.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
+          ? future.get()
+          : future.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      answer.cancel(true);
+      future.cancel(true);
       throw Attempt.expiry(Deadline.current()).get();
     } catch (InterruptedException e) {
-      answer.cancel(true);
+      future.cancel(true);
       throw Calls.interrupted(e);
     } catch (ExecutionException e) {
       throw Calls.<X>rethrow(e.getCause());
     } finally {
-      if (answer instanceof CallFuture<T> attempts) {
+      if (future instanceof CallFuture<T> attempts) {
         Leftover.add(attempts.ending());
       }
     }

@@ -88,14 +88,14 @@ final class DeficitRoundRobin {
   }
 
   void giveBack(Share share, long permits) {
-    share.credit += Math.min(permits, share.room());
-    if (share.room() == 0) {
+    share.credit += Math.min(permits, share.freeCapacity());
+    if (share.freeCapacity() == 0) {
       leave(share);
     }
   }
 
   private void enter(Share share) {
-    if (!share.active && share.room() > 0) {
+    if (!share.active && share.freeCapacity() > 0) {
       share.active = true;
       weights += share.weight;
       round.add(share);
@@ -131,7 +131,7 @@ final class DeficitRoundRobin {
     long rounds = permits / weights;
     if (rounds > 1) {
       for (Share share : round) {
-        rounds = Math.min(rounds, (share.room() - 1) / share.weight);
+        rounds = Math.min(rounds, (share.freeCapacity() - 1) / share.weight);
       }
       for (Share share : round) {
         share.credit += rounds * share.weight;
@@ -143,10 +143,10 @@ final class DeficitRoundRobin {
 
   private long giveTurn(long permits) {
     Share next = round.element();
-    long given = Math.min(permits, Math.min(next.turn, next.room()));
+    long given = Math.min(permits, Math.min(next.turn, next.freeCapacity()));
     next.credit += given;
     next.turn -= given;
-    if (next.room() == 0) {
+    if (next.freeCapacity() == 0) {
       leave(next);
     } else if (next.turn == 0) {
       next.turn = next.weight;
@@ -166,7 +166,7 @@ final class DeficitRoundRobin {
       if (other == share) {
         turns--; // the shares behind have one turn less
       } else if (turns > 0) {
-        permits += Math.min(other.room(), other.turn + (turns - 1) * other.weight);
+        permits += Math.min(other.freeCapacity(), other.turn + (turns - 1) * other.weight);
       }
     }
     return permits;

@@ -32,7 +32,7 @@ public final class FairLimiterBuilder {
   }
 
   /**
-   * Sets how long callers of the shares wait for a permit. A nearer {@link
+   * Sets how long callers of the shares wait for a permit. A shorter {@link
    * io.ashlar.resilience.Deadline} shortens the wait. Default: zero.
    *
    * @param maxWait not negative

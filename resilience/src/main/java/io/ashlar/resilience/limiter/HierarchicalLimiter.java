@@ -193,7 +193,7 @@ public final class HierarchicalLimiter extends WaitingLimiter {
       woken.remove(waiter);
       wait = waiter.granted ? 0 : plan(waiter, isNew, nowNanos);
       if (isFull) {
-        waiter.sleepNanos = Waiting.NO_ROOM;
+        waiter.sleepNanos = Waiting.LINE_FULL;
       }
       waiter.granted = false;
     } finally {

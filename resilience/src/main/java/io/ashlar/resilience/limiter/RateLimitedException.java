@@ -41,7 +41,12 @@ public final class RateLimitedException extends CallRejectedException {
   @Override
   public String getMessage() {
     String text =
-        "rate limiter " + name() + " refused, permits=" + permits + ", " + retryAfterText();
+        "rate limiter "
+            + name()
+            + " rejected the call, permits="
+            + permits
+            + ", "
+            + retryAfterText();
     return maxWait == null ? text : text + ", maxWait=" + maxWait;
   }
 }

@@ -52,7 +52,7 @@ public final class RateLimiterBuilder {
   }
 
   /**
-   * Sets how long a caller waits for a permit. A nearer {@link io.ashlar.resilience.Deadline}
+   * Sets how long a caller waits for a permit. A shorter {@link io.ashlar.resilience.Deadline}
    * shortens the wait. Default: zero; for a {@link Limit#leakyBucket}, as long as its line may be.
    *
    * @param maxWait not negative

@@ -37,7 +37,7 @@ final class Share {
     removed = true;
   }
 
-  long room() {
+  long freeCapacity() {
     return burst - credit;
   }
 

@@ -147,7 +147,7 @@ final class SingleLimiter extends WaitingLimiter {
     long ahead = isNew ? line.permits() - waiter.permits : known;
     long wait = waitBehind(ahead, waiter.permits, nowNanos);
     if (isNew && wait > longestWaitNanos()) {
-      waiter.sleepNanos = Waiting.NO_ROOM;
+      waiter.sleepNanos = Waiting.LINE_FULL;
       return wait;
     }
     waiter.sleepNanos = isBehind && !isNew ? Waiting.UNTIL_WOKEN : Math.max(wait, Waiting.BEHIND);

@@ -28,7 +28,7 @@ abstract class Waiter {
   Waiting.@Nullable Limiter level;
 
   /**
-   * How long the caller sleeps unless it is woken, or {@link Waiting#NO_ROOM}. Written by its own
+   * How long the caller sleeps unless it is woken, or {@link Waiting#LINE_FULL}. Written by its own
    * tries only.
    */
   long sleepNanos;

@@ -37,7 +37,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
   static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
   /** Instead of a sleep: the caller must leave, because the line was full when it came. */
-  static final long NO_ROOM = 0;
+  static final long LINE_FULL = 0;
 
   /** A limiter at which callers wait. */
   interface Limiter {
@@ -112,7 +112,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
   }
 
   private static boolean isHopeless(Waiter waiter, long waitNanos, long leftNanos) {
-    return waitNanos == Waits.NEVER || waitNanos > leftNanos || waiter.sleepNanos == NO_ROOM;
+    return waitNanos == Waits.NEVER || waitNanos > leftNanos || waiter.sleepNanos == LINE_FULL;
   }
 
   /** Starts a call when a permit is free. */
@@ -192,7 +192,7 @@ record Waiting(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
         future.admit();
       } else if (isHopeless(this, wait, left)) {
         stop();
-        future.refuse(limiter.rejection(1, wait));
+        future.reject(limiter.rejection(1, wait));
       } else {
         timer =
             SharedThreads.TIMER.schedule(

@@ -137,8 +137,8 @@ public final class RedisLimiter {
   /**
    * Returns the response of Redis, or that of the local limit if it is -1, and counts rejections.
    */
-  private long decide(String key, long permits, long answer) {
-    long wait = answer;
+  private long decide(String key, long permits, long response) {
+    long wait = response;
     if (wait < 0) {
       local.increment();
       wait = degraded.request(key, permits, degraded.now());
@@ -205,11 +205,11 @@ public final class RedisLimiter {
           @Override
           protected void returnPermit() {} // a used permit does not return
         };
-    CompletableFuture<Long> answer = start(key);
-    if (answer.isDone()) {
-      admit(future, answer.join());
+    CompletableFuture<Long> response = start(key);
+    if (response.isDone()) {
+      admit(future, response.join());
     } else {
-      var unused = answer.thenAcceptAsync(wait -> admit(future, wait), SharedThreads.WORKERS);
+      var unused = response.thenAcceptAsync(wait -> admit(future, wait), SharedThreads.WORKERS);
     }
     return future;
   }
@@ -218,7 +218,7 @@ public final class RedisLimiter {
     if (wait == 0) {
       future.admit();
     } else {
-      future.refuse(new RateLimitedException(name, 1, wait));
+      future.reject(new RateLimitedException(name, 1, wait));
     }
   }
 

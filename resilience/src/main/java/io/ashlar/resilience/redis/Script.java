@@ -68,37 +68,37 @@ final class Script {
   /** Starts the script. The future fails as {@link #run} does. */
   CompletableFuture<Long> start(String key, String... arguments) {
     String[] keys = {key};
-    CompletableFuture<Long> answer = new CompletableFuture<>();
+    CompletableFuture<Long> response = new CompletableFuture<>();
     try {
       RedisFuture<Long> known = redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments);
       var unused =
           known.handle((result, failure) -> {
             if (Calls.cause(failure) instanceof RedisNoScriptException) {
               RedisFuture<Long> sent = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
-              return sent.handle((later, again) -> settle(answer, later, again));
+              return sent.handle((later, again) -> settle(response, later, again));
             }
-            return settle(answer, result, failure);
+            return settle(response, result, failure);
           });
       Future<?> timer =
           SharedThreads.TIMER.schedule(
-              () -> settle(answer, null, new RedisCommandTimeoutException("no answer in time")),
+              () -> settle(response, null, new RedisCommandTimeoutException("no response in time")),
               timeoutNanos,
               TimeUnit.NANOSECONDS);
-      var unusedToo = answer.handle((result, failure) -> timer.cancel(false));
+      var unusedToo = response.handle((result, failure) -> timer.cancel(false));
     } catch (RuntimeException closed) {
-      settle(answer, null, closed);
+      settle(response, null, closed);
     }
-    return answer;
+    return response;
   }
 
   @SuppressWarnings("NullAway") // a script has a result unless it fails
   private static boolean settle(
-      CompletableFuture<Long> answer, @Nullable Long result, @Nullable Throwable failure) {
-    return failure == null ? answer.complete(result) : answer.completeExceptionally(failure);
+      CompletableFuture<Long> response, @Nullable Long result, @Nullable Throwable failure) {
+    return failure == null ? response.complete(result) : response.completeExceptionally(failure);
   }
 
-  private long await(RedisFuture<Long> answer) {
-    return LettuceFutures.awaitOrCancel(answer, timeoutNanos, TimeUnit.NANOSECONDS);
+  private long await(RedisFuture<Long> response) {
+    return LettuceFutures.awaitOrCancel(response, timeoutNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Checks a time: from 1 millisecond to 1 minute. */

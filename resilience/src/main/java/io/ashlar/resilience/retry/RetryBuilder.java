@@ -52,7 +52,7 @@ public final class RetryBuilder {
       failure -> failure instanceof Exception && FailureKind.of(failure).retryable();
   private @Nullable Predicate<? super @Nullable Object> retryIfResult;
   private Function<? super Throwable, ? extends @Nullable Duration> retryAfter =
-      RetryBuilder::ofRefusal;
+      RetryBuilder::ofRejection;
   private @Nullable Function<? super @Nullable Object, ? extends @Nullable Duration>
       retryAfterResult;
   private @Nullable Consumer<? super RetryEvent> listener;
@@ -64,7 +64,7 @@ public final class RetryBuilder {
 
   RetryBuilder() {}
 
-  private static @Nullable Duration ofRefusal(Throwable failure) {
+  private static @Nullable Duration ofRejection(Throwable failure) {
     return failure instanceof CallRejectedException rejection ? rejection.retryAfter() : null;
   }
 

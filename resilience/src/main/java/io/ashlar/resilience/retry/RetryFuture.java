@@ -52,10 +52,10 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
   private void follow(int number, long lastNanos, CompletionStage<T> stage) {
     attempt(
         stage,
-        (result, failure) -> answered(number, lastNanos, new Retry.Ending<>(result, failure)));
+        (result, failure) -> onDelivery(number, lastNanos, new Retry.Ending<>(result, failure)));
   }
 
-  private boolean answered(int number, long lastNanos, Retry.Ending<T> ending) {
+  private boolean onDelivery(int number, long lastNanos, Retry.Ending<T> ending) {
     long delay;
     try {
       delay =

@@ -27,6 +27,6 @@ final class CallThrottledException extends CallRejectedException {
 
   @Override
   public String getMessage() {
-    return "throttle " + name() + " refused, probability=" + probability;
+    return "throttle " + name() + " rejected the call, probability=" + probability;
   }
 }

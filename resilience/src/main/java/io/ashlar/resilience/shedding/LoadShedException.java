@@ -42,7 +42,7 @@ public final class LoadShedException extends CallRejectedException {
   public String getMessage() {
     return "load shedder "
         + name()
-        + " refused, criticality="
+        + " rejected the call, criticality="
         + criticality
         + ", reason="
         + reason

@@ -119,7 +119,7 @@ public final class LoadShedder implements Guard {
     @Override
     void settled() {
       if (fate() == Fate.SHED) {
-        future.refuse(rejection(this));
+        future.reject(rejection(this));
       } else {
         future.admit();
       }
@@ -470,7 +470,7 @@ public final class LoadShedder implements Guard {
     enqueue(waiter);
     return waiter.future.isDone() || maxWait == Waits.UNLIMITED
         ? waiter.future
-        : waiter.future.refuseAfter(
+        : waiter.future.rejectAfter(
             () -> waiter.deadlineNanos - ticker.getAsLong(),
             SharedThreads.TIMER,
             () -> rejection(waiter));

@@ -54,7 +54,7 @@ public final class LoadShedderBuilder {
   }
 
   /**
-   * Sets how long a request waits at most, whatever its class. A nearer {@link
+   * Sets how long a request waits at most, whatever its class. A shorter {@link
    * io.ashlar.resilience.Deadline} shortens the wait. Default: 1 second.
    *
    * @param maxWait not negative

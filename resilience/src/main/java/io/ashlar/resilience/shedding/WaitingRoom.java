@@ -162,7 +162,7 @@ final class WaitingRoom {
   /** Rejects the requests that must not wait any longer. */
   void tidy(long nowNanos) {
     if (size > 0 && nowNanos - nextDeadline >= 0) {
-      refuseLate(nowNanos);
+      rejectLate(nowNanos);
     }
     for (Lane lane : lanes) {
       Waiter overdue = lane.overdue(nowNanos);
@@ -173,7 +173,7 @@ final class WaitingRoom {
     }
   }
 
-  private void refuseLate(long nowNanos) {
+  private void rejectLate(long nowNanos) {
     long next = nowNanos + Long.MAX_VALUE / 2;
     for (Lane lane : lanes) {
       Waiter waiter = lane.oldest();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class LimitedFuture<T extends @Nullable Object> extends GuardedFuture<T> {
   private final Attempt attempt;
   private final Unclaimed unclaimed;
-  private final AtomicBoolean answered = new AtomicBoolean();
+  private final AtomicBoolean delivered = new AtomicBoolean();
 
   /** Written before the stage is followed. */
   private @Nullable Future<?> timer;
@@ -36,18 +36,18 @@ final class LimitedFuture<T extends @Nullable Object> extends GuardedFuture<T> {
     try {
       timer = scheduler.schedule(() -> expire(expiry), nanos, TimeUnit.NANOSECONDS);
     } catch (RuntimeException noTimer) {
-      answered.set(true);
-      answer(null, noTimer, false);
+      delivered.set(true);
+      deliver(null, noTimer, false);
       onUnwanted();
     }
     return this;
   }
 
   private void expire(Supplier<ResilienceException> expiry) {
-    if (answered.compareAndSet(false, true)) {
+    if (delivered.compareAndSet(false, true)) {
       ResilienceException reason = expiry.get();
       attempt.stop(reason.outcome());
-      answer(null, reason, false);
+      deliver(null, reason, false);
       onUnwanted();
     }
   }
@@ -55,11 +55,11 @@ final class LimitedFuture<T extends @Nullable Object> extends GuardedFuture<T> {
   @Override
   protected boolean give(@Nullable T result, @Nullable Throwable failure, boolean ended) {
     boolean claimed = false;
-    if (answered.compareAndSet(false, true)) {
+    if (delivered.compareAndSet(false, true)) {
       if (timer != null) {
         timer.cancel(false);
       }
-      claimed = answer(result, failure, ended);
+      claimed = deliver(result, failure, ended);
     }
     if (!claimed && failure == null) {
       claimed = unclaimed.take(result);

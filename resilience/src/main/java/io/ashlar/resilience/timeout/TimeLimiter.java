@@ -118,7 +118,7 @@ public final class TimeLimiter implements Guard {
     return exceeded.sum();
   }
 
-  /** The time for one call: the own limit, or less if the caller's deadline is nearer. */
+  /** The time for one call: the own limit, or less if the caller's deadline is shorter. */
   private record Budget(
       long nanos, Deadline deadline, @Nullable Supplier<ResilienceException> outersExpiry) {}
 

@@ -279,11 +279,11 @@ class AdaptiveBulkheadTest {
     assertThat(bulkhead.call(() -> 1)).isEqualTo(1);
     assertThat(bulkhead.call(() -> 2)).isEqualTo(2);
     CompletableFuture<Integer> inner = new CompletableFuture<>();
-    CompletableFuture<Integer> answer = bulkhead.callAsync(() -> inner).toCompletableFuture();
+    CompletableFuture<Integer> future = bulkhead.callAsync(() -> inner).toCompletableFuture();
     assertThat(bulkhead.inFlight()).isEqualTo(1);
     inner.complete(3);
 
-    assertThat(answer).isCompletedWithValue(3);
+    assertThat(future).isCompletedWithValue(3);
     assertThat(bulkhead.inFlight()).isZero();
   }
 

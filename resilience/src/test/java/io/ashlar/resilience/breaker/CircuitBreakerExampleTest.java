@@ -48,7 +48,7 @@ class CircuitBreakerExampleTest {
               assertThat(rejection.retryAfter()).isEqualTo(Duration.ofSeconds(30));
               assertThat(rejection.getStackTrace()).isEmpty();
             })
-        .hasMessage("circuit stock refused, state=OPEN, retryAfter=PT30S");
+        .hasMessage("circuit stock rejected the call, state=OPEN, retryAfter=PT30S");
   }
 
   @Test

@@ -14,7 +14,7 @@ class CircuitBreakerOptionsTest {
 
   private final CircuitBreakerBuilder builder = CircuitBreaker.builder();
 
-  private static void assertRefused(String message, ThrowingCallable call) {
+  private static void assertRejected(String message, ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(message);
@@ -22,41 +22,42 @@ class CircuitBreakerOptionsTest {
 
   @Test
   void rejectsWindowsThatCannotBe() {
-    assertRefused("countWindow=0, must be from 1 to 1000000", () -> builder.countWindow(0));
-    assertRefused("countWindow=1000001", () -> builder.countWindow(1_000_001));
-    assertRefused("timeWindow=PT0.000999S", () -> builder.timeWindow(Duration.ofNanos(999_000), 1));
-    assertRefused("timeWindow=PT0S", () -> builder.timeWindow(Duration.ZERO, 1));
-    assertRefused("slices=0", () -> builder.timeWindow(SECOND, 0));
-    assertRefused("slices=1001", () -> builder.timeWindow(SECOND, 1_001));
-    assertRefused("minimumCalls=0", () -> builder.minimumCalls(0));
+    assertRejected("countWindow=0, must be from 1 to 1000000", () -> builder.countWindow(0));
+    assertRejected("countWindow=1000001", () -> builder.countWindow(1_000_001));
+    assertRejected(
+        "timeWindow=PT0.000999S", () -> builder.timeWindow(Duration.ofNanos(999_000), 1));
+    assertRejected("timeWindow=PT0S", () -> builder.timeWindow(Duration.ZERO, 1));
+    assertRejected("slices=0", () -> builder.timeWindow(SECOND, 0));
+    assertRejected("slices=1001", () -> builder.timeWindow(SECOND, 1_001));
+    assertRejected("minimumCalls=0", () -> builder.minimumCalls(0));
   }
 
   @Test
   void rejectsSharesThatAreNone() {
     for (double share : new double[] {0, -1, 1.1, 50, Double.NaN}) {
-      assertRefused("failureRate=" + share, () -> builder.failureRate(share));
-      assertRefused("slowCallRate=" + share, () -> builder.slowCallRate(share, SECOND));
-      assertRefused("firstShare=" + share, () -> builder.ramp(share, SECOND));
+      assertRejected("failureRate=" + share, () -> builder.failureRate(share));
+      assertRejected("slowCallRate=" + share, () -> builder.slowCallRate(share, SECOND));
+      assertRejected("firstShare=" + share, () -> builder.ramp(share, SECOND));
     }
-    assertRefused("waitJitter=1.5", () -> builder.waitJitter(1.5));
-    assertRefused("waitJitter=-0.1", () -> builder.waitJitter(-0.1));
-    assertRefused("waitJitter=NaN", () -> builder.waitJitter(Double.NaN));
+    assertRejected("waitJitter=1.5", () -> builder.waitJitter(1.5));
+    assertRejected("waitJitter=-0.1", () -> builder.waitJitter(-0.1));
+    assertRejected("waitJitter=NaN", () -> builder.waitJitter(Double.NaN));
   }
 
   @Test
   void rejectsTimesAndNumbersThatMakeNoSense() {
-    assertRefused("probes=0", () -> builder.probes(0));
-    assertRefused("probes=1001", () -> builder.probes(1_001));
-    assertRefused("probeLease=PT0S", () -> builder.probeLease(Duration.ZERO));
-    assertRefused("stableAfter=PT-1S", () -> builder.stableAfter(SECOND.negated()));
-    assertRefused("duration=PT8808H", () -> builder.ramp(0.01, Duration.ofDays(367)));
-    assertRefused("atLeast=PT0S", () -> builder.slowCallRate(0.5, Duration.ZERO));
-    assertRefused("first=PT0S", () -> builder.openWait(Duration.ZERO, 1, SECOND));
-    assertRefused("factor=0.9", () -> builder.openWait(SECOND, 0.9, SECOND));
-    assertRefused("factor=NaN", () -> builder.openWait(SECOND, Double.NaN, SECOND));
-    assertRefused("factor=101.0", () -> builder.openWait(SECOND, 101, SECOND));
-    assertRefused("longest=PT1S", () -> builder.openWait(SECOND.plusNanos(1), 1, SECOND));
-    assertRefused("name=\" \"", () -> builder.name(" "));
+    assertRejected("probes=0", () -> builder.probes(0));
+    assertRejected("probes=1001", () -> builder.probes(1_001));
+    assertRejected("probeLease=PT0S", () -> builder.probeLease(Duration.ZERO));
+    assertRejected("stableAfter=PT-1S", () -> builder.stableAfter(SECOND.negated()));
+    assertRejected("duration=PT8808H", () -> builder.ramp(0.01, Duration.ofDays(367)));
+    assertRejected("atLeast=PT0S", () -> builder.slowCallRate(0.5, Duration.ZERO));
+    assertRejected("first=PT0S", () -> builder.openWait(Duration.ZERO, 1, SECOND));
+    assertRejected("factor=0.9", () -> builder.openWait(SECOND, 0.9, SECOND));
+    assertRejected("factor=NaN", () -> builder.openWait(SECOND, Double.NaN, SECOND));
+    assertRejected("factor=101.0", () -> builder.openWait(SECOND, 101, SECOND));
+    assertRejected("longest=PT1S", () -> builder.openWait(SECOND.plusNanos(1), 1, SECOND));
+    assertRejected("name=\" \"", () -> builder.name(" "));
   }
 
   @Test

@@ -373,7 +373,7 @@ class CircuitBreakerTrapTest {
                     breaker.acquire();
                   }
                 })
-            .hasMessage("circuit stock refused, state=CLOSED, retryAfter=PT10S");
+            .hasMessage("circuit stock rejected the call, state=CLOSED, retryAfter=PT10S");
       }
     }
     breaker.release(permits.get(0), breaker.startNanos(), Outcome.FAILURE);
@@ -400,7 +400,7 @@ class CircuitBreakerTrapTest {
     clock.advance(Duration.ofDays(300));
     assertThat(breaker.tryAcquire()).isZero();
     assertThatThrownBy(breaker::acquire)
-        .hasMessage("circuit stock refused, state=FORCED_OPEN, retryAfter=never");
+        .hasMessage("circuit stock rejected the call, state=FORCED_OPEN, retryAfter=never");
     breaker.transitionTo(CircuitState.CLOSED);
     assertThat(breaker.tryAcquire()).isNotZero();
     assertThat(breaker.retryAfterNanos()).isZero();

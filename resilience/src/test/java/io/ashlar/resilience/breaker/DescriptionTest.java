@@ -38,7 +38,7 @@ class DescriptionTest {
             waits: 30s, times 2 each time, up to 5m
             probes: 3, each reported within 10s
             ramp: from 10 % in 30s
-            counts: 0 calls in the window, 0 failed, 0 slow; 1 refused, opened 1 times
+            counts: 0 calls in the window, 0 failed, 0 slow; 1 rejected, opened 1 times
             """);
   }
 
@@ -59,6 +59,6 @@ class DescriptionTest {
         .contains("window: the last 100 calls\n")
         .contains("opens: when 50 % have failed, of at least 10 calls\n")
         .contains("waits: 5s\n")
-        .contains("ramp: none, all pass at once\n");
+        .contains("ramp: none, all pass immediately\n");
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Threads that come, wait, give up and are interrupted, with a limit that changes under them: never
- * more inside than allowed at most, and at rest nobody and nothing is left.
+ * more inside than allowed at most, and at rest no caller and no permit is left.
  */
 @Tag("jdk")
 class BulkheadStressTest {

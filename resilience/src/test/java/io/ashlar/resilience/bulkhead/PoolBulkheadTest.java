@@ -68,8 +68,8 @@ class PoolBulkheadTest {
     return hanging;
   }
 
-  private static CompletableFuture<Integer> answer(PoolBulkhead pool, int answer) {
-    return pool.callAsync(() -> CompletableFuture.completedFuture(answer));
+  private static CompletableFuture<Integer> submit(PoolBulkhead pool, int result) {
+    return pool.callAsync(() -> CompletableFuture.completedFuture(result));
   }
 
   @Test
@@ -95,11 +95,11 @@ class PoolBulkheadTest {
   @Test
   void rejectsCallsWhenTheQueueIsFull() {
     CompletableFuture<String> hanging = occupy(pool);
-    CompletableFuture<Integer> waiting = answer(pool, 2);
+    CompletableFuture<Integer> waiting = submit(pool, 2);
 
     assertThat(pool).hasToString("PoolBulkhead[name=stock, threads=1, inFlight=1, waiting=1]");
     assertThatThrownBy(() -> pool.call(() -> 3)).isInstanceOf(BulkheadFullException.class);
-    assertThat(answer(pool, 3)).isCompletedExceptionally();
+    assertThat(submit(pool, 3)).isCompletedExceptionally();
 
     gate.countDown();
     assertThat(hanging).succeedsWithin(BOUND).isEqualTo("late");
@@ -171,7 +171,7 @@ class PoolBulkheadTest {
     waiting.cancel(true);
 
     assertThat(pool.waiting()).isZero();
-    CompletableFuture<Integer> next = answer(pool, 2);
+    CompletableFuture<Integer> next = submit(pool, 2);
     gate.countDown();
     assertThat(next).succeedsWithin(BOUND).isEqualTo(2);
     assertThat(made).isFalse();
@@ -230,7 +230,7 @@ class PoolBulkheadTest {
               return true;
             }));
     Awaitility.await().atMost(BOUND).until(() -> begun.getCount() == 0);
-    CompletableFuture<Integer> waiting = answer(pool, 2);
+    CompletableFuture<Integer> waiting = submit(pool, 2);
 
     pool.close();
     pool.close();
@@ -243,7 +243,7 @@ class PoolBulkheadTest {
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> pool.call(() -> 1)).hasMessage("pool bulkhead stock is closed");
-    assertThat(answer(pool, 1)).isCompletedExceptionally();
+    assertThat(submit(pool, 1)).isCompletedExceptionally();
     awaitRunning(pool, 0);
   }
 
@@ -270,7 +270,7 @@ class PoolBulkheadTest {
             })
             .build()) {
       assertThatThrownBy(() -> poor.call(() -> 1)).hasMessage("no more threads");
-      assertThat(answer(poor, 1)).isCompletedExceptionally();
+      assertThat(submit(poor, 1)).isCompletedExceptionally();
 
       assertThat(poor.waiting() + poor.inFlight()).isZero();
       assertThat(requests).hasValue(2);

@@ -37,15 +37,15 @@ class CollapserTest {
   /** Responds with the square; key 13 fails, and of 99 nothing is said. */
   private CompletionStage<Map<Integer, BatchResult<Integer>>> squares(List<Integer> keys) {
     batches.add(keys);
-    Map<Integer, BatchResult<Integer>> answers = new HashMap<>();
+    Map<Integer, BatchResult<Integer>> results = new HashMap<>();
     for (Integer key : keys) {
       if (key == 13) {
-        answers.put(key, BatchResult.failure(new IOException("unlucky")));
+        results.put(key, BatchResult.failure(new IOException("unlucky")));
       } else if (key != 99) {
-        answers.put(key, BatchResult.value(key * key));
+        results.put(key, BatchResult.value(key * key));
       }
     }
-    return CompletableFuture.completedFuture(answers);
+    return CompletableFuture.completedFuture(results);
   }
 
   private Collapser<Integer, Integer> collapser(int size, Duration window) {
@@ -59,9 +59,9 @@ class CollapserTest {
   }
 
   private CompletionStage<Map<Integer, BatchResult<String>>> fetchAll(List<Integer> ids) {
-    Map<Integer, BatchResult<String>> answers = new HashMap<>();
-    ids.forEach(id -> answers.put(id, BatchResult.value("item " + id)));
-    return CompletableFuture.completedStage(answers);
+    Map<Integer, BatchResult<String>> results = new HashMap<>();
+    ids.forEach(id -> results.put(id, BatchResult.value("item " + id)));
+    return CompletableFuture.completedStage(results);
   }
 
   @Test
@@ -120,8 +120,8 @@ class CollapserTest {
     assertThat(good.join()).isEqualTo(4);
     assertThatThrownBy(bad::join).hasCauseInstanceOf(IOException.class);
     assertThatThrownBy(missing::join)
-        .hasCauseInstanceOf(MissingAnswerException.class)
-        .hasMessageContaining("no answer for a key of java.lang.Integer");
+        .hasCauseInstanceOf(MissingResultException.class)
+        .hasMessageContaining("no result for a key of java.lang.Integer");
   }
 
   @Test
@@ -135,7 +135,7 @@ class CollapserTest {
             keys ->
                 CompletableFuture.<Map<Integer, BatchResult<Integer>>>failedFuture(
                         new IOException("down"))
-                    .thenApply(answers -> answers));
+                    .thenApply(results -> results));
 
     for (BatchCall<Integer, Integer> call : broken) {
       Collapser<Integer, Integer> collapser = Collapser.builder(call, timer).maxBatch(2).build();
@@ -191,9 +191,9 @@ class CollapserTest {
   @Test
   void handsOverAValueWhoseCallersHaveLeft() {
     List<Object> unclaimed = new ArrayList<>();
-    CompletableFuture<Map<Integer, BatchResult<Integer>>> answers = new CompletableFuture<>();
+    CompletableFuture<Map<Integer, BatchResult<Integer>>> results = new CompletableFuture<>();
     Collapser<Integer, Integer> squares =
-        Collapser.<Integer, Integer>builder(keys -> answers, timer)
+        Collapser.<Integer, Integer>builder(keys -> results, timer)
             .window(Duration.ofHours(1))
             .maxBatch(3)
             .onUnclaimed(unclaimed::add)
@@ -204,7 +204,7 @@ class CollapserTest {
 
     one.cancel(true);
     unlucky.cancel(true);
-    answers.complete(
+    results.complete(
         Map.of(
             1,
             BatchResult.value(1),
@@ -294,9 +294,9 @@ class CollapserTest {
     Collapser<Object, Integer> sizes =
         Collapser.<Object, Integer>builder(
                 keys -> {
-                  Map<Object, BatchResult<Integer>> answers = new HashMap<>();
-                  keys.forEach(key -> answers.put(key, BatchResult.value(keys.size())));
-                  return CompletableFuture.completedFuture(answers);
+                  Map<Object, BatchResult<Integer>> results = new HashMap<>();
+                  keys.forEach(key -> results.put(key, BatchResult.value(keys.size())));
+                  return CompletableFuture.completedFuture(results);
                 },
                 timer)
             .window(Duration.ofMinutes(1))
@@ -359,10 +359,10 @@ class CollapserTest {
             .maxBatch(1)
             .build();
 
-    CompletableFuture<Integer> answer = interrupted.get(1);
+    CompletableFuture<Integer> future = interrupted.get(1);
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(CallAbandonedException.class);
+    assertThatThrownBy(future::join).hasCauseInstanceOf(CallAbandonedException.class);
   }
 
   @Test

@@ -79,9 +79,9 @@ class FallbackTest {
   void makesNoFurtherCallWhenTheCallerHasLeft() {
     Fallback<String> fallback = Fallback.<String>builder().to(failure -> "replica").build();
     CompletableFuture<String> query = new CompletableFuture<>();
-    CompletableFuture<String> answer = fallback.callAsync(Call.cancellable(() -> query));
+    CompletableFuture<String> future = fallback.callAsync(Call.cancellable(() -> query));
 
-    answer.cancel(false);
+    future.cancel(false);
 
     assertThat(query).isCancelled();
     assertThat(fallback.degraded()).isZero();
@@ -93,17 +93,17 @@ class FallbackTest {
     Fallback<String> fallback =
         Fallback.<String>builder().to(failure -> "for " + MDC.get("user")).build();
     CompletableFuture<String> query = new CompletableFuture<>();
-    CompletableFuture<String> answer;
+    CompletableFuture<String> future;
     try {
       MDC.put("user", "Ann");
-      answer = fallback.callAsync(() -> query);
+      future = fallback.callAsync(() -> query);
       MDC.put("user", "Bob");
       query.completeExceptionally(new IOException("down"));
     } finally {
       MDC.clear();
     }
 
-    assertThat(answer).isCompletedWithValue("for Ann");
+    assertThat(future).isCompletedWithValue("for Ann");
   }
 
   /** Red when a step's own failure takes the place of the call's. */
@@ -172,7 +172,7 @@ class FallbackTest {
     FallbackBuilder<String> builder = Fallback.builder();
 
     assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> builder.to(null)).hasMessage("answer");
+    assertThatThrownBy(() -> builder.to(null)).hasMessage("alternative");
     assertThatThrownBy(() -> builder.to(null, failure -> "")).hasMessage("applies");
     assertThatThrownBy(() -> builder.toValue("").build().call(null)).hasMessage("call");
   }

@@ -28,13 +28,13 @@ class HedgeTailTest {
   private final SeededRandom random = SeededRandom.of(11);
 
   private CompletableFuture<Integer> serve() {
-    CompletableFuture<Integer> answer = new CompletableFuture<>();
+    CompletableFuture<Integer> future = new CompletableFuture<>();
     double millis =
         random.nextInt(50) == 0 ? 500 + random.nextDouble(1_000) : 10 * random.nextExponential();
     simulation
         .executor()
-        .schedule(() -> answer.complete(1), (long) (millis * MILLISECOND), TimeUnit.NANOSECONDS);
-    return answer;
+        .schedule(() -> future.complete(1), (long) (millis * MILLISECOND), TimeUnit.NANOSECONDS);
+    return future;
   }
 
   /** The latencies of calls that come every five milliseconds, sorted. */

@@ -62,12 +62,12 @@ class HedgeTest {
   @Test
   void beginsASecondAttemptAndCancelsTheLoser() {
     Hedge hedge = hedge(Duration.ofMillis(1), 2);
-    CompletableFuture<String> answer = hedge.callAsync(Call.cancellable(this::begin));
+    CompletableFuture<String> future = hedge.callAsync(Call.cancellable(this::begin));
     awaitBegun(2);
 
     attempt(1).complete("second");
 
-    assertThat(answer.join()).isEqualTo("second");
+    assertThat(future.join()).isEqualTo("second");
     assertThat(attempt(0)).isCancelled();
     assertThat(hedge.extraAttempts()).isEqualTo(1);
     assertThat(hedge.wonByExtra()).isEqualTo(1);
@@ -89,11 +89,11 @@ class HedgeTest {
             .ticker(new VirtualTime())
             .build();
 
-    CompletableFuture<String> answer = hedge.callAsync(Call.cancellable(this::begin));
+    CompletableFuture<String> future = hedge.callAsync(Call.cancellable(this::begin));
     awaitBegun(2);
     attempt(0).complete("first");
 
-    assertThat(answer.join()).isEqualTo("first");
+    assertThat(future.join()).isEqualTo("first");
     assertThat(events).containsExactly(new HedgeEvent("twice", 2, Duration.ZERO));
   }
 
@@ -145,11 +145,11 @@ class HedgeTest {
   void beginsNoSecondAttemptWhenTheFirstIsQuick() {
     timer.setRemoveOnCancelPolicy(true);
     Hedge hedge = hedge(Duration.ofHours(1), 2);
-    CompletableFuture<String> answer = hedge.callAsync(Call.cancellable(this::begin));
+    CompletableFuture<String> future = hedge.callAsync(Call.cancellable(this::begin));
 
     attempt(0).complete("first");
 
-    assertThat(answer.join()).isEqualTo("first");
+    assertThat(future.join()).isEqualTo("first");
     assertThat(timer.getQueue()).isEmpty();
     assertThat(hedge.extraAttempts()).isZero();
     assertThat(hedge.wonByExtra()).isZero();
@@ -158,27 +158,27 @@ class HedgeTest {
   /** Red when the first failure ends the race. */
   @Test
   void waitsForTheOtherWhenOneFails() {
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         hedge(Duration.ofMillis(1), 2).callAsync(Call.cancellable(this::begin));
     awaitBegun(2);
 
     attempt(0).completeExceptionally(new IOException("first"));
-    assertThat(answer).isNotDone();
+    assertThat(future).isNotDone();
     attempt(1).complete("second");
 
-    assertThat(answer.join()).isEqualTo("second");
+    assertThat(future.join()).isEqualTo("second");
   }
 
   @Test
   void failsByTheFirstFailureWhenAllFail() {
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         hedge(Duration.ofMillis(1), 2).callAsync(Call.cancellable(this::begin));
     awaitBegun(2);
 
     attempt(1).completeExceptionally(new IOException("came first"));
     attempt(0).completeExceptionally(new IOException("came second"));
 
-    assertThatThrownBy(answer::join).hasRootCauseMessage("came first");
+    assertThatThrownBy(future::join).hasRootCauseMessage("came first");
   }
 
   /** Red when {@code Race.finished} puts a loser's failure in the place of the result. */
@@ -192,7 +192,7 @@ class HedgeTest {
           }
         };
     boolean[] second = new boolean[1];
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         hedge(Duration.ofMillis(1), 2)
             .callAsync(() -> {
               if (second[0]) {
@@ -201,11 +201,11 @@ class HedgeTest {
               second[0] = true;
               return stubborn;
             });
-    assertThat(answer.join()).isEqualTo("second");
+    assertThat(future.join()).isEqualTo("second");
 
     stubborn.completeExceptionally(new IOException("late"));
 
-    assertThat(answer.join()).isEqualTo("second");
+    assertThat(future.join()).isEqualTo("second");
   }
 
   /**
@@ -234,11 +234,11 @@ class HedgeTest {
 
   @Test
   void cancelsAllAttemptsWhenItIsCancelled() {
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         hedge(Duration.ofMillis(1), 2).callAsync(Call.cancellable(this::begin));
     awaitBegun(2);
 
-    answer.cancel(true);
+    future.cancel(true);
 
     assertThat(attempt(0)).isCancelled();
     assertThat(attempt(1)).isCancelled();
@@ -256,16 +256,16 @@ class HedgeTest {
                 .join())
         .hasCauseInstanceOf(IllegalStateException.class);
     timer.shutdownNow();
-    CompletableFuture<String> answer = hedge.callAsync(Call.cancellable(this::begin));
+    CompletableFuture<String> future = hedge.callAsync(Call.cancellable(this::begin));
     attempt(0).complete("alone");
-    assertThat(answer.join()).isEqualTo("alone");
+    assertThat(future.join()).isEqualTo("alone");
   }
 
   @Test
   void waitsAloneForAStageThatCannotBeCancelled() {
     CompletableFuture<String> inner = new CompletableFuture<>();
 
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         hedge(Duration.ofHours(1), 2)
             .callAsync(() -> {
               return new CompletableFuture<String>() {
@@ -281,19 +281,19 @@ class HedgeTest {
             });
     inner.complete("done");
 
-    assertThat(answer.join()).isEqualTo("done");
+    assertThat(future.join()).isEqualTo("done");
   }
 
   @Test
   void makesAsManyAttemptsAsItMay() {
     Hedge hedge = hedge(Duration.ofMillis(1), 3);
     hedge.callAsync(() -> CompletableFuture.completedFuture("saves an attempt up")).join();
-    CompletableFuture<String> answer = hedge.callAsync(Call.cancellable(this::begin));
+    CompletableFuture<String> future = hedge.callAsync(Call.cancellable(this::begin));
     awaitBegun(3);
 
     attempt(2).complete("third");
 
-    assertThat(answer.join()).isEqualTo("third");
+    assertThat(future.join()).isEqualTo("third");
     assertThat(attempt(0)).isCancelled();
     assertThat(attempt(1)).isCancelled();
   }
@@ -301,24 +301,24 @@ class HedgeTest {
   /** Red when an attempt that begins as the race ends is left alone. */
   @Test
   void cancelsAnAttemptThatBeginsAsTheCallIsCancelled() {
-    List<CompletableFuture<String>> answer = new CopyOnWriteArrayList<>();
+    List<CompletableFuture<String>> future = new CopyOnWriteArrayList<>();
     CompletableFuture<String> tooLate = new CompletableFuture<>();
     AtomicInteger calls = new AtomicInteger();
 
-    answer.add(
+    future.add(
         hedge(Duration.ofMillis(1), 3)
             .callAsync(
                 Call.cancellable(() -> {
                   if (calls.getAndIncrement() == 0) {
                     return new CompletableFuture<>();
                   }
-                  Awaitility.await().atMost(BOUND).until(() -> !answer.isEmpty());
-                  answer.get(0).cancel(true);
+                  Awaitility.await().atMost(BOUND).until(() -> !future.isEmpty());
+                  future.get(0).cancel(true);
                   return tooLate;
                 })));
 
     Awaitility.await().atMost(BOUND).until(tooLate::isCancelled);
-    assertThat(answer.get(0)).isCancelled();
+    assertThat(future.get(0)).isCancelled();
   }
 
   @Test
@@ -334,20 +334,20 @@ class HedgeTest {
 
   @Test
   void takesACallWithoutAStageForAFailedOne() {
-    CompletableFuture<String> answer = hedge(Duration.ofHours(1), 2).callAsync(() -> null);
+    CompletableFuture<String> future = hedge(Duration.ofHours(1), 2).callAsync(() -> null);
 
-    assertThatThrownBy(answer::join).hasRootCauseMessage("the call's stage");
+    assertThatThrownBy(future::join).hasRootCauseMessage("the call's stage");
   }
 
   @Test
   void passesOnWhatFailedAndNotItsWrapper() {
     CompletableFuture<String> first = new CompletableFuture<>();
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         hedge(Duration.ofHours(1), 2).callAsync(() -> first.thenApply(text -> text + "!"));
 
     first.completeExceptionally(new IOException("down"));
 
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(IOException.class);
+    assertThatThrownBy(future::join).hasCauseInstanceOf(IOException.class);
   }
 
   @Test
@@ -357,10 +357,10 @@ class HedgeTest {
     assertThat(hedge.delayNanos()).isEqualTo(-1);
 
     for (int i = 0; i < 200; i++) {
-      CompletableFuture<String> answer = hedge.callAsync(Call.cancellable(this::begin));
+      CompletableFuture<String> future = hedge.callAsync(Call.cancellable(this::begin));
       clock.advance(Duration.ofMillis(i % 100 + 1));
       attempt(i).complete("done");
-      answer.join();
+      future.join();
     }
 
     assertThat(hedge.delayNanos())
@@ -407,13 +407,13 @@ class HedgeTest {
             .maxExtra(1, 100)
             .onUnclaimed(unclaimed::add)
             .build();
-    CompletableFuture<String> answer = hedge.callAsync(this::begin);
+    CompletableFuture<String> future = hedge.callAsync(this::begin);
     awaitBegun(2);
 
     attempt(1).complete("second");
     attempt(0).complete("first");
 
-    assertThat(answer.join()).isEqualTo("second");
+    assertThat(future.join()).isEqualTo("second");
     assertThat(unclaimed).containsExactly("first");
   }
 

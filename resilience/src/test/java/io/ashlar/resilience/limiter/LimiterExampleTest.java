@@ -53,7 +53,8 @@ class LimiterExampleTest {
               assertThat(rejection.retryAfter()).isEqualTo(Duration.ofMillis(70));
               assertThat(rejection.getStackTrace()).isEmpty();
             })
-        .hasMessage("rate limiter mail refused, permits=1, retryAfter=PT0.07S, maxWait=PT0S");
+        .hasMessage(
+            "rate limiter mail rejected the call, permits=1, retryAfter=PT0.07S, maxWait=PT0S");
   }
 
   @Test

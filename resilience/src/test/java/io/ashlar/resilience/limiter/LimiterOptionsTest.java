@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LimiterOptionsTest {
   private static final Rate RATE = Rate.perMinute(60);
 
-  private static void assertRefused(String message, ThrowingCallable call) {
+  private static void assertRejected(String message, ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(message);
@@ -19,26 +19,26 @@ class LimiterOptionsTest {
 
   @Test
   void rejectsRatesThatAreNone() {
-    assertRefused("permits=0, must be >= 1", () -> Rate.perSecond(0));
-    assertRefused("period=PT0S", () -> Rate.of(1, Duration.ZERO));
-    assertRefused("period=PT-1S", () -> Rate.of(1, Duration.ofSeconds(-1)));
-    assertRefused("period=", () -> Rate.of(1, Duration.ofDays(40_000)));
+    assertRejected("permits=0, must be >= 1", () -> Rate.perSecond(0));
+    assertRejected("period=PT0S", () -> Rate.of(1, Duration.ZERO));
+    assertRejected("period=PT-1S", () -> Rate.of(1, Duration.ofSeconds(-1)));
+    assertRejected("period=", () -> Rate.of(1, Duration.ofDays(40_000)));
     assertThatThrownBy(() -> Rate.of(1, null)).hasMessage("period");
   }
 
   @Test
   void rejectsBucketsThatHoldNothing() {
-    assertRefused("burst=0", () -> RateLimiter.builder().limit(Limit.tokenBucket(RATE, 0)));
-    assertRefused("burst=0", () -> Limit.tokenBucket(RATE, 0));
-    assertRefused("capacity=-1", () -> RateLimiter.builder().limit(Limit.leakyBucket(RATE, -1)));
+    assertRejected("burst=0", () -> RateLimiter.builder().limit(Limit.tokenBucket(RATE, 0)));
+    assertRejected("burst=0", () -> Limit.tokenBucket(RATE, 0));
+    assertRejected("capacity=-1", () -> RateLimiter.builder().limit(Limit.leakyBucket(RATE, -1)));
   }
 
   @Test
   void rejectsWindowsThatCannotBe() {
-    assertRefused("slices=0", () -> Limit.slidingWindow(RATE, 0));
-    assertRefused("slices=10001", () -> Limit.slidingWindow(RATE, 10_001));
-    assertRefused("slices=5", () -> Limit.slidingWindow(Rate.of(1, Duration.ofNanos(4)), 5));
-    assertRefused("permits=1048577", () -> Limit.slidingLog(Rate.perSecond(1_048_577)));
+    assertRejected("slices=0", () -> Limit.slidingWindow(RATE, 0));
+    assertRejected("slices=10001", () -> Limit.slidingWindow(RATE, 10_001));
+    assertRejected("slices=5", () -> Limit.slidingWindow(Rate.of(1, Duration.ofNanos(4)), 5));
+    assertRejected("permits=1048577", () -> Limit.slidingLog(Rate.perSecond(1_048_577)));
     assertThatThrownBy(() -> RateLimiter.builder().build())
         .isInstanceOf(IllegalStateException.class);
   }
@@ -49,11 +49,11 @@ class LimiterOptionsTest {
     RateLimiter limiter = RateLimiter.of(bucket);
     FairLimiter fair = FairLimiter.builder(bucket).maxWait(Duration.ofSeconds(1)).build();
 
-    assertRefused("limits=[]", () -> limiter.setLimits());
-    assertRefused("limits=[fixed window", () -> limiter.setLimits(Limit.fixedWindow(RATE)));
-    assertRefused("limits=[token", () -> limiter.setLimits(bucket, bucket));
-    assertRefused("limit=token bucket", () -> fair.setLimit(Limit.tokenBucket(RATE, 6)));
-    assertRefused("burst=", () -> FairLimiter.builder(Limit.tokenBucket(RATE, 1L << 41)).build());
+    assertRejected("limits=[]", () -> limiter.setLimits());
+    assertRejected("limits=[fixed window", () -> limiter.setLimits(Limit.fixedWindow(RATE)));
+    assertRejected("limits=[token", () -> limiter.setLimits(bucket, bucket));
+    assertRejected("limit=token bucket", () -> fair.setLimit(Limit.tokenBucket(RATE, 6)));
+    assertRejected("burst=", () -> FairLimiter.builder(Limit.tokenBucket(RATE, 1L << 41)).build());
     assertThatThrownBy(() -> FairLimiter.builder(Limit.fixedWindow(RATE)).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("keeps only token buckets, not: fixed window");
@@ -74,12 +74,12 @@ class LimiterOptionsTest {
 
   @Test
   void rejectsABlankName() {
-    assertRefused(
+    assertRejected(
         "name=\" \"",
         () -> RateLimiter.builder().limit(Limit.tokenBucket(RATE, RATE.permits())).name(" "));
-    assertRefused(
+    assertRejected(
         "name=\"\"", () -> RateLimiter.builder().limit(Limit.leakyBucket(RATE, 100)).name(""));
-    assertRefused("name=\"\"", () -> RateLimiter.builder().name(""));
+    assertRejected("name=\"\"", () -> RateLimiter.builder().name(""));
   }
 
   @Test
@@ -137,14 +137,15 @@ class LimiterOptionsTest {
     double counted = (double) spacing.units() / spacing.unitsPerNano();
     assertThat(counted).isBetween(exact, exact * (1 + 1e-9));
     assertThat(Math.multiplyHigh(spacing.units(), 999_999_937)).isZero();
-    assertRefused("rate=", () -> Spacing.of(Rate.of(4_294_967_291L, Duration.ofDays(1)), 1L << 45));
+    assertRejected(
+        "rate=", () -> Spacing.of(Rate.of(4_294_967_291L, Duration.ofDays(1)), 1L << 45));
   }
 
   @Test
   void saysNeverWhereItNeverComes() {
     RateLimitedException never = new RateLimitedException("a", 5, RateLimiter.NEVER);
 
-    assertThat(never).hasMessage("rate limiter a refused, permits=5, retryAfter=never");
+    assertThat(never).hasMessage("rate limiter a rejected the call, permits=5, retryAfter=never");
     assertThat(never.retryAfterNanos()).isEqualTo(Long.MAX_VALUE);
   }
 }

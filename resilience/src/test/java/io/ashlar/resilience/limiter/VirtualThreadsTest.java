@@ -33,7 +33,7 @@ class VirtualThreadsTest {
         (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
     RateLimiter line = RateLimiter.of(Limit.leakyBucket(Rate.perSecond(THREADS), THREADS));
     List<Future<?>> calls = new ArrayList<>();
-    // The first one that waits loads classes, which holds a carrier whoever does it.
+    // The first one that waits loads classes, which holds a carrier in any thread.
     assertThat(Permits.areTaken(() -> line.acquire(THREADS / 100, Duration.ZERO))).isTrue();
     threads.submit(() -> line.acquire(1, Duration.ofMinutes(1))).get();
     try (Recording recording = new Recording()) {

@@ -113,13 +113,13 @@ class ResilienceMetricsTest {
 
     bucket.tryAcquire();
     bulkhead.tryAcquire();
-    int answer =
+    int result =
         fallback.call(() ->
             retry.call(() -> {
               throw new IllegalStateException("down");
             }));
 
-    assertThat(answer).isZero();
+    assertThat(result).isZero();
     assertThat(meter("ratelimiter.wait", "name", "search").timeGauge().value(TimeUnit.SECONDS))
         .isEqualTo(1);
     assertThat(meter("bulkhead.inflight", "name", "rooms").gauge().value()).isEqualTo(1);

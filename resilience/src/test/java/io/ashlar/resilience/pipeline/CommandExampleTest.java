@@ -78,7 +78,7 @@ class CommandExampleTest {
     AtomicInteger begun = new AtomicInteger();
     try (Command<String> slow = new Command<>("slow", 2, Duration.ofMillis(100), "later")) {
       for (int i = 0; i < 5; i++) {
-        String answer =
+        String result =
             slow.execute(() -> {
               begun.incrementAndGet();
               while (!never.isDone()) {
@@ -86,7 +86,7 @@ class CommandExampleTest {
               }
               return "now";
             });
-        assertThat(answer).isEqualTo("later");
+        assertThat(result).isEqualTo("later");
       }
 
       assertThat(begun.get()).isLessThanOrEqualTo(2);

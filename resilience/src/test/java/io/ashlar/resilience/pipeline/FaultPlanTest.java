@@ -88,7 +88,7 @@ class FaultPlanTest {
 
   private final List<Future<?>> calls = new ArrayList<>();
   private final List<CompletableFuture<Integer>> users = new ArrayList<>();
-  private final List<CompletableFuture<Integer>> answers = new ArrayList<>();
+  private final List<CompletableFuture<Integer>> results = new ArrayList<>();
   private SeededRandom random;
   private Simulation simulation;
   private CircuitBreaker breaker;
@@ -235,7 +235,7 @@ class FaultPlanTest {
 
   /**
    * Red when {@code Bulkheading.run} releases after what went well only; when {@code held} keeps
-   * the place of a call that did not begin, or {@code heldUntilAnswered} that of one rejected
+   * the place of a call that did not begin, or {@code heldUntilDelivered} that of one rejected
    * further in; when {@code Breaking.begin} keeps the permit of what could not begin, or of what
    * was cancelled; when an outer bulkhead is left by each attempt.
    */
@@ -277,14 +277,14 @@ class FaultPlanTest {
 
   private void callBlocking(Fallback<Integer> fallback, Pipeline pipeline) {
     int before = bulkhead.inFlight() + adaptive.inFlight();
-    boolean somebodyWaits = shedder.waiting() > 0;
+    boolean callersWait = shedder.waiting() > 0;
     try {
-      fallback.call(() -> pipeline.call(this::answer));
+      fallback.call(() -> pipeline.call(this::serve));
     } catch (RuntimeException failure) {
       assertIsExpected(failure);
     }
     int after = bulkhead.inFlight() + adaptive.inFlight();
-    if (somebodyWaits) {
+    if (callersWait) {
       // An arriving call notices waiters that have timed out, which in some orders held permits.
       assertThat(after).isLessThanOrEqualTo(before);
     } else {
@@ -294,7 +294,7 @@ class FaultPlanTest {
     assertThat(Thread.currentThread().isInterrupted()).isFalse();
   }
 
-  private Integer answer() {
+  private Integer serve() {
     return switch (random.nextInt(4)) {
       case 0 -> throw new PlannedException();
       case 1 -> 13;
@@ -303,13 +303,13 @@ class FaultPlanTest {
   }
 
   private void callStaged(Pipeline pipeline) {
-    CompletableFuture<Integer> answer = pipeline.callAsync(this::begin);
-    answers.add(answer);
+    CompletableFuture<Integer> future = pipeline.callAsync(this::begin);
+    results.add(future);
     if (random.nextInt(4) == 0) {
       simulation
           .executor()
           .schedule(
-              () -> answer.cancel(true), random.nextLong(1_500_000_000), TimeUnit.NANOSECONDS);
+              () -> future.cancel(true), random.nextLong(1_500_000_000), TimeUnit.NANOSECONDS);
     }
   }
 
@@ -345,7 +345,7 @@ class FaultPlanTest {
 
   private void settle(CompletableFuture<Integer> user) {
     try {
-      user.complete(answer());
+      user.complete(serve());
     } catch (PlannedException failure) {
       user.completeExceptionally(failure);
     }
@@ -367,14 +367,14 @@ class FaultPlanTest {
     simulation.runUntilIdle(Duration.ofDays(3));
     assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(Duration.ZERO));
     assertThat(users).allMatch(CompletableFuture::isDone);
-    assertThat(answers).allMatch(CompletableFuture::isDone);
-    for (CompletableFuture<Integer> answer : answers) {
+    assertThat(results).allMatch(CompletableFuture::isDone);
+    for (CompletableFuture<Integer> future : results) {
       try {
-        answer.join();
+        future.join();
       } catch (CompletionException failure) {
         assertIsExpected(failure.getCause());
       } catch (CancellationException cancelled) {
-        assertThat(answer).isCancelled();
+        assertThat(future).isCancelled();
       }
     }
     assertThat(bulkhead.inFlight()).isZero();

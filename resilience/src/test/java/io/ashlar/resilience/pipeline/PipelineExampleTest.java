@@ -135,7 +135,7 @@ class PipelineExampleTest {
     Pipeline pipeline = Pipeline.builder().bulkhead(bulkhead).build();
     CompletableFuture<Integer> users = new CompletableFuture<>();
 
-    CompletableFuture<Integer> answer = pipeline.callAsync(() -> users);
+    CompletableFuture<Integer> future = pipeline.callAsync(() -> users);
     assertThat(bulkhead.inFlight()).isEqualTo(1);
     while (bulkhead.tryAcquire() != 0) {
       calls.incrementAndGet();
@@ -145,7 +145,7 @@ class PipelineExampleTest {
         .hasCauseInstanceOf(BulkheadFullException.class);
     users.complete(7);
 
-    assertThat(answer).isCompletedWithValue(7);
+    assertThat(future).isCompletedWithValue(7);
     assertThat(bulkhead.inFlight()).isEqualTo(calls.get());
   }
 

@@ -63,9 +63,9 @@ class PipelineStageTest {
             .build();
     CompletableFuture<Integer> users = CompletableFuture.completedFuture(1);
 
-    CompletableFuture<Integer> answer = plain.callAsync(() -> users);
+    CompletableFuture<Integer> future = plain.callAsync(() -> users);
 
-    assertThat(answer).isCompletedWithValue(1);
+    assertThat(future).isCompletedWithValue(1);
     assertThat(breaker.stats().calls()).isEqualTo(1);
     assertThat(bulkhead.inFlight()).isZero();
   }
@@ -73,14 +73,14 @@ class PipelineStageTest {
   @Test
   void holdsAPermitUntilTheStageHasEnded() {
     CompletableFuture<Integer> users = new CompletableFuture<>();
-    CompletableFuture<Integer> answer = pipeline.callAsync(() -> users);
+    CompletableFuture<Integer> future = pipeline.callAsync(() -> users);
 
     assertThat(bulkhead.inFlight()).isEqualTo(1);
     assertThatThrownBy(() -> pipeline.callAsync(CompletableFuture::new).join())
         .hasCauseInstanceOf(BulkheadFullException.class);
     users.complete(7);
 
-    assertThat(answer.join()).isEqualTo(7);
+    assertThat(future.join()).isEqualTo(7);
     assertThat(bulkhead.inFlight()).isZero();
   }
 
@@ -89,10 +89,10 @@ class PipelineStageTest {
   void cancelsTheStageAndGivesTheProbeBack() {
     breaker.transitionTo(CircuitState.HALF_OPEN);
     CompletableFuture<Integer> users = new CompletableFuture<>();
-    CompletableFuture<Integer> answer = pipeline.callAsync(Call.cancellable(() -> users));
+    CompletableFuture<Integer> future = pipeline.callAsync(Call.cancellable(() -> users));
     assertThat(breaker.stats().probes()).isEqualTo(1);
 
-    answer.cancel(true);
+    future.cancel(true);
 
     assertThat(users).isCancelled();
     assertThat(breaker.stats().probes()).isZero();
@@ -112,9 +112,9 @@ class PipelineStageTest {
             return false;
           }
         };
-    CompletableFuture<Integer> answer = pipeline.callAsync(() -> stubborn);
+    CompletableFuture<Integer> future = pipeline.callAsync(() -> stubborn);
 
-    answer.cancel(true);
+    future.cancel(true);
 
     assertThat(bulkhead.inFlight()).isEqualTo(1);
     stubborn.complete(1);

@@ -31,7 +31,7 @@ import java.util.Objects;
 public final class FlashSale {
   private static final String PREFIX = "ashlar:sale:";
   private static final Duration LONGEST = Duration.ofDays(366);
-  private static final List<Purchase> ANSWERS = List.of(Purchase.values());
+  private static final List<Purchase> RESULTS = List.of(Purchase.values());
 
   private final String key;
   private final Script open;
@@ -93,7 +93,7 @@ public final class FlashSale {
    *     is safe
    */
   public Purchase buy(String buyer) {
-    return ANSWERS.get((int) ask(buy, Objects.requireNonNull(buyer, "buyer")));
+    return RESULTS.get((int) ask(buy, Objects.requireNonNull(buyer, "buyer")));
   }
 
   /**

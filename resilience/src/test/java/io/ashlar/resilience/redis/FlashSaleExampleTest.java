@@ -30,10 +30,10 @@ class FlashSaleExampleTest {
       sale.open(100, Duration.ofHours(1)); // each process may say so; the first one does it
 
       clicks.acquire(buyer);
-      Purchase answer = door.forCriticality(Criticality.NORMAL).call(() -> sale.buy(buyer));
+      Purchase result = door.forCriticality(Criticality.NORMAL).call(() -> sale.buy(buyer));
       // end
 
-      assertThat(answer).isEqualTo(Purchase.SOLD);
+      assertThat(result).isEqualTo(Purchase.SOLD);
       assertThat(sale.left()).isEqualTo(99);
     }
   }

@@ -57,11 +57,11 @@ class FlashSaleTest {
       int first = i * BUYERS / THREADS;
       shops.add(Background.run(() -> sell(sale, first)));
     }
-    Map<Purchase, Integer> answers = new EnumMap<>(Purchase.class);
+    Map<Purchase, Integer> results = new EnumMap<>(Purchase.class);
     shops.forEach(shop ->
-        shop.result().forEach((answer, count) -> answers.merge(answer, count, Integer::sum)));
+        shop.result().forEach((result, count) -> results.merge(result, count, Integer::sum)));
 
-    assertThat(answers)
+    assertThat(results)
         .containsOnly(
             Map.entry(Purchase.SOLD, 100),
             Map.entry(Purchase.ALREADY_BOUGHT, 100),
@@ -71,15 +71,15 @@ class FlashSaleTest {
 
   /** Each shop serves buyers of its own; who has got a piece asks for another. */
   private static Map<Purchase, Integer> sell(FlashSale sale, int first) {
-    Map<Purchase, Integer> answers = new EnumMap<>(Purchase.class);
+    Map<Purchase, Integer> results = new EnumMap<>(Purchase.class);
     for (int buyer = first; buyer < first + BUYERS / THREADS; buyer++) {
-      Purchase answer = sale.buy("buyer " + buyer);
-      answers.merge(answer, 1, Integer::sum);
-      if (answer == Purchase.SOLD) {
-        answers.merge(sale.buy("buyer " + buyer), 1, Integer::sum);
+      Purchase result = sale.buy("buyer " + buyer);
+      results.merge(result, 1, Integer::sum);
+      if (result == Purchase.SOLD) {
+        results.merge(sale.buy("buyer " + buyer), 1, Integer::sum);
       }
     }
-    return answers;
+    return results;
   }
 
   @Test

@@ -226,10 +226,10 @@ class RedisLimiterTest {
     Guard guard = bucket("async", 1).build().forKey("key");
 
     connection.sync().clientPause(500);
-    CompletableFuture<Integer> answer = guard.callAsync(() -> CompletableFuture.completedFuture(7));
-    assertThat(answer).isNotDone();
+    CompletableFuture<Integer> future = guard.callAsync(() -> CompletableFuture.completedFuture(7));
+    assertThat(future).isNotDone();
 
-    assertThat(answer).succeedsWithin(PATIENCE).isEqualTo(7);
+    assertThat(future).succeedsWithin(PATIENCE).isEqualTo(7);
     assertThat(guard.callAsync(() -> CompletableFuture.completedFuture(8)))
         .failsWithin(PATIENCE)
         .withThrowableOfType(ExecutionException.class)

@@ -10,6 +10,6 @@ public final class RedisUnavailableException extends ResilienceException {
   private static final long serialVersionUID = 1L;
 
   RedisUnavailableException(String key, Throwable cause) {
-    super("no answer from Redis, key=" + key, cause, true);
+    super("no response from Redis, key=" + key, cause, true);
   }
 }

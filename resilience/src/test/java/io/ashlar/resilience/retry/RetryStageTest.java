@@ -53,9 +53,9 @@ class RetryStageTest {
   void startsEachAttemptInTheCallersContext() {
     List<String> requests = new CopyOnWriteArrayList<>();
     MDC.put("request", "7");
-    CompletableFuture<String> answer;
+    CompletableFuture<String> future;
     try {
-      answer =
+      future =
           builder()
               .build()
               .callAsync(() -> {
@@ -68,7 +68,7 @@ class RetryStageTest {
       MDC.clear();
     }
 
-    assertThat(answer).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("result");
+    assertThat(future).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("result");
     assertThat(requests).containsExactly("7", "7", "7");
   }
 
@@ -77,13 +77,13 @@ class RetryStageTest {
     Retry retry = builder().build();
     int[] calls = new int[1];
 
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         retry.callAsync(() ->
             ++calls[0] < 3
                 ? failed(new CompletionException(new IOException("down")))
                 : CompletableFuture.completedFuture("result"));
 
-    assertThat(answer).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("result");
+    assertThat(future).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("result");
     assertThat(calls[0]).isEqualTo(3);
     assertThat(retry.stats()).isEqualTo(new RetryStats(2, 1, 0, 0, 0, 0));
   }
@@ -92,21 +92,21 @@ class RetryStageTest {
   void givesTheLastFailureAsItIs() {
     IOException failure = new IOException("down");
 
-    CompletableFuture<String> answer = builder().build().callAsync(() -> failed(failure));
+    CompletableFuture<String> future = builder().build().callAsync(() -> failed(failure));
 
-    assertThat(answer).failsWithin(Duration.ofSeconds(20)).withThrowableThat().withCause(failure);
+    assertThat(future).failsWithin(Duration.ofSeconds(20)).withThrowableThat().withCause(failure);
   }
 
   @Test
   void takesWhatTheCallThrowsForItsFailure() {
     Retry retry = builder().build();
 
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         retry.callAsync(() -> {
           throw new IllegalStateException("down");
         });
 
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(future::join).hasCauseInstanceOf(IllegalStateException.class);
     assertThat(retry.stats().retries()).isEqualTo(2);
     assertThatThrownBy(() -> builder().build().callAsync(() -> null).join())
         .hasCauseInstanceOf(NullPointerException.class);
@@ -115,13 +115,13 @@ class RetryStageTest {
   /** Red when a cancellation does not look at the attempt in progress. */
   @Test
   void cancelsTheAttemptInProgress() {
-    CompletableFuture<String> answer = builder().build().callAsync(Call.cancellable(this::begin));
+    CompletableFuture<String> future = builder().build().callAsync(Call.cancellable(this::begin));
 
-    answer.cancel(true);
+    future.cancel(true);
 
     assertThat(begun.remove()).isCancelled();
     assertThat(begun).isEmpty();
-    assertThatThrownBy(answer::join).isInstanceOf(CancellationException.class);
+    assertThatThrownBy(future::join).isInstanceOf(CancellationException.class);
   }
 
   /** Red when a cancellation leaves the timer: another attempt is made for no caller. */
@@ -129,11 +129,11 @@ class RetryStageTest {
   void cancelsTheWait() {
     timer.setRemoveOnCancelPolicy(true);
     Retry retry = builder().backoff(Backoff.fixed(LONG)).build();
-    CompletableFuture<String> answer = retry.callAsync(this::begin);
+    CompletableFuture<String> future = retry.callAsync(this::begin);
     begun.remove().completeExceptionally(new IOException("down"));
     assertThat(timer.getQueue()).hasSize(1);
 
-    answer.cancel(true);
+    future.cancel(true);
 
     assertThat(timer.getQueue()).isEmpty();
     assertThat(begun).isEmpty();
@@ -145,10 +145,10 @@ class RetryStageTest {
     closed.shutdown();
     IOException failure = new IOException("down");
 
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         builder().scheduler(closed).build().callAsync(() -> failed(failure));
 
-    assertThatThrownBy(answer::join).hasCause(failure);
+    assertThatThrownBy(future::join).hasCause(failure);
   }
 
   /** Red when the attempt is made in the thread that tells the time to all. */
@@ -156,7 +156,7 @@ class RetryStageTest {
   void usesASharedTimerByDefault() {
     int[] calls = new int[1];
 
-    CompletableFuture<String> answer =
+    CompletableFuture<String> future =
         Retry.builder()
             .backoff(Backoff.none())
             .build()
@@ -165,7 +165,7 @@ class RetryStageTest {
                     ? failed(new IOException("down"))
                     : CompletableFuture.completedFuture(Thread.currentThread().getName()));
 
-    assertThat(answer).succeedsWithin(Duration.ofSeconds(20)).asString().startsWith("ashlar-call-");
+    assertThat(future).succeedsWithin(Duration.ofSeconds(20)).asString().startsWith("ashlar-call-");
     assertThatThrownBy(() -> builder().scheduler(null)).hasMessage("scheduler");
     assertThatThrownBy(() -> builder().build().callAsync(null)).hasMessage("call");
   }

@@ -150,7 +150,7 @@ class RetryTest {
   }
 
   @Test
-  void takesNeverForAnAnswer() {
+  void acceptsAnInfiniteRetryAfter() {
     CircuitOpenException never =
         new CircuitOpenException("inner", CircuitState.FORCED_OPEN, Long.MAX_VALUE);
     long begin = clock.now();

@@ -166,7 +166,7 @@ class ClientThrottleTest {
         .isInstanceOfSatisfying(
             CallThrottledException.class,
             rejection -> assertThat(rejection.probability()).isEqualTo(2 / 3.0))
-        .hasMessageContaining("throttle shy refused, probability=0.66");
+        .hasMessageContaining("throttle shy rejected the call, probability=0.66");
     assertThat(shy.callAsync(() -> CompletableFuture.completedFuture(1)))
         .isInstanceOfSatisfying(
             CompletableFuture.class,

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Threads and futures that come, wait, give up, are interrupted and cancelled, with a limit that
- * changes under them: never more inside than allowed at most, and at rest nobody and nothing is
- * left.
+ * changes under them: never more inside than allowed at most, and at rest no caller and no permit
+ * is left.
  */
 @Tag("jdk")
 class LoadShedderStressTest {

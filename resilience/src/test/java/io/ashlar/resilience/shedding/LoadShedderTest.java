@@ -110,7 +110,7 @@ class LoadShedderTest {
               assertThat(rejection.retryAfter()).isEqualTo(Duration.ofMillis(100));
             })
         .hasMessage(
-            "load shedder door refused, criticality=CRITICAL, reason=DEADLINE_PASSED,"
+            "load shedder door rejected the call, criticality=CRITICAL, reason=DEADLINE_PASSED,"
                 + " retryAfter=PT0.1S");
     assertThat(shedder.shed(CRITICAL, ShedReason.DEADLINE_PASSED)).isEqualTo(1);
     shedder.release();
@@ -327,14 +327,14 @@ class LoadShedderTest {
   @Test
   void holdsThePermitOfAStageUntilItEnds() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
-    CompletableFuture<Integer> answer = shedder.forCriticality(NORMAL).callAsync(() -> inner);
+    CompletableFuture<Integer> future = shedder.forCriticality(NORMAL).callAsync(() -> inner);
     CompletableFuture<Integer> next =
         shedder.forCriticality(NORMAL).callAsync(() -> CompletableFuture.completedFuture(8));
 
     assertThat(shedder.inFlight()).isEqualTo(1);
     inner.complete(7);
 
-    assertThat(answer).isCompletedWithValue(7);
+    assertThat(future).isCompletedWithValue(7);
     assertThat(next).isCompletedWithValue(8);
     assertEmpty();
   }
@@ -342,25 +342,25 @@ class LoadShedderTest {
   @Test
   void passesTheFailureOfAStageOn() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         shedder.forCriticality(NORMAL).callAsync(() -> inner.thenApply(i -> i + 1));
 
     inner.completeExceptionally(new IOException("theirs"));
 
-    assertThatThrownBy(answer::get).cause().isInstanceOf(IOException.class);
+    assertThatThrownBy(future::get).cause().isInstanceOf(IOException.class);
     assertEmpty();
   }
 
   @Test
   void cancelsInwards() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         shedder.forCriticality(NORMAL).callAsync(Call.cancellable(() -> inner));
     CompletableFuture<Integer> waiting = shedder.forCriticality(NORMAL).callAsync(() -> inner);
 
     waiting.cancel(true);
     assertThat(shedder.waiting()).isZero();
-    answer.cancel(true);
+    future.cancel(true);
 
     assertThat(inner).isCancelled();
     assertEmpty();
@@ -372,12 +372,12 @@ class LoadShedderTest {
     impatient.tryAcquire();
     AtomicInteger calls = new AtomicInteger();
 
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         impatient
             .forCriticality(NORMAL)
             .callAsync(() -> CompletableFuture.completedFuture(calls.incrementAndGet()));
 
-    assertThatThrownBy(answer::get).cause().isInstanceOf(LoadShedException.class);
+    assertThatThrownBy(future::get).cause().isInstanceOf(LoadShedException.class);
     assertThat(calls).hasValue(0);
     assertThat(impatient.waiting()).isZero();
     assertThat(impatient.inFlight()).isEqualTo(1);
@@ -386,10 +386,10 @@ class LoadShedderTest {
   @Test
   void runsOnWithAStageThatCannotBeCancelled() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         shedder.forCriticality(NORMAL).callAsync(inner::minimalCompletionStage);
 
-    answer.cancel(true);
+    future.cancel(true);
     assertThat(shedder.inFlight()).isEqualTo(1);
     inner.complete(1);
 
@@ -571,11 +571,11 @@ class LoadShedderTest {
   @Test
   void completesEvenAfterADoubleRelease() {
     CompletableFuture<String> inner = new CompletableFuture<>();
-    CompletableFuture<String> answer = shedder.forCriticality(NORMAL).callAsync(() -> inner);
+    CompletableFuture<String> future = shedder.forCriticality(NORMAL).callAsync(() -> inner);
     shedder.release();
 
     inner.complete("done");
 
-    assertThat(answer).isCompletedWithValue("done");
+    assertThat(future).isCompletedWithValue("done");
   }
 }

@@ -27,7 +27,7 @@ class WaitingRoomTest {
 
     @Override
     void settled() {
-      throw new AssertionError("the room tells nobody");
+      throw new AssertionError("the queue notifies no caller");
     }
   }
 

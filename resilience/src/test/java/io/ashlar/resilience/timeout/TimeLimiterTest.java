@@ -252,12 +252,12 @@ class TimeLimiterTest {
   void passesAStagesOutcomeOn() {
     TimeLimiter limiter = TimeLimiter.of(LONG);
     CompletableFuture<Integer> inner = new CompletableFuture<>();
-    CompletableFuture<Integer> answer = limiter.callAsync(() -> inner);
+    CompletableFuture<Integer> future = limiter.callAsync(() -> inner);
     IOException failure = new IOException("down");
 
     inner.complete(1);
 
-    assertThat(answer.join()).isEqualTo(1);
+    assertThat(future.join()).isEqualTo(1);
     assertThat(limiter.callAsync(() -> CompletableFuture.failedFuture(failure)))
         .failsWithin(BOUND)
         .withThrowableThat()
@@ -274,10 +274,10 @@ class TimeLimiterTest {
     TimeLimiter limiter = TimeLimiter.of(SHORT);
     CompletableFuture<Integer> users = new CompletableFuture<>();
 
-    CompletableFuture<Integer> answer = limiter.callAsync(() -> users);
+    CompletableFuture<Integer> future = limiter.callAsync(() -> users);
 
-    assertThat(answer).isNotSameAs(users);
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(TimeLimitExceededException.class);
+    assertThat(future).isNotSameAs(users);
+    assertThatThrownBy(future::join).hasCauseInstanceOf(TimeLimitExceededException.class);
     assertThat(users).as("others may wait for it").isNotDone();
     assertThat(limiter.exceeded()).isEqualTo(1);
   }
@@ -287,12 +287,12 @@ class TimeLimiterTest {
   void cancelsTheStageWhenItsResultIsCancelled() {
     TimeLimiter limiter = TimeLimiter.of(LONG);
     CompletableFuture<Integer> users = new CompletableFuture<>();
-    CompletableFuture<Integer> answer = limiter.callAsync(Call.cancellable(() -> users));
+    CompletableFuture<Integer> future = limiter.callAsync(Call.cancellable(() -> users));
 
-    answer.cancel(true);
+    future.cancel(true);
 
     assertThat(users).isCancelled();
-    assertThatThrownBy(answer::join).isInstanceOf(CancellationException.class);
+    assertThatThrownBy(future::join).isInstanceOf(CancellationException.class);
   }
 
   @Test
@@ -306,8 +306,8 @@ class TimeLimiterTest {
             return false;
           }
         };
-    CompletableFuture<String> answer = limiter.callAsync(() -> stubborn);
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(TimeLimitExceededException.class);
+    CompletableFuture<String> future = limiter.callAsync(() -> stubborn);
+    assertThatThrownBy(future::join).hasCauseInstanceOf(TimeLimitExceededException.class);
 
     stubborn.complete("late");
 
@@ -330,29 +330,29 @@ class TimeLimiterTest {
     var closed = Executors.newSingleThreadScheduledExecutor();
     closed.shutdown();
     CompletableFuture<Integer> users = new CompletableFuture<>();
-    CompletableFuture<Integer> answer =
+    CompletableFuture<Integer> future =
         TimeLimiter.builder(LONG)
             .scheduler(closed)
             .build()
             .callAsync(Call.cancellable(() -> users));
 
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(RejectedExecutionException.class);
+    assertThatThrownBy(future::join).hasCauseInstanceOf(RejectedExecutionException.class);
     assertThat(users).isCancelled();
   }
 
   @Test
   void letsAStageThatCannotBeCancelledRun() {
-    TimeLimiter limiter = TimeLimiter.builder(SHORT).onUnclaimed(this::refuse).build();
+    TimeLimiter limiter = TimeLimiter.builder(SHORT).onUnclaimed(this::reject).build();
     CompletableFuture<String> source = new CompletableFuture<>();
     CompletionStage<String> minimal = source.minimalCompletionStage();
 
-    CompletableFuture<String> answer = limiter.callAsync(() -> minimal);
+    CompletableFuture<String> future = limiter.callAsync(() -> minimal);
 
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(TimeLimitExceededException.class);
+    assertThatThrownBy(future::join).hasCauseInstanceOf(TimeLimitExceededException.class);
     assertThat(source.complete("late")).isTrue();
   }
 
-  private void refuse(Object late) {
+  private void reject(Object late) {
     throw new IllegalStateException("broken, given " + late);
   }
 
@@ -369,8 +369,8 @@ class TimeLimiterTest {
     });
 
     assertThat(thread.get()).startsWith("ashlar-call-");
-    CompletableFuture<Object> answer = limiter.callAsync(CompletableFuture::new);
-    CompletableFuture<String> teller = answer.handle((r, e) -> Thread.currentThread().getName());
+    CompletableFuture<Object> future = limiter.callAsync(CompletableFuture::new);
+    CompletableFuture<String> teller = future.handle((r, e) -> Thread.currentThread().getName());
     assertThat(teller.join())
         .satisfiesAnyOf(
             name -> assertThat(name).startsWith("ashlar-call-"),

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What must be true of a {@link BLinkTree} that nobody is changing. */
+/** What must be true of a {@link BLinkTree} that no thread is changing. */
 final class BLinkInvariants {
 
   /** How full nodes must be. */

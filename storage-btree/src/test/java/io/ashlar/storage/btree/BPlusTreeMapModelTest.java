@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Random operations, compared with a {@link TreeMap}: the same answer, and after each step a sound
+ * Random operations, compared with a {@link TreeMap}: the same result, and after each step a sound
  * tree. A failure names its seed; {@code -Dashlar.btree.seed=N} runs that one alone.
  */
 class BPlusTreeMapModelTest {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever one thread does, a {@link ConcurrentBPlusTreeMap} answers as a {@link TreeMap} does. */
+/** Whatever one thread does, a {@link ConcurrentBPlusTreeMap} behaves as a {@link TreeMap} does. */
 class ConcurrentMapModelTest {
   private static final int SEEDS = Tier.select(20, 100, 2_000);
   private static final int STEPS = 300;
@@ -21,7 +21,7 @@ class ConcurrentMapModelTest {
 
   @ParameterizedTest(name = "order {0}")
   @ValueSource(ints = {3, 4, 5, 7, 64})
-  void answersAsATreeMapAfterAnyChanges(int order) {
+  void agreesWithATreeMapAfterAnyChanges(int order) {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       ConcurrentBPlusTreeMap<Integer, Integer> map =
@@ -33,7 +33,7 @@ class ConcurrentMapModelTest {
         for (int step = 0; step < STEPS; step++) {
           change(map, model, random, keys, history);
           BLinkInvariants.check(map.tree(), Fill.AT_LEAST_THE_MINIMUM);
-          assertSameAnswers(map, model, random.nextInt(-1, keys + 1));
+          assertSameResults(map, model, random.nextInt(-1, keys + 1));
         }
         assertSameViews(map, model, random, keys);
       } catch (AssertionError | RuntimeException e) {
@@ -87,7 +87,7 @@ class ConcurrentMapModelTest {
     }
   }
 
-  private static void assertSameAnswers(
+  private static void assertSameResults(
       NavigableMap<Integer, Integer> map, NavigableMap<Integer, Integer> model, int key) {
     assertThat(map.get(key)).isEqualTo(model.get(key));
     assertThat(map.lowerEntry(key)).isEqualTo(model.lowerEntry(key));

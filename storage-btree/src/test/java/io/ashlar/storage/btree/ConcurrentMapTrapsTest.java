@@ -51,23 +51,23 @@ class ConcurrentMapTrapsTest {
     map = new ConcurrentBPlusTreeMap<>(comparator, 3, leafCapacity);
   }
 
-  /** Every answer that a question gets when the change happens during it, whenever that is. */
-  private <T> List<T> answers(
+  /** Every result of a query when the change happens during it, whenever that is. */
+  private <T> List<T> results(
       List<Integer> keys,
       Consumer<ConcurrentBPlusTreeMap<Integer, Integer>> change,
-      Function<ConcurrentBPlusTreeMap<Integer, Integer>, T> question) {
-    List<T> answers = new ArrayList<>();
+      Function<ConcurrentBPlusTreeMap<Integer, Integer>, T> query) {
+    List<T> results = new ArrayList<>();
     for (int moment = 0; ; moment++) {
       makeMap();
       keys.forEach(this::add);
       comparator.action = () -> change.accept(map);
       comparator.countdown = moment;
-      T answer = question.apply(map);
+      T result = query.apply(map);
       if (comparator.countdown >= 0) {
         assertThat(moment).as("moments tried").isGreaterThan(1);
-        return answers;
+        return results;
       }
-      answers.add(answer);
+      results.add(result);
       BLinkInvariants.check(map.tree(), Fill.AT_LEAST_THE_MINIMUM);
     }
   }
@@ -87,7 +87,7 @@ class ConcurrentMapTrapsTest {
     leafCapacity = 16;
 
     List<List<Integer>> whileItGrows =
-        answers(
+        results(
             List.of(10, 20, 30, 40),
             map -> {
               for (int i = 41; i < 50; i++) {
@@ -96,7 +96,7 @@ class ConcurrentMapTrapsTest {
             },
             map -> new ArrayList<>(map.tailMap(20).values()));
     List<List<Integer>> whileItShrinks =
-        answers(
+        results(
             List.of(10, 20, 30, 40, 50, 60, 70, 80),
             map -> map.tailMap(30).clear(),
             map -> new ArrayList<>(map.tailMap(20).values()));
@@ -113,7 +113,7 @@ class ConcurrentMapTrapsTest {
 
     for (int key : List.of(30, 50, 60, 70, 80)) {
       List<Integer> found =
-          answers(keys, map -> map.keySet().removeAll(List.of(10, 20)), map -> map.get(key));
+          results(keys, map -> map.keySet().removeAll(List.of(10, 20)), map -> map.get(key));
 
       assertThat(found).containsOnly(key);
     }
@@ -126,7 +126,7 @@ class ConcurrentMapTrapsTest {
     List<Integer> keys = List.of(10, 20, 30, 40, 50, 60, 70, 80);
 
     for (int key : List.of(10, 20, 30, 50, 60, 70, 80)) {
-      List<Integer> found = answers(keys, map -> map.clear(), map -> map.floorKey(key));
+      List<Integer> found = results(keys, map -> map.clear(), map -> map.floorKey(key));
 
       assertThat(found).isSubsetOf(key, null);
     }
@@ -174,7 +174,7 @@ class ConcurrentMapTrapsTest {
 
     for (int key : keys) {
       List<Integer> found =
-          answers(
+          results(
               keys,
               map -> {
                 for (int i = 1; i < 80; i++) {
@@ -194,7 +194,7 @@ class ConcurrentMapTrapsTest {
 
     for (int key : keys) {
       List<Integer> found =
-          answers(keys, map -> map.keySet().removeIf(other -> other < key), map -> map.get(key));
+          results(keys, map -> map.keySet().removeIf(other -> other < key), map -> map.get(key));
 
       assertThat(found).containsOnly(key);
     }
@@ -204,7 +204,7 @@ class ConcurrentMapTrapsTest {
   @Test
   void neighbourFromTwoLeavesThatWereNeverThereTogether() {
     List<Integer> higher =
-        answers(
+        results(
             List.of(10, 20, 30),
             map -> {
               map.put(25, 25);
@@ -212,7 +212,7 @@ class ConcurrentMapTrapsTest {
             },
             map -> map.higherKey(20));
     List<Integer> lower =
-        answers(
+        results(
             List.of(10, 20, 30, 40, -30),
             map -> {
               map.put(35, 35);
@@ -233,7 +233,7 @@ class ConcurrentMapTrapsTest {
     }
 
     List<List<Integer>> afterSplits =
-        answers(
+        results(
             keys,
             map -> {
               for (int i = 0; i < 200; i++) {
@@ -242,12 +242,12 @@ class ConcurrentMapTrapsTest {
             },
             map -> new ArrayList<>(map.keySet()));
     List<List<Integer>> afterMerges =
-        answers(
+        results(
             keys,
             map -> map.keySet().removeIf(key -> key % 50 != 0),
             map -> new ArrayList<>(map.keySet()));
     List<List<Integer>> backwards =
-        answers(
+        results(
             keys,
             map -> map.keySet().removeIf(key -> key % 50 != 0),
             map -> new ArrayList<>(map.descendingKeySet()));
@@ -265,7 +265,7 @@ class ConcurrentMapTrapsTest {
                 .isSortedAccordingTo(Comparator.reverseOrder()));
   }
 
-  // Red when get begins anew if its leaf is not the same any more.
+  // Red when get restarts if its leaf is not the same any more.
   @Test
   void endlessRestart() {
     for (int i = 0; i < 100; i++) {
@@ -288,7 +288,7 @@ class ConcurrentMapTrapsTest {
     assertThat(comparisons[0]).isLessThan(100);
   }
 
-  // Red when BLinkTree.mend does not lower the root: join then waits for a neighbour for ever.
+  // Red when BLinkTree.mend does not lower the root: join then waits for a neighbour indefinitely.
   @Test
   @Timeout(value = 20, threadMode = ThreadMode.SEPARATE_THREAD)
   void rootWithOneChildAboveAnotherWithOneChild() {
@@ -306,7 +306,8 @@ class ConcurrentMapTrapsTest {
     assertThat(map).isEmpty();
   }
 
-  // Red when BLinkTree.join stays at the parent that it found first: nobody changes that any more.
+  // Red when BLinkTree.join stays at the parent that it found first: no thread changes that any
+  // more.
   @Test
   @Timeout(value = 20, threadMode = ThreadMode.SEPARATE_THREAD)
   void rootTakenAwayWhileARemovalIsAtIt() {

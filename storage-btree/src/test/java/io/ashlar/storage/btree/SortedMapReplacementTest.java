@@ -151,7 +151,7 @@ class SortedMapReplacementTest {
       NavigableMap<Integer, Integer> map = view.get();
       return map + " " + map.descendingMap() + " " + map.size() + " " + map.firstEntry();
     } catch (IllegalArgumentException e) {
-      return "refused";
+      return "rejected";
     }
   }
 
@@ -167,7 +167,7 @@ class SortedMapReplacementTest {
 
     int compared = 0;
     for (UnaryOperator<NavigableMap<Integer, Integer>> outer : views()) {
-      if (show(() -> outer.apply(expected)).equals("refused")) {
+      if (show(() -> outer.apply(expected)).equals("rejected")) {
         continue;
       }
       for (UnaryOperator<NavigableMap<Integer, Integer>> inner : views()) {

@@ -32,7 +32,7 @@ class TreeFilmExampleTest {
     assertThat(folder.resolve("tree.svg")).content().contains("height 3 · 8 entries");
   }
 
-  /** The picture in the README: to draw it anew, write there what this expects. */
+  /** The picture in the README: to redraw it, write there what this expects. */
   @Test
   void drawsThePictureOfTheReadme() throws IOException {
     BPlusTreeMap<Integer, String> map =

@@ -62,7 +62,7 @@ final class ControlFile implements AutoCloseable {
     }
     List<Long> segments = directory.numbers(FileKind.LOG);
     if ((exists || !segments.isEmpty()) && mode != RecoveryMode.SKIP_CORRUPT) {
-      throw new CorruptionException(file + (exists ? " is damaged" : " is missing"));
+      throw new CorruptionException(file + (exists ? " is corrupted" : " is missing"));
     }
     released = Released.before(segments.isEmpty() ? 1 : segments.get(0));
     replace(encode(released, 0));

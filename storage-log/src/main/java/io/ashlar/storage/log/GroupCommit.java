@@ -131,7 +131,8 @@ final class GroupCommit {
       throw new IllegalStateException("the log is closed");
     }
     if (failure != null) {
-      throw new StorageException("the log could not be forced, and takes no more writes", failure);
+      throw new StorageException(
+          "an fsync of the log failed, and it accepts no more writes", failure);
     }
   }
 

@@ -130,7 +130,7 @@ public final class LogReader implements AutoCloseable {
       if (next >= 0) {
         enter(next);
       } else if (position < limit) {
-        throw damaged();
+        throw corruption();
       }
     }
     return false;
@@ -171,14 +171,14 @@ public final class LogReader implements AutoCloseable {
     }
     long next = following();
     if (next < 0) {
-      throw damaged();
+      throw corruption();
     }
     return enter(next);
   }
 
-  private CorruptionException damaged() {
+  private CorruptionException corruption() {
     return new CorruptionException(
-        "the log is damaged at "
+        "the log is corrupted at "
             + LogPosition.describe(position)
             + ", or has no record that ends there");
   }
@@ -203,7 +203,7 @@ public final class LogReader implements AutoCloseable {
     SegmentHeader header = new RecordReader(opened, next).header();
     if (header == null || !continuesFromPosition(header)) {
       opened.close();
-      throw damaged();
+      throw corruption();
     }
     closeFile();
     file = opened;

@@ -344,7 +344,7 @@ class EverydayTroubleTest {
     }
     Files.delete(segments().get(1));
     Files.write(path.resolve("OLDEST"), new byte[3]);
-    assertThatThrownBy(this::open).hasMessage("/log/OLDEST is damaged");
+    assertThatThrownBy(this::open).hasMessage("/log/OLDEST is corrupted");
 
     try (WriteAheadLog log = open(path, SMALL, 0, RecoveryMode.SKIP_CORRUPT)) {
       assertThat(log.recovery().corruption()).isNotNull();

@@ -205,7 +205,7 @@ class GroupCommitTest {
         .allSatisfy(e ->
             assertThat(e)
                 .isInstanceOf(StorageException.class)
-                .hasMessage("the log could not be forced, and takes no more writes")
+                .hasMessage("an fsync of the log failed, and it accepts no more writes")
                 .hasRootCauseMessage("not even an exception"));
     assertThatThrownBy(() -> commits.await(1)).isInstanceOf(StorageException.class);
     assertThat(forces).hasValue(1);

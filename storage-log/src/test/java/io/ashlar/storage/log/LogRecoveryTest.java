@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * was durable when {@code e} was written.
  */
 class LogRecoveryTest {
-  private static final RecordConsumer NOBODY = (bytes, offset, length) -> {};
+  private static final RecordConsumer IGNORE = (bytes, offset, length) -> {};
 
   private final Path path = CrashFileSystem.create().getPath("/");
   private final long[] ends = new long[6];
@@ -276,12 +276,12 @@ class LogRecoveryTest {
   @Test
   void tellsOfALogThatIsGone() {
     try (StoreDirectory directory = StoreDirectory.lock(path, false)) {
-      assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, NOBODY).corruption())
+      assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, IGNORE).corruption())
           .isNull();
       assertThat(
-              LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, NOBODY).corruption())
+              LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, IGNORE).corruption())
           .isEqualTo("the log in / is not valid at byte 0 of segment 7, and no record follows");
-      assertThatThrownBy(() -> LogRecovery.replay(directory, 7, 0, RecoveryMode.ABSOLUTE, NOBODY))
+      assertThatThrownBy(() -> LogRecovery.replay(directory, 7, 0, RecoveryMode.ABSOLUTE, IGNORE))
           .isInstanceOf(CorruptionException.class);
     }
   }

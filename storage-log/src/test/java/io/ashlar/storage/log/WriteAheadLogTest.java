@@ -279,7 +279,7 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red if a segment used again maps its file from where its earlier life has stopped. */
+  /** Red if a segment used again maps its file from where its earlier incarnation has stopped. */
   @Test
   void recycledSegmentWritesIntoTheMemoryOfItsEarlierLife(@TempDir Path real) {
     LogOptions mapped = new LogOptions(true, 1 << 16, 2);
@@ -374,7 +374,7 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red when a recovery takes what the file has of its earlier life for records. */
+  /** Red when a recovery takes what the file has of its earlier incarnation for records. */
   @Test
   void whatWasOpenedAheadIsNoPartOfTheLog() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {

@@ -528,7 +528,7 @@ public final class LsmIterator implements AutoCloseable {
   private void requireValid() {
     requireOpen();
     if (place == Place.NOWHERE) {
-      throw new IllegalStateException("the iterator is nowhere: see isValid()");
+      throw new IllegalStateException("the iterator is not positioned: see isValid()");
     }
   }
 }

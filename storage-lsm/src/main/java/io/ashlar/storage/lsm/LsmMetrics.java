@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code ashlar.lsm.delayed}</td><td></td><td>writes that had to wait for background
  *       work</td></tr>
  *   <tr><td>{@code ashlar.lsm.delay}</td><td></td><td>total time they waited</td></tr>
- *   <tr><td>{@code ashlar.lsm.damaged}</td><td></td><td>corrupted tables found by
+ *   <tr><td>{@code ashlar.lsm.corrupted}</td><td></td><td>corrupted tables found by
  *       compactions</td></tr>
  *   <tr><td>{@code ashlar.lsm.writable}</td><td></td><td>1, or 0 after an error that made the store
  *       read-only</td></tr>

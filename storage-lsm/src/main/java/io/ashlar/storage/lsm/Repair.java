@@ -40,7 +40,7 @@ import java.util.function.Consumer;
  * store deletes such tables when it is opened.
  */
 final class Repair {
-  private final Path damaged;
+  private final Path corrupted;
   private final LsmOptions options;
   private final TableOptions tableOptions;
   private final Consumer<String> report;
@@ -53,8 +53,8 @@ final class Repair {
    *
    * @param report receives a description of each corruption
    */
-  Repair(Path damaged, LsmOptions options, Consumer<String> report) {
-    this.damaged = damaged;
+  Repair(Path corrupted, LsmOptions options, Consumer<String> report) {
+    this.corrupted = corrupted;
     this.options = options;
     this.report = report;
     tableOptions = TableOptions.of(options.comparator).withCodec(options.compression);
@@ -63,9 +63,9 @@ final class Repair {
   /** Writes the intact data into a new store. */
   void into(Path target) {
     try (OpenParts parts = new OpenParts()) {
-      StoreDirectory from = parts.add(StoreDirectory.readOnly(damaged));
+      StoreDirectory from = parts.add(StoreDirectory.readOnly(corrupted));
       if (from.numbers(FileKind.TABLE).isEmpty() && from.numbers(FileKind.LOG).isEmpty()) {
-        throw new StorageException("there is nothing to save in " + damaged, null);
+        throw new StorageException("there is nothing to save in " + corrupted, null);
       }
       if (Manifest.exists(parts.add(StoreDirectory.readOnly(target)))) {
         throw new StorageException("cannot repair into " + target + ": it holds a store", null);

@@ -65,14 +65,14 @@ record UserOrder(KeyComparator order) implements KeyComparator {
       order.head(bytes, offset, length); // May throw as well.
       isItself = order.compare(bytes, offset, length, bytes, offset, length) == 0;
     } catch (RuntimeException e) {
-      throw refused("cannot compare", bytes, offset, length, e);
+      throw rejection("cannot compare", bytes, offset, length, e);
     }
     if (!isItself) {
-      throw refused("does not find equal to itself", bytes, offset, length, null);
+      throw rejection("does not find equal to itself", bytes, offset, length, null);
     }
   }
 
-  private IllegalArgumentException refused(
+  private IllegalArgumentException rejection(
       String why, byte[] bytes, int offset, int length, @Nullable RuntimeException cause) {
     return new IllegalArgumentException(
         "the comparator " + name() + " " + why + " " + Printable.text(bytes, offset, length),

@@ -24,7 +24,7 @@ class AmplificationTest {
    * What a style costs.
    *
    * @param write bytes written to tables for each byte given
-   * @param space bytes of tables for each byte that is alive, under way
+   * @param space bytes of tables for each byte that is alive, in between
    * @param idle the same after a while without writes
    */
   private record Cost(double write, double space, double idle) {}

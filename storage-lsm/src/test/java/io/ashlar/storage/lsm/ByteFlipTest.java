@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Each byte of each file of a small store is changed, one at a time. The store then reads as it
- * did, or says that it is corrupted; it never gives a wrong answer.
+ * did, or says that it is corrupted; it never gives a wrong result.
  */
 class ByteFlipTest {
   /** Every how many bytes one is changed; 1 for all of them. */
@@ -36,11 +36,11 @@ class ByteFlipTest {
     int noticed = 0;
     for (Path file : files(disk.getPath("/db"))) {
       for (long at = random.nextInt(STEP); at < Files.size(file); at += STEP) {
-        CrashFileSystem damaged = disk.crash(CrashPolicy.PROCESS_KILL, random);
-        flip(damaged.getPath(file.toString()), at, 1 + random.nextInt(255));
+        CrashFileSystem corrupted = disk.crash(CrashPolicy.PROCESS_KILL, random);
+        flip(corrupted.getPath(file.toString()), at, 1 + random.nextInt(255));
         flips++;
         try (LsmStore store =
-            LsmStore.open(damaged.getPath("/db"), options(random).readOnly(true).build())) {
+            LsmStore.open(corrupted.getPath("/db"), options(random).readOnly(true).build())) {
           assertThat(read(store)).as("byte %s of %s", at, file).isEqualTo(expected);
         } catch (StorageException e) {
           noticed++;

@@ -78,16 +78,16 @@ class DiskReserveTest {
   /** Returns how many new entries the store accepts. */
   private int fill(LsmStore store) {
     int accepted = 0;
-    for (int refused = 0; refused < 20; keys++) {
+    for (int rejected = 0; rejected < 20; keys++) {
       nanos += Duration.ofSeconds(1).toNanos();
       byte[] value = new byte[400];
       SeededRandom.of(keys).nextBytes(value);
       try {
         store.put(key(keys), value);
         accepted++;
-        refused = 0;
+        rejected = 0;
       } catch (StorageException e) {
-        refused++;
+        rejected++;
       }
     }
     return accepted;

@@ -185,24 +185,24 @@ class EverydayTroubleTest {
    */
   @Test
   void writingGoesOnAfterAShortageOfFileDescriptors() {
-    int refused = 0;
+    int rejected = 0;
     int begin = 0;
     boolean reached = true;
     for (; reached; begin++) {
       Path store = disk.getPath("/" + begin);
       Shortage shortage = new Shortage(begin, begin + 3);
-      refused += writeDuring(shortage, store);
+      rejected += writeDuring(shortage, store);
       reached = shortage.opened >= begin;
     }
 
-    System.out.println(begin + " shortages of descriptors, " + refused + " writes refused");
+    System.out.println(begin + " shortages of descriptors, " + rejected + " writes rejected");
     assertThat(begin).isGreaterThan(20);
   }
 
   private int writeDuring(Shortage shortage, Path path) {
     LsmOptions options = options().memTableBytes(4096).build();
     Set<Integer> written = new HashSet<>();
-    int refused = 0;
+    int rejected = 0;
     try (LsmStore store = LsmStore.open(path, options)) {
       disk.inject(FileFault.tooManyOpenFiles(), shortage::strikes);
       for (int i = 0; i < 200; i++) {
@@ -212,7 +212,7 @@ class EverydayTroubleTest {
           store.write(batch, i % 20 == 0 ? WriteOptions.sync() : WriteOptions.ofDefaults());
           written.add(i);
         } catch (StorageException e) {
-          refused++;
+          rejected++;
         }
       }
       disk.clearFaults();
@@ -225,7 +225,7 @@ class EverydayTroubleTest {
       assertThat(store.stats().corruption()).isEmpty();
       assertThat(written).allSatisfy(i -> assertThat(store.get(key(i))).hasSize(100));
     }
-    return refused;
+    return rejected;
   }
 
   /** Counts the files that are opened, and rejects some of them. */
@@ -331,7 +331,7 @@ class EverydayTroubleTest {
             .arguments(real.toString())
             .start()) {
       assertThat(child.awaitExit()).isZero();
-      assertThat(child.acknowledged()).containsExactly("refused", "refused");
+      assertThat(child.acknowledged()).containsExactly("rejected", "rejected");
     }
   }
 
@@ -350,7 +350,7 @@ class EverydayTroubleTest {
           try {
             store.put(key(1), new byte[BYTES]);
           } catch (OutOfMemoryError e) {
-            System.out.println("refused");
+            System.out.println("rejected");
           }
           store.put(key(2), VALUE);
         }
@@ -373,7 +373,7 @@ class EverydayTroubleTest {
             .arguments(real.toString())
             .start()) {
       assertThat(child.awaitExit()).isZero();
-      assertThat(child.acknowledged()).containsExactly("flushed", "refused");
+      assertThat(child.acknowledged()).containsExactly("flushed", "rejected");
     }
   }
 
@@ -389,7 +389,7 @@ class EverydayTroubleTest {
             store.flush();
             System.out.println("flushed");
           } catch (OutOfMemoryError e) {
-            System.out.println("refused");
+            System.out.println("rejected");
           }
         }
       }
@@ -465,7 +465,7 @@ class EverydayTroubleTest {
 
       store.put(key(2), VALUE, Duration.ofHours(1));
 
-      assertThat(store.get(key(2))).as("not expired at once").isEqualTo(VALUE);
+      assertThat(store.get(key(2))).as("not expired immediately").isEqualTo(VALUE);
       now = start.plus(Duration.ofHours(1));
       assertThat(store.get(key(2))).as("expired in time").isNull();
     }

@@ -77,7 +77,7 @@ class FullDiskTest {
   void goesOnWhenThereIsSpaceAgain(SeededRandom random) {
     Map<Integer, byte[]> written = new HashMap<>();
     int phase = random.nextInt(PERIOD);
-    int refused = 0;
+    int rejected = 0;
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options(random))) {
       for (int i = 0; i < WRITES; i++) {
         int time = (i + phase) % PERIOD;
@@ -91,7 +91,7 @@ class FullDiskTest {
           written.put(key, value);
         } catch (StorageException e) {
           assertThat(time).as("%s", e).isLessThanOrEqualTo(PERIOD / 2 + PAUSE);
-          refused++;
+          rejected++;
         }
         assertThat(store.get(bytes(key))).isEqualTo(written.get(key));
       }
@@ -101,7 +101,7 @@ class FullDiskTest {
       assertThat(store.stats().isWritable()).isTrue();
     }
 
-    assertThat(refused).isPositive();
+    assertThat(rejected).isPositive();
     CrashFileSystem after = disk.crash(CrashPolicy.LOSE_UNSYNCED, random);
     try (LsmStore store = LsmStore.open(after.getPath("/db"), options(random))) {
       written.forEach((key, value) -> assertThat(store.get(bytes(key))).isEqualTo(value));

@@ -440,7 +440,7 @@ class LifeCycleTest {
     }
     writeSide.flush();
     writeSide.tidy();
-    assertThat(engine.stats().tableBytes()).as("somebody has written").isPositive();
+    assertThat(engine.stats().tableBytes()).as("data was written").isPositive();
 
     writeSide.tidy();
 

@@ -293,13 +293,13 @@ class LsmStoreTrapsTest {
     store.compactMajor();
     store.close();
     List<Path> before = files(".sst").toList();
-    Path damaged = before.get(before.size() / 2);
-    byte[] bytes = Files.readAllBytes(damaged);
+    Path corrupted = before.get(before.size() / 2);
+    byte[] bytes = Files.readAllBytes(corrupted);
     bytes[60] ^= 1;
-    Files.write(damaged, bytes);
+    Files.write(corrupted, bytes);
     store = LsmStore.open(directory, options);
 
-    String name = damaged.getFileName().toString();
+    String name = corrupted.getFileName().toString();
     assertThatThrownBy(store::compactMajor)
         .isInstanceOf(CorruptionException.class)
         .hasMessageContaining(name);
@@ -312,8 +312,8 @@ class LsmStoreTrapsTest {
       overwrite(keys, NEW);
     }
     assertThat(files(".sst"))
-        .contains(damaged)
-        .doesNotContainAnyElementsOf(others(before, damaged));
+        .contains(corrupted)
+        .doesNotContainAnyElementsOf(others(before, corrupted));
     assertThat(store.stats().levels().get(0).tables()).isLessThan(10);
     for (int i = 0; i < keys; i++) {
       assertThat(store.get(key(i))).startsWith(NEW);

@@ -18,14 +18,14 @@ class RepairTest {
   private static final LsmOptions OPTIONS = LsmOptions.ofDefaults();
 
   @TempDir Path temporary;
-  private Path damaged;
+  private Path corrupted;
   private Path saved;
 
   @BeforeEach
   void makeAStore() {
-    damaged = temporary.resolve("damaged");
+    corrupted = temporary.resolve("corrupted");
     saved = temporary.resolve("saved");
-    try (LsmStore store = LsmStore.open(damaged)) {
+    try (LsmStore store = LsmStore.open(corrupted)) {
       store.put(bytes("owl"), bytes("night"));
       store.flush();
       store.put(bytes("lark"), bytes("morning"));
@@ -35,7 +35,7 @@ class RepairTest {
 
   @Test
   void savesWhatIsIntactOfACorruptedStore() throws IOException {
-    try (LsmStore store = LsmStore.open(damaged)) {
+    try (LsmStore store = LsmStore.open(corrupted)) {
       for (int i = 0; i < 1000; i++) {
         store.put(new byte[] {9, (byte) (i >> 8), (byte) i}, new byte[100]);
       }
@@ -45,9 +45,9 @@ class RepairTest {
     byte[] bytes = Files.readAllBytes(table());
     bytes[bytes.length / 2] ^= 1;
     Files.write(table(), bytes);
-    Files.delete(damaged.resolve("CURRENT"));
+    Files.delete(corrupted.resolve("CURRENT"));
 
-    List<String> report = LsmStore.repair(damaged, saved, OPTIONS);
+    List<String> report = LsmStore.repair(corrupted, saved, OPTIONS);
 
     assertThat(report).hasSize(2).last().asString().contains("entries saved");
     try (LsmStore store = LsmStore.open(saved)) {
@@ -64,12 +64,12 @@ class RepairTest {
   @Test
   void savesTheOtherTablesWhereNothingIsLeftOfOne() throws IOException {
     Path lost = table();
-    try (LsmStore store = LsmStore.open(damaged)) {
+    try (LsmStore store = LsmStore.open(corrupted)) {
       store.flush();
     }
     Files.write(lost, new byte[0]);
 
-    assertThat(LsmStore.repair(damaged, saved, OPTIONS))
+    assertThat(LsmStore.repair(corrupted, saved, OPTIONS))
         .anyMatch(line -> line.contains(lost.getFileName() + ": neither header nor footer"));
 
     try (LsmStore store = LsmStore.open(saved)) {
@@ -79,9 +79,9 @@ class RepairTest {
 
   @Test
   void overwritesNoStore() {
-    LsmStore.repair(damaged, saved, OPTIONS);
+    LsmStore.repair(corrupted, saved, OPTIONS);
 
-    assertThatThrownBy(() -> LsmStore.repair(damaged, saved, OPTIONS))
+    assertThatThrownBy(() -> LsmStore.repair(corrupted, saved, OPTIONS))
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("holds a store");
   }
@@ -96,7 +96,7 @@ class RepairTest {
   }
 
   private Path table() throws IOException {
-    try (Stream<Path> files = Files.list(damaged)) {
+    try (Stream<Path> files = Files.list(corrupted)) {
       return files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow();
     }
   }

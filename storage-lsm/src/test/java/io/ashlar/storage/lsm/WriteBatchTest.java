@@ -90,15 +90,16 @@ class WriteBatchTest {
       batch.put(KEY, VALUE, Instant.EPOCH);
     }
     BatchFormat.putHeader(batch.bytes(), 1, batch.count());
-    byte[] damaged = Arrays.copyOf(batch.bytes(), batch.sizeBytes() - random.nextInt(2));
-    damaged[random.nextInt(damaged.length)] ^= (byte) (1 + random.nextInt(255));
+    byte[] corrupted = Arrays.copyOf(batch.bytes(), batch.sizeBytes() - random.nextInt(2));
+    corrupted[random.nextInt(corrupted.length)] ^= (byte) (1 + random.nextInt(255));
     BatchReader reader = new BatchReader();
 
     try {
-      reader.reset(damaged, 0, damaged.length);
+      reader.reset(corrupted, 0, corrupted.length);
       while (reader.next()) {
-        assertThat(reader.keyOffset() + reader.keyLength()).isLessThanOrEqualTo(damaged.length);
-        assertThat(reader.valueOffset() + reader.valueLength()).isLessThanOrEqualTo(damaged.length);
+        assertThat(reader.keyOffset() + reader.keyLength()).isLessThanOrEqualTo(corrupted.length);
+        assertThat(reader.valueOffset() + reader.valueLength())
+            .isLessThanOrEqualTo(corrupted.length);
       }
     } catch (CorruptionException e) {
       assertThat(e).hasMessageContaining("batch");

@@ -177,6 +177,8 @@ class WritePaceTest {
             WriteStallException.class,
             e -> assertThat(e.retryAfter()).isBetween(Duration.ofMillis(1), Duration.ofMillis(2)));
 
-    assertThat(nanosToWrite(200_000)).as("the refused write has taken no time").isLessThan(250_000);
+    assertThat(nanosToWrite(200_000))
+        .as("the rejected write has taken no time")
+        .isLessThan(250_000);
   }
 }

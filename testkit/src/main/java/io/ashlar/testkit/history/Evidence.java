@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Evidence<S, I, O> {
   private final Model<S, I, O> model;
-  private final List<Operation<I, O>> answered;
+  private final List<Operation<I, O>> completed;
   private final List<Operation<I, O>> unknown;
 
-  Evidence(Model<S, I, O> model, List<Operation<I, O>> answered, List<Operation<I, O>> unknown) {
+  Evidence(Model<S, I, O> model, List<Operation<I, O>> completed, List<Operation<I, O>> unknown) {
     this.model = model;
-    this.answered = answered;
+    this.completed = completed;
     this.unknown = unknown;
   }
 
@@ -32,9 +32,9 @@ final class Evidence<S, I, O> {
     S initial = model.initialState();
     S current = initial;
     List<Verdict.Step<S, I, O>> prefix = new ArrayList<>();
-    boolean[] answeredTaken = new boolean[answered.size()];
+    boolean[] completedTaken = new boolean[completed.size()];
     for (int move : moves) {
-      Operation<I, O> operation = move >= 0 ? answered.get(move) : unknown.get(~move);
+      Operation<I, O> operation = move >= 0 ? completed.get(move) : unknown.get(~move);
       S after = model.next(current, operation.input());
       if (after == null) {
         throw new IllegalStateException(operation + " took place before in state " + current);
@@ -42,21 +42,21 @@ final class Evidence<S, I, O> {
       current = after;
       prefix.add(new Verdict.Step<>(operation, current));
       if (move >= 0) {
-        answeredTaken[move] = true;
+        completedTaken[move] = true;
       }
     }
-    List<Operation<I, O>> rest = without(answered, answeredTaken);
+    List<Operation<I, O>> rest = without(completed, completedTaken);
     Operation<I, O> deadline = rest.get(0);
     for (Operation<I, O> operation : rest) {
       deadline = operation.returned() < deadline.returned() ? operation : deadline;
     }
-    List<Verdict.Obstacle<I, O>> obstacles = new ArrayList<>();
+    List<Verdict.Candidate<I, O>> candidates = new ArrayList<>();
     for (Operation<I, O> operation : rest) {
       if (operation.invoked() <= deadline.returned()) {
-        obstacles.add(new Verdict.Obstacle<>(operation, outputIn(current, operation.input())));
+        candidates.add(new Verdict.Candidate<>(operation, outputIn(current, operation.input())));
       }
     }
-    List<Operation<I, O>> all = new ArrayList<>(answered);
+    List<Operation<I, O>> all = new ArrayList<>(completed);
     all.addAll(unknown);
     return new Verdict.Violation<>(
         partition,
@@ -64,7 +64,7 @@ final class Evidence<S, I, O> {
         new History<>(all).operations(),
         List.copyOf(prefix),
         deadline,
-        List.copyOf(obstacles),
+        List.copyOf(candidates),
         steps);
   }
 

@@ -224,7 +224,7 @@ public final class LinearizabilityChecker<S, I, O> {
         && history.operations().stream()
             .noneMatch(operation -> operation.outcome() == Operation.Outcome.OK)) {
       throw new AssertionError(
-          "none of " + history.size() + " operations was answered, which shows nothing");
+          "none of " + history.size() + " operations completed, which shows nothing");
     }
   }
 

@@ -48,8 +48,8 @@ public interface Model<S, I, O> {
   O output(S state, I input);
 
   /**
-   * {@return whether an operation that was answered so is a mere read: in every state in which it
-   * can take place and be answered so, it leaves the state as it is} A read is, and so is a
+   * {@return whether an operation with this output is a mere read: in every state in which it can
+   * take place and have this output, it leaves the state as it is} A read is, and so is a
    * compare-and-set that was rejected. A write is not, even where it happens to write the value
    * that is there.
    *
@@ -63,7 +63,7 @@ public interface Model<S, I, O> {
   }
 
   /**
-   * Returns whether an operation may still be answered so, if only operations that {@linkplain
+   * Returns whether an operation may still have this output, if only operations that {@linkplain
    * #buildsOnState build on the state} come before it.
    *
    * <p>This lets the checker abandon an order as soon as its state contradicts a later response.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The search for a sequential order of one partition's operations; the essay is in {@link
  * LinearizabilityChecker}. Not thread-safe, used once.
  *
- * <p>Operations with an answer ("answered") and operations of unknown outcome ("unknown") are
+ * <p>Operations with a response ("completed") and operations of unknown outcome ("unknown") are
  * numbered apart, each by time of invocation. A move, one operation taking effect, is written as
  * the number of a completed operation or the complement of an unknown one's.
  */
@@ -38,7 +38,7 @@ final class Search<S, I, O> {
   private static final int NONE = -1;
 
   private final Model<S, I, O> model;
-  private final List<Operation<I, O>> answered = new ArrayList<>();
+  private final List<Operation<I, O>> completed = new ArrayList<>();
   private final List<Operation<I, O>> unknown = new ArrayList<>();
   private final SearchBudget budget;
 
@@ -118,18 +118,18 @@ final class Search<S, I, O> {
     this.budget = budget;
     for (Operation<I, O> operation : operations) {
       switch (operation.outcome()) {
-        case OK -> answered.add(operation);
+        case OK -> completed.add(operation);
         case UNKNOWN -> unknown.add(operation);
         case FAILED -> {}
       }
     }
-    events = new EventList(answered);
-    isRead = new boolean[answered.size()];
+    events = new EventList(completed);
+    isRead = new boolean[completed.size()];
     for (int i = 0; i < isRead.length; i++) {
-      isRead[i] = isRead(answered.get(i));
+      isRead[i] = isRead(completed.get(i));
     }
     prunes = mayPrune && hasWriteThatBuildsOnState();
-    nextReplacing = new int[prunes ? answered.size() + 1 : 0];
+    nextReplacing = new int[prunes ? completed.size() + 1 : 0];
     nextRead = new int[nextReplacing.length];
     findNext();
     replacingUnknown =
@@ -139,7 +139,7 @@ final class Search<S, I, O> {
     twinBefore = twinsBefore(unknown);
     unknownUsed = new long[(unknown.size() + 63) / 64];
     seen = newConfigurationSet();
-    int longest = answered.size() + unknown.size();
+    int longest = completed.size() + unknown.size();
     moves = new int[longest];
     stateBefore = new int[longest];
     lastBefore = new int[longest];
@@ -150,7 +150,7 @@ final class Search<S, I, O> {
   /** Without one, such as an append, no state is the beginning of a later one. */
   private boolean hasWriteThatBuildsOnState() {
     for (int i = 0; i < isRead.length; i++) {
-      if (!isRead[i] && model.buildsOnState(answered.get(i).input())) {
+      if (!isRead[i] && model.buildsOnState(completed.get(i).input())) {
         return true;
       }
     }
@@ -161,28 +161,28 @@ final class Search<S, I, O> {
     if (!prunes) {
       return;
     }
-    int size = answered.size();
+    int size = completed.size();
     nextReplacing[size] = size;
     nextRead[size] = size;
     for (int i = size - 1; i >= 0; i--) {
-      nextReplacing[i] = model.buildsOnState(answered.get(i).input()) ? nextReplacing[i + 1] : i;
+      nextReplacing[i] = model.buildsOnState(completed.get(i).input()) ? nextReplacing[i + 1] : i;
       nextRead[i] = isRead[i] ? i : nextRead[i + 1];
     }
   }
 
-  private boolean contradictsAnswer() {
+  private boolean contradictsResponse() {
     if (!prunes) {
       return false;
     }
     int count = listLeftOut();
-    return contradictsAnswer(state, leftOut, count, unknownUsed);
+    return contradictsResponse(state, leftOut, count, unknownUsed);
   }
 
   /**
    * Whether a state contradicts the response of a read that is still to come. Only operations that
    * build on the state may come before that read.
    */
-  private boolean contradictsAnswer(int reached, int[] missing, int missingCount, long[] used) {
+  private boolean contradictsResponse(int reached, int[] missing, int missingCount, long[] used) {
     if (!prunes) {
       return false;
     }
@@ -190,15 +190,15 @@ final class Search<S, I, O> {
     int replacing = nextReplacing[last + 1];
     for (int i = missingCount - 1; i >= 0; i--) {
       read = isRead[missing[i]] ? missing[i] : read;
-      replacing = model.buildsOnState(answered.get(missing[i]).input()) ? replacing : missing[i];
+      replacing = model.buildsOnState(completed.get(missing[i]).input()) ? replacing : missing[i];
     }
-    if (read == answered.size()) {
+    if (read == completed.size()) {
       return false;
     }
-    Operation<I, O> next = answered.get(read);
+    Operation<I, O> next = completed.get(read);
     O output = next.output();
     if (output == null
-        || (replacing < answered.size() && answered.get(replacing).invoked() <= next.returned())
+        || (replacing < completed.size() && completed.get(replacing).invoked() <= next.returned())
         || mayReplaceBefore(next.returned(), used)
         || model.mayLeadTo(states.get(reached), output)) {
       return false;
@@ -263,12 +263,12 @@ final class Search<S, I, O> {
     while (entered) {
       int depthAtEntry = depth;
       int choice = takeReads();
-      if (explained == answered.size()) {
+      if (explained == completed.size()) {
         return End.EXPLAINED;
       }
       // Where a chain has led and no read was taken, the chains have seen to it that it is new.
       boolean isNew = (depth == depthAtEntry && isAtChainEnd()) || isNew();
-      entered = isNew && !contradictsAnswer() && tryFirst(choice);
+      entered = isNew && !contradictsResponse() && tryFirst(choice);
       if (!entered) {
         keepIfBest();
         entered = backtrack();
@@ -309,7 +309,7 @@ final class Search<S, I, O> {
     if (after != state) {
       throw new IllegalStateException(
           "the model says that "
-              + answered.get(operation)
+              + completed.get(operation)
               + " is a read, but it turns state "
               + states.get(state)
               + " into "
@@ -325,7 +325,7 @@ final class Search<S, I, O> {
     return true;
   }
 
-  private boolean tryAnswered(int from) {
+  private boolean tryCompleted(int from) {
     for (int event = from; events.isCall(event); event = events.after(event)) {
       int operation = events.operationAt(event);
       int after = stateAfter(state, operation);
@@ -372,7 +372,7 @@ final class Search<S, I, O> {
         chainsUnderWay.pop();
       } else {
         int move = undo();
-        if (tryAnswered(events.after(events.callOf(move))) || tryChains()) {
+        if (tryCompleted(events.after(events.callOf(move))) || tryChains()) {
           return true;
         }
       }
@@ -402,7 +402,7 @@ final class Search<S, I, O> {
   @SuppressWarnings("ReferenceEquality") // a shortcut: numberOf compares by value
   private int stateAfter(int stateBefore, int index) {
     budget.spendStep();
-    Operation<I, O> operation = answered.get(index);
+    Operation<I, O> operation = completed.get(index);
     S before = states.get(stateBefore);
     S after = model.next(before, operation.input());
     if (after == null || !model.output(before, operation.input()).equals(operation.output())) {
@@ -517,12 +517,12 @@ final class Search<S, I, O> {
   }
 
   private Operation<I, O> operationOf(int move) {
-    return move >= 0 ? answered.get(move) : unknown.get(~move);
+    return move >= 0 ? completed.get(move) : unknown.get(~move);
   }
 
   /** After {@link End#REFUTED}: the evidence. */
   Verdict.Violation<S, I, O> violation(Object partition) {
-    return new Evidence<>(model, answered, unknown)
+    return new Evidence<>(model, completed, unknown)
         .violation(partition, Arrays.copyOf(bestMoves, bestDepth), budget.steps());
   }
 
@@ -543,7 +543,7 @@ final class Search<S, I, O> {
 
     Chains() {
       leftOutAtBase = Arrays.copyOf(leftOut, listLeftOut());
-      long deadline = answered.get(firstToReturn()).returned();
+      long deadline = completed.get(firstToReturn()).returned();
       int count = 0;
       while (count < unknown.size() && unknown.get(count).invoked() <= deadline) {
         count++;
@@ -586,7 +586,7 @@ final class Search<S, I, O> {
           used[i >> 6] |= 1L << i;
           long hash = operationsHash ^ mix(~after);
           if (seen.add(hash, last, after, leftOutAtBase, leftOutAtBase.length, used)
-              && !contradictsAnswer(after, leftOutAtBase, leftOutAtBase.length, used)) {
+              && !contradictsResponse(after, leftOutAtBase, leftOutAtBase.length, used)) {
             chains.add(new Chain(chain, chain.length + 1, i, after, used));
           }
         }

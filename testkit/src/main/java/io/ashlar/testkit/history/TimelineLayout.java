@@ -37,7 +37,7 @@ record TimelineLayout(
   /** The part an operation plays. */
   enum Role {
     EXPLAINED,
-    OBSTACLE,
+    CANDIDATE,
     REST
   }
 
@@ -69,7 +69,7 @@ record TimelineLayout(
   private static final class Planner<S, I, O> {
     private final Verdict.Violation<S, I, O> violation;
     private final Map<Operation<I, O>, Integer> numbers = new HashMap<>();
-    private final Set<Operation<I, O>> obstacles = new HashSet<>();
+    private final Set<Operation<I, O>> candidates = new HashSet<>();
     private final List<Operation<I, O>> shown = new ArrayList<>();
     private final long start;
     private final long[] times;
@@ -80,7 +80,7 @@ record TimelineLayout(
       for (int i = 0; i < violation.prefix().size(); i++) {
         numbers.put(violation.prefix().get(i).operation(), i + 1);
       }
-      violation.obstacles().forEach(obstacle -> obstacles.add(obstacle.operation()));
+      violation.candidates().forEach(candidate -> candidates.add(candidate.operation()));
       start = choose();
       times =
           shown.stream()
@@ -103,7 +103,7 @@ record TimelineLayout(
       int from = Math.max(0, invokedInTime - SHOWN_BEFORE_THE_END);
       int to = Math.min(all.size(), invokedInTime + SHOWN_AFTER_THE_END);
       for (int i = 0; i < to; i++) {
-        if (i >= from || obstacles.contains(all.get(i)) || isUsedLate(all.get(i))) {
+        if (i >= from || candidates.contains(all.get(i)) || isUsedLate(all.get(i))) {
           shown.add(all.get(i));
         }
       }
@@ -155,7 +155,7 @@ record TimelineLayout(
     private String label(Operation<I, O> operation) {
       String told = operation.output() == null ? "?" : visible(operation.output());
       String text = shorten(operation.input().toString(), MAX_LABEL);
-      String mark = obstacles.contains(operation) ? "✗ " : "";
+      String mark = candidates.contains(operation) ? "✗ " : "";
       return mark + text + " → " + shorten(told, MAX_LABEL);
     }
 
@@ -167,7 +167,7 @@ record TimelineLayout(
         Role role =
             numbers.containsKey(operation)
                 ? Role.EXPLAINED
-                : obstacles.contains(operation) ? Role.OBSTACLE : Role.REST;
+                : candidates.contains(operation) ? Role.CANDIDATE : Role.REST;
         bars.add(
             new Bar(
                 label(operation),

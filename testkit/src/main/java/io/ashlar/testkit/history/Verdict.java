@@ -66,7 +66,7 @@ public sealed interface Verdict<S, I, O> {
    * @param prefix the longest order found that explains some of them and breaks no real-time order
    * @param deadline the first operation to return that the prefix leaves out: it must have taken
    *     effect by then
-   * @param obstacles the operations that may come next after the prefix, and why each does not fit
+   * @param candidates the operations that may come next after the prefix, and why each does not fit
    * @param steps the cost
    * @param <S> a state of the model
    * @param <I> what a caller asks for
@@ -78,7 +78,7 @@ public sealed interface Verdict<S, I, O> {
       List<Operation<I, O>> operations,
       List<Step<S, I, O>> prefix,
       Operation<I, O> deadline,
-      List<Obstacle<I, O>> obstacles,
+      List<Candidate<I, O>> candidates,
       long steps)
       implements Verdict<S, I, O> {
     private static final int STEPS_TOLD = 8;
@@ -116,8 +116,8 @@ public sealed interface Verdict<S, I, O> {
           .append("in state ")
           .append(shortened(stateAtEnd()))
           .append(" no operation can come next:\n");
-      for (Obstacle<I, O> obstacle : obstacles) {
-        story.append("  ").append(obstacle).append('\n');
+      for (Candidate<I, O> candidate : candidates) {
+        story.append("  ").append(candidate).append('\n');
       }
       return story.append("yet by now this one had returned\n  ").append(deadline).toString();
     }
@@ -175,7 +175,7 @@ public sealed interface Verdict<S, I, O> {
    * @param <I> what a caller asks for
    * @param <O> what a caller is told
    */
-  record Obstacle<I, O>(Operation<I, O> operation, @Nullable O wouldReturn) {
+  record Candidate<I, O>(Operation<I, O> operation, @Nullable O wouldReturn) {
     @Override
     public String toString() {
       return operation

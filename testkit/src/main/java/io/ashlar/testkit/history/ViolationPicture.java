@@ -67,21 +67,21 @@ public final class ViolationPicture {
       page.append("<p class=\"note\">").append(layout.omitted());
       page.append(" operations far from the place where explanation ends are not shown.</p>\n");
     }
-    appendObstacles(page, violation.obstacles());
+    appendCandidates(page, violation.candidates());
     appendSteps(page, violation);
     return page.append("</body>\n</html>\n").toString();
   }
 
-  private static void appendObstacles(
-      StringBuilder page, List<? extends Verdict.Obstacle<?, ?>> obstacles) {
+  private static void appendCandidates(
+      StringBuilder page, List<? extends Verdict.Candidate<?, ?>> candidates) {
     page.append("<h2>What may come next, and why it does not fit</h2>\n<table>\n");
     page.append("<tr><th>process<th>operation<th>returned<th>would have returned</tr>\n");
-    for (Verdict.Obstacle<?, ?> obstacle : obstacles) {
-      Operation<?, ?> operation = obstacle.operation();
-      page.append("<tr class=\"obstacle\"><td>").append(operation.process());
+    for (Verdict.Candidate<?, ?> candidate : candidates) {
+      Operation<?, ?> operation = candidate.operation();
+      page.append("<tr class=\"candidate\"><td>").append(operation.process());
       page.append("<td><code>").append(shown(operation.input()));
       page.append("</code><td><code>").append(shown(operation.output())).append("</code><td>");
-      Object wouldReturn = obstacle.wouldReturn();
+      Object wouldReturn = candidate.wouldReturn();
       page.append(
           wouldReturn == null
               ? "nothing: it cannot take place in this state"
@@ -139,13 +139,13 @@ public final class ViolationPicture {
       :root {
         --paper: #ffffff; --ink: #1c2430; --faint: #66707f; --rule: #d8dde5;
         --explained: #dbe8fb; --explained-edge: #3a6fc4; --point: #24539e; --point-ink: #ffffff;
-        --obstacle: #fde0dc; --obstacle-edge: #c2331f; --rest: #eef0f3; --rest-edge: #9aa3b0;
+        --candidate: #fde0dc; --candidate-edge: #c2331f; --rest: #eef0f3; --rest-edge: #9aa3b0;
       }
       @media (prefers-color-scheme: dark) {
         :root {
           --paper: #14181f; --ink: #e3e7ee; --faint: #97a1b1; --rule: #2d3440;
           --explained: #1d3354; --explained-edge: #6b9be8; --point: #8db4f2; --point-ink: #10151c;
-          --obstacle: #4c1f1a; --obstacle-edge: #f27d6b; --rest: #232933; --rest-edge: #677182;
+          --candidate: #4c1f1a; --candidate-edge: #f27d6b; --rest: #232933; --rest-edge: #677182;
         }
       }
       body {
@@ -172,11 +172,11 @@ public final class ViolationPicture {
         overflow-wrap: anywhere; vertical-align: top;
       }
       th { font-weight: 600; color: var(--faint); }
-      tr.obstacle td { color: var(--obstacle-edge); }
+      tr.candidate td { color: var(--candidate-edge); }
       i.explained, rect.explained { background: var(--explained); fill: var(--explained);
         border-color: var(--explained-edge); stroke: var(--explained-edge); }
-      i.obstacle, rect.obstacle { background: var(--obstacle); fill: var(--obstacle);
-        border-color: var(--obstacle-edge); stroke: var(--obstacle-edge); }
+      i.candidate, rect.candidate { background: var(--candidate); fill: var(--candidate);
+        border-color: var(--candidate-edge); stroke: var(--candidate-edge); }
       i.rest, rect.rest { background: var(--rest); fill: var(--rest);
         border-color: var(--rest-edge); stroke: var(--rest-edge); }
       i.unknown { border-color: var(--rest-edge); border-style: dashed; }
@@ -188,8 +188,8 @@ public final class ViolationPicture {
       svg .path { fill: none; stroke: var(--point); stroke-width: 1.5; opacity: .55; }
       svg circle { fill: var(--point); }
       svg text.number { fill: var(--point-ink); font-size: 9px; text-anchor: middle; }
-      svg .deadline { stroke: var(--obstacle-edge); stroke-width: 2; stroke-dasharray: 6 4; }
-      svg text.deadline { fill: var(--obstacle-edge); stroke: none; font-weight: 600; }
+      svg .deadline { stroke: var(--candidate-edge); stroke-width: 2; stroke-dasharray: 6 4; }
+      svg text.deadline { fill: var(--candidate-edge); stroke: none; font-weight: 600; }
       </style>
       </head>
       <body>
@@ -199,7 +199,7 @@ public final class ViolationPicture {
       """
       <p class="legend">
       <span><i class="explained"></i>explained, at its numbered point</span>
-      <span><i class="obstacle"></i>&#10007; may come next, and does not fit</span>
+      <span><i class="candidate"></i>&#10007; may come next, and does not fit</span>
       <span><i class="rest"></i>not reached</span>
       <span><i class="unknown"></i>outcome unknown (?)</span>
       </p>

@@ -134,7 +134,7 @@ public final class KafkaServer implements AutoCloseable {
     command.addAll(List.of("@classpath", "kafka.Kafka", "server.properties"));
     ServerProcess.Launch launch =
         new ServerProcess.Launch(
-            command, folder, () -> answers(port), TIME_LIMIT, "KILL", List.of());
+            command, folder, () -> responds(port), TIME_LIMIT, "KILL", List.of());
     return new KafkaServer(port, ServerProcess.start(launch));
   }
 
@@ -152,7 +152,7 @@ public final class KafkaServer implements AutoCloseable {
     return folder;
   }
 
-  private static boolean answers(int port) {
+  private static boolean responds(int port) {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(REPLY_LIMIT_MILLIS);
       socket.getOutputStream().write(API_VERSIONS);
@@ -183,7 +183,7 @@ public final class KafkaServer implements AutoCloseable {
     process.restart();
   }
 
-  /** Suspends this broker: it keeps its connections and answers nothing. Unix only. */
+  /** Suspends this broker: it keeps its connections and does not respond. Unix only. */
   public void suspend() {
     process.signal("STOP");
   }

@@ -180,7 +180,7 @@ public final class PostgresServer implements AutoCloseable {
     }
     // SIGQUIT is an immediate shutdown. Unlike SIGKILL, it frees the shared memory.
     return new ServerProcess.Launch(
-        command, folder, () -> answers(port), TIME_LIMIT, "QUIT", List.of());
+        command, folder, () -> responds(port), TIME_LIMIT, "QUIT", List.of());
   }
 
   /**
@@ -202,7 +202,7 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  private static boolean answers(int port) {
+  private static boolean responds(int port) {
     String url = url(port, "postgres");
     try {
       DriverManager.getConnection(url + "&loginTimeout=10").close();

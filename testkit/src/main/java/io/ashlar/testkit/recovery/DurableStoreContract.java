@@ -91,9 +91,9 @@ public abstract class DurableStoreContract {
     CrashFileSystem disk = CrashFileSystem.create();
     SeededRandom random = SeededRandom.of(42);
     CommitLog log = new CommitLog(random);
-    for (int life = 0; life < 10; life++) {
+    for (int incarnation = 0; incarnation < 10; incarnation++) {
       try (DurableStore store = open(directory(disk))) {
-        assertEquals(log.last(), CommitLog.read(store), "life " + life);
+        assertEquals(log.last(), CommitLog.read(store), "incarnation " + incarnation);
         for (int i = 0; i < 10; i++) {
           log.next(store);
           store.commit();
@@ -165,7 +165,7 @@ public abstract class DurableStoreContract {
           log.acknowledge();
           recover(disk, CrashPolicy.LOSE_UNSYNCED, log, SeededRandom.of(nth));
         }
-      } catch (IOException | RuntimeException refused) {
+      } catch (IOException | RuntimeException rejected) {
         // A store may reject all that follows; it must not acknowledge it.
         recover(disk, CrashPolicy.LOSE_UNSYNCED, log, SeededRandom.of(nth));
       }

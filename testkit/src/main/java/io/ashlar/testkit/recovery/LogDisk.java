@@ -19,7 +19,7 @@ final class LogDisk {
 
   /** What is to be seen on a corrupted copy. */
   interface Check {
-    void accept(CrashFileSystem damaged, String damage) throws IOException;
+    void accept(CrashFileSystem corrupted, String corruption) throws IOException;
   }
 
   /** A disk with an empty directory, which is durable. */

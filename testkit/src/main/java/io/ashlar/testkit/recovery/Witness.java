@@ -23,7 +23,7 @@ final class Witness {
    *
    * @param what when and how, for a message
    * @param image what was left
-   * @param appended the records of the current life, the one in progress included
+   * @param appended the records of the current incarnation, the one in progress included
    * @param acknowledged how many of them were certain to be durable
    * @param whileRecycling whether they were about to become obsolete
    */

@@ -40,11 +40,11 @@ import org.junit.jupiter.api.Test;
  *
  * <ul>
  *   <li><b>cut</b>: the last file ends at any byte, the torn tail a killed process leaves;
- *   <li><b>flip</b>: any one bit of any byte is wrong, as from a decaying medium;
+ *   <li><b>flip</b>: any one bit of any byte is wrong, as from a decaying disk;
  *   <li><b>hole</b>: any 512-byte sector is zero although later ones were written (reordered
  *       writes), or a whole file is missing;
- *   <li><b>stale record</b>: a file used again still holds valid records of its earlier life behind
- *       the end of the new ones, or comes back whole when the new life is corrupted;
+ *   <li><b>stale record</b>: a file used again still holds valid records of its earlier incarnation
+ *       behind the end of the new ones, or comes back whole when the new incarnation is corrupted;
  *   <li><b>append after corruption</b>: the log goes on after a torn tail or a hole, and is opened
  *       again: neither may what is appended be lost behind the corruption, nor what lay behind the
  *       corruption come back;
@@ -68,7 +68,7 @@ import org.junit.jupiter.api.Test;
  * from fsync Failures?", ATC 2020.
  */
 public abstract class WriteAheadLogContract {
-  private static final int LIVES = 12;
+  private static final int INCARNATIONS = 12;
 
   /** For subclasses. */
   protected WriteAheadLogContract() {}
@@ -132,7 +132,7 @@ public abstract class WriteAheadLogContract {
   // Without corruption
 
   /**
-   * Acknowledged records are recovered, in order, over many lives of the log.
+   * Acknowledged records are recovered, in order, over many incarnations of the log.
    *
    * @throws IOException if the log fails where it must not
    */
@@ -140,10 +140,10 @@ public abstract class WriteAheadLogContract {
   public void recoversWhatWasAcknowledged() throws IOException {
     CrashFileSystem disk = LogDisk.empty();
     List<byte[]> expected = new ArrayList<>();
-    for (int life = 0; life < LIVES; life++) {
+    for (int incarnation = 0; incarnation < INCARNATIONS; incarnation++) {
       try (RecoverableLog log = open(LogDisk.directory(disk))) {
-        assertSame(expected, log.recovered(), "life " + life);
-        for (int i = 0; i < Math.max(1, records() / LIVES); i++) {
+        assertSame(expected, log.recovered(), "incarnation " + incarnation);
+        for (int i = 0; i < Math.max(1, records() / INCARNATIONS); i++) {
           byte[] record = record(expected.size());
           expected.add(record);
           log.append(record);
@@ -183,11 +183,11 @@ public abstract class WriteAheadLogContract {
     byte[] whole = Files.readAllBytes(last);
     int previous = 0;
     for (int size = 0; size <= whole.length; size++) {
-      String damage = last + " cut to " + size;
+      String corruption = last + " cut to " + size;
       CrashFileSystem cut = LogDisk.with(disk, last, Arrays.copyOf(whole, size));
-      List<byte[]> found = recover(cut, damage);
-      assertPrefix(SampleRecords.first(records()), found, damage);
-      assertTrue(found.size() >= previous, () -> damage + " lost a record an earlier cut kept");
+      List<byte[]> found = recover(cut, corruption);
+      assertPrefix(SampleRecords.first(records()), found, corruption);
+      assertTrue(found.size() >= previous, () -> corruption + " lost a record an earlier cut kept");
       previous = found.size();
     }
     assertEquals(records(), previous, "records of the whole log");
@@ -202,7 +202,7 @@ public abstract class WriteAheadLogContract {
   public void neverReturnsAWrongRecordWhenAnyByteIsFlipped() throws IOException {
     List<byte[]> appended = SampleRecords.first(records());
     LogDisk.flipEveryByte(
-        written(), (disk, damage) -> recoverPrefixOrCorruption(appended, disk, damage));
+        written(), (disk, corruption) -> recoverPrefixOrCorruption(appended, disk, corruption));
   }
 
   /**
@@ -214,7 +214,7 @@ public abstract class WriteAheadLogContract {
   public void neverReturnsARecordFromBehindAHole() throws IOException {
     List<byte[]> appended = SampleRecords.first(records());
     LogDisk.makeEveryHole(
-        written(), (disk, damage) -> recoverPrefixOrCorruption(appended, disk, damage));
+        written(), (disk, corruption) -> recoverPrefixOrCorruption(appended, disk, corruption));
   }
 
   /**
@@ -259,7 +259,7 @@ public abstract class WriteAheadLogContract {
   // Files used again
 
   /**
-   * A file used again gives back no record of its earlier life, wherever the new ones end.
+   * A file used again gives back no record of its earlier incarnation, wherever the new ones end.
    *
    * @throws IOException if the log fails where it must not
    */
@@ -267,22 +267,23 @@ public abstract class WriteAheadLogContract {
   public void neverReturnsAStaleRecordOfARecycledSegment() throws IOException {
     CrashFileSystem disk = LogDisk.empty();
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
-      for (char life = 'a'; life <= 'c'; life++) {
+      for (char incarnation = 'a'; incarnation <= 'c'; incarnation++) {
         List<byte[]> appended = new ArrayList<>();
         for (int i = 0; i < records(); i++) {
-          appended.add(equalSized(life, i));
+          appended.add(equalSized(incarnation, i));
           log.append(appended.get(i));
           log.sync();
-          assertRecovers(appended, LogDisk.image(disk), i + 1 + " records of life " + life);
+          assertRecovers(
+              appended, LogDisk.image(disk), i + 1 + " records of incarnation " + incarnation);
         }
         log.recycle();
-        assertRecovers(List.of(), LogDisk.image(disk), "life " + life + " recycled");
+        assertRecovers(List.of(), LogDisk.image(disk), "incarnation " + incarnation + " recycled");
       }
     }
   }
 
   /**
-   * A log that is corrupted after it was recycled does not fall back to its earlier life.
+   * A log that is corrupted after it was recycled does not fall back to its earlier incarnation.
    *
    * @throws IOException if the log fails where it must not
    */
@@ -293,7 +294,7 @@ public abstract class WriteAheadLogContract {
       appendEqualSized(log, 'o', records() / 2, new ArrayList<>());
       log.recycle();
       LogDisk.Check findsNothing =
-          (damaged, damage) -> recoverPrefixOrCorruption(List.of(), damaged, damage);
+          (corrupted, corruption) -> recoverPrefixOrCorruption(List.of(), corrupted, corruption);
       LogDisk.flipEveryByte(LogDisk.image(disk), findsNothing);
       LogDisk.makeEveryHole(LogDisk.image(disk), findsNothing);
       for (int i = 0; i < 2; i++) {
@@ -303,7 +304,8 @@ public abstract class WriteAheadLogContract {
     }
     LogDisk.makeEveryHole(
         LogDisk.image(disk),
-        (damaged, damage) -> recoverPrefixOrCorruption(SampleRecords.first(2), damaged, damage));
+        (corrupted, corruption) ->
+            recoverPrefixOrCorruption(SampleRecords.first(2), corrupted, corruption));
   }
 
   // Power loss
@@ -424,7 +426,7 @@ public abstract class WriteAheadLogContract {
           log.append(record(i));
           log.sync();
           acknowledged = i + 1;
-        } catch (IOException | RuntimeException refused) {
+        } catch (IOException | RuntimeException rejected) {
           if (i + 1 == records()) {
             return acknowledged;
           }
@@ -495,35 +497,35 @@ public abstract class WriteAheadLogContract {
   }
 
   private void recoverPrefixOrCorruption(
-      List<byte[]> appended, CrashFileSystem disk, String damage) {
+      List<byte[]> appended, CrashFileSystem disk, String corruption) {
     try {
-      assertPrefix(appended, recovered(disk, damage), damage);
+      assertPrefix(appended, recovered(disk, corruption), corruption);
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       if (!corruption().isInstance(e)) {
-        fail(damage + ": neither a prefix nor " + corruption().getSimpleName(), e);
+        fail(corruption + ": neither a prefix nor " + corruption().getSimpleName(), e);
       }
     }
   }
 
-  private void appendAndRecover(List<byte[]> appended, CrashFileSystem disk, String damage)
+  private void appendAndRecover(List<byte[]> appended, CrashFileSystem disk, String corruption)
       throws IOException {
     List<byte[]> expected;
     byte[] added = equalSized('x', 0);
     AllocationMeter meter = AllocationMeter.start();
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
       expected = new ArrayList<>(log.recovered());
-      assertPrefix(appended, expected, damage);
+      assertPrefix(appended, expected, corruption);
       log.append(added);
       log.sync();
       expected.add(added);
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       if (!corruption().isInstance(e)) {
-        fail(damage, e);
+        fail(corruption, e);
       }
       return;
     } finally {
-      assertModest(meter, damage);
+      assertModest(meter, corruption);
     }
-    assertRecovers(expected, LogDisk.image(disk), damage + ", then appended");
+    assertRecovers(expected, LogDisk.image(disk), corruption + ", then appended");
   }
 }

@@ -127,7 +127,7 @@ public final class RedisServer implements AutoCloseable {
     command.addAll(unchecked(() -> arguments.of(port, folder)));
     List<String> litter = RedisBinary.unpackedInto(binary).stream().toList();
     ServerProcess.Launch launch =
-        new ServerProcess.Launch(command, folder, () -> answers(port), TIME_LIMIT, "KILL", litter);
+        new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "KILL", litter);
     return new RedisServer(port, ServerProcess.start(launch));
   }
 
@@ -155,7 +155,7 @@ public final class RedisServer implements AutoCloseable {
     process.restart();
   }
 
-  private static boolean answers(int port) {
+  private static boolean responds(int port) {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(REPLY_LIMIT_MILLIS);
       socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -172,7 +172,7 @@ public final class RedisServer implements AutoCloseable {
     process.kill();
   }
 
-  /** Suspends this server: it keeps its connections and answers nothing. Unix only. */
+  /** Suspends this server: it keeps its connections and does not respond. Unix only. */
   public void suspend() {
     process.signal("STOP");
   }

@@ -115,7 +115,7 @@ public final class ServerProcess implements AutoCloseable {
     while (!launch.ready().getAsBoolean()) {
       if (!started.isAlive() || System.nanoTime() - begin > launch.timeLimit().toNanos()) {
         throw new ChildProcessException(
-            "did not answer: "
+            "did not respond: "
                 + String.join(" ", launch.command())
                 + System.lineSeparator()
                 + unchecked(() -> Files.readString(log)));

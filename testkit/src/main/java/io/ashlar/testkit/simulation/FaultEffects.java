@@ -29,7 +29,7 @@ final class FaultEffects {
    */
   record Effect(TraceKind kind, Runnable end) {
     static final Effect WITHOUT_END = until(() -> {});
-    static final Effect BEYOND_BUDGET = new Effect(TraceKind.FAULT_REFUSED, () -> {});
+    static final Effect BEYOND_BUDGET = new Effect(TraceKind.FAULT_REJECTED, () -> {});
     static final Effect POINTLESS = new Effect(TraceKind.FAULT_POINTLESS, () -> {});
 
     static Effect until(Runnable end) {
@@ -102,9 +102,9 @@ final class FaultEffects {
 
   /** Ends a fault of one incarnation of a node; does nothing in a later one. */
   private static Runnable ofLife(SimulatedNode node, Runnable end) {
-    int life = node.incarnations();
+    int incarnation = node.incarnations();
     return () -> {
-      if (node.incarnations() == life) {
+      if (node.incarnations() == incarnation) {
         end.run();
       }
     };

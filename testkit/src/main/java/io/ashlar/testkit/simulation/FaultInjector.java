@@ -425,7 +425,7 @@ public final class FaultInjector {
         rejections.merge(fault.kind(), 1, Integer::sum);
         if (demanded && allowed == null) {
           String reason =
-              effect.kind() == TraceKind.FAULT_REFUSED
+              effect.kind() == TraceKind.FAULT_REJECTED
                   ? ", which is beyond the budget: " + effectiveBudget()
                   : ", which has nothing to strike at that time";
           simulation.fail(new IllegalStateException("the test has planned " + fault + reason));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * operation at a time.
  *
  * <p>It counts requests and responses as situations ({@link Simulation#reached()}). A sweep in
- * which no client was ever answered fails, because it has shown nothing.
+ * which no client ever got a response fails, because it has shown nothing.
  *
  * <p>A program for {@link Simulation#addNode}; one object serves one node. If the network
  * duplicates a request, it arrives twice: the servers must recognise it, as those of a real
@@ -32,7 +32,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
   /** The situations that a {@link Sweep} compares. */
   static final String ASKED = "client asks";
 
-  static final String ANSWERED = "client is answered";
+  static final String COMPLETED = "client gets a response";
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
   private static final int REQUESTS_OF_A_LIFE = 1 << 20;
@@ -142,13 +142,13 @@ public final class RecordingClient<I, O> implements NodeProgram {
 
   @Override
   public void start(SimulatedNode node) {
-    Life life = new Life(node);
-    node.onMessage((from, message) -> life.answered(protocol.response(message)));
-    life.pause();
+    Incarnation incarnation = new Incarnation(node);
+    node.onMessage((from, message) -> incarnation.onResponse(protocol.response(message)));
+    incarnation.pause();
   }
 
   /** One incarnation of the client's node. */
-  private final class Life {
+  private final class Incarnation {
     private final SimulatedNode node;
     private int process = recorder.newProcess();
     private int server;
@@ -157,7 +157,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
     private HistoryRecorder.@Nullable Call<I, O> call;
     private @Nullable ScheduledFuture<?> patience;
 
-    Life(SimulatedNode node) {
+    Incarnation(SimulatedNode node) {
       this.node = node;
       this.server = node.random().nextInt(servers.size());
       // A late response to an earlier incarnation must be ignored.
@@ -186,7 +186,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
       }
     }
 
-    void answered(Response<O> response) {
+    void onResponse(Response<O> response) {
       if (call == null || response.number() != number) {
         return;
       }
@@ -200,7 +200,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
         return;
       }
       call.ok(output);
-      node.simulation().reached(ANSWERED);
+      node.simulation().reached(COMPLETED);
       conclude();
     }
 

@@ -63,7 +63,7 @@ public final class SimulatedNode {
   private boolean power = true;
   private boolean paused;
   private int incarnations;
-  private Life life = new Life();
+  private Incarnation incarnation = new Incarnation();
 
   /** Whether events can take time, so that others must wait for their thread. */
   private boolean threaded;
@@ -75,7 +75,7 @@ public final class SimulatedNode {
   private int acting;
 
   /** One incarnation of the node, for the messages that leave it later than its events run. */
-  private static final class Life {
+  private static final class Incarnation {
     long end = Long.MAX_VALUE;
   }
 
@@ -187,7 +187,7 @@ public final class SimulatedNode {
     }
     if (runningThread != null && runningThread.isAhead()) {
       simulation.requireOwner();
-      simulation.schedule(simulation.now(), new Departure(target, message.clone(), life));
+      simulation.schedule(simulation.now(), new Departure(target, message.clone(), incarnation));
     } else {
       simulation.network().send(this, target, message);
     }
@@ -260,7 +260,7 @@ public final class SimulatedNode {
     simulation.trace().add(TraceKind.NODE_CRASHED, index, -1, 0, 0, kind.name());
     up = false;
     paused = false;
-    life.end = simulation.now();
+    incarnation.end = simulation.now();
     power = kind == CrashKind.PROCESS_KILL;
     messageHandler = null;
     acceptors.clear();
@@ -363,12 +363,12 @@ public final class SimulatedNode {
    * be another node's.
    */
   void act(Runnable action) {
-    int life = incarnations;
+    int incarnation = incarnations;
     acting++;
     try {
       action.run();
     } catch (RuntimeException | Error thrown) {
-      boolean died = !up || incarnations != life;
+      boolean died = !up || incarnations != incarnation;
       if (!died
           || thrown instanceof VirtualTimeLeakException
           || thrown instanceof VirtualMachineError) {
@@ -408,12 +408,13 @@ public final class SimulatedNode {
    */
   void boot() {
     incarnations++;
-    life = new Life();
+    incarnation = new Incarnation();
     up = true;
     power = true;
-    SeededRandom life = own.fork("life").fork(simulation.now()).fork(boots.next(simulation.now()));
-    clock.boot(life.fork("clock").nextLong() >> 2);
-    random = life.fork("program");
+    SeededRandom incarnation =
+        own.fork("life").fork(simulation.now()).fork(boots.next(simulation.now()));
+    clock.boot(incarnation.fork("clock").nextLong() >> 2);
+    random = incarnation.fork("program");
     main = new NodeThread(simulation, this, null);
     executor = new SimulatedExecutor(simulation, this, main);
     executors.clear();
@@ -516,9 +517,9 @@ public final class SimulatedNode {
   private final class Departure extends Event {
     private final SimulatedNode target;
     private final byte[] message;
-    private final Life sender;
+    private final Incarnation sender;
 
-    Departure(SimulatedNode target, byte[] message, Life sender) {
+    Departure(SimulatedNode target, byte[] message, Incarnation sender) {
       this.target = target;
       this.message = message;
       this.sender = sender;

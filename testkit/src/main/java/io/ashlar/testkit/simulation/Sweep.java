@@ -113,8 +113,8 @@ final class Sweep {
     SweepResult result =
         new SweepResult(plan.firstSeed(), runs, events, elapsed, faultCounts, rejections, reached);
     if (reached.containsKey(RecordingClient.ASKED)
-        && !reached.containsKey(RecordingClient.ANSWERED)) {
-      throw new AssertionError("no client was ever answered in " + result);
+        && !reached.containsKey(RecordingClient.COMPLETED)) {
+      throw new AssertionError("no client ever got a response in " + result);
     }
     for (String situation : demanded) {
       if (!reached.containsKey(situation)) {

@@ -27,7 +27,7 @@ public record SweepResult(
   @Override
   public String toString() {
     return String.format(
-        "%d seeds from %d: %d events in %s, faults %s, refused %s, reached %s",
+        "%d seeds from %d: %d events in %s, faults %s, rejected %s, reached %s",
         runs, firstSeed, events, elapsed, faultCounts, rejections, reached);
   }
 }

@@ -17,7 +17,7 @@ enum TraceKind {
   CLOCK_CHANGED(8, "clock changed"),
   FAULT(9, "fault"),
   FAULT_ENDED(10, "end of fault"),
-  FAULT_REFUSED(11, "beyond the budget"),
+  FAULT_REJECTED(11, "beyond the budget"),
   FAULT_POINTLESS(12, "nothing to strike"),
   SEND(20, "sends message"),
   DELIVER(21, "message arrives"),

@@ -208,10 +208,10 @@ class CheckerAgreesWithDefinitionTest {
   private static <S, I, O> void requireEvidence(
       Model<S, I, O> model, Verdict.Violation<S, I, O> violation, long seed) {
     requireLegal(model, violation.prefix().stream().map(Verdict.Step::operation).toList(), seed);
-    assertThat(violation.obstacles())
+    assertThat(violation.candidates())
         .as("seed %s", seed)
-        .anyMatch(obstacle -> obstacle.operation().equals(violation.deadline()))
-        .noneMatch(obstacle -> obstacle.operation().output().equals(obstacle.wouldReturn()));
+        .anyMatch(candidate -> candidate.operation().equals(violation.deadline()))
+        .noneMatch(candidate -> candidate.operation().output().equals(candidate.wouldReturn()));
   }
 
   private static <S, I, O> void requireLegal(

@@ -421,7 +421,7 @@ class LinearizabilityCheckerTest {
     recorder.invoke(0, new Write<>(1)).unknown();
     recorder.invoke(1, new Read<>()).fail();
     assertThatThrownBy(() -> checker.assertLinearizable(recorder.history()))
-        .hasMessage("none of 2 operations was answered, which shows nothing");
+        .hasMessage("none of 2 operations completed, which shows nothing");
     assertThat(checker.check(recorder.history()).kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 

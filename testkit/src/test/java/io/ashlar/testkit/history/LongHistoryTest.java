@@ -113,7 +113,7 @@ class LongHistoryTest {
       switch (client.stage) {
         case IDLE -> client.start(random, random.nextInt(keys), started++);
         case CALLED -> client.takeEffect(values, random.nextDouble() < unknown, random);
-        case ANSWERED -> client.finish();
+        case COMPLETED -> client.finish();
       }
     }
     return recorder.history();
@@ -123,7 +123,7 @@ class LongHistoryTest {
     private enum Stage {
       IDLE,
       CALLED,
-      ANSWERED
+      COMPLETED
     }
 
     private final HistoryRecorder<KeyValueModel.Input, Reply<String>> recorder;
@@ -161,7 +161,7 @@ class LongHistoryTest {
         process++;
         stage = Stage.IDLE;
       } else {
-        stage = Stage.ANSWERED;
+        stage = Stage.COMPLETED;
       }
     }
 

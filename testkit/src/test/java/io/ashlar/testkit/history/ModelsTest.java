@@ -26,7 +26,7 @@ class ModelsTest {
     assertThat(lockVerdict().kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** Red when Lock takes place whoever holds the lock. */
+  /** Red when Lock takes place regardless of its holder. */
   @Test
   void aLockIsNotHeldByTwo() {
     done(0, new Lock("a"));
@@ -76,15 +76,15 @@ class ModelsTest {
   void anOperationOnSeveralKeysIsAllOrNothing() {
     Model<Map<String, String>, List<KeyValueModel.Input>, List<Reply<String>>> model =
         KeyValueModel.ofSeveralKeys(key -> key.charAt(0));
-    List<KeyValueModel.Input> refused =
+    List<KeyValueModel.Input> rejected =
         List.of(new KeyValueModel.Put("a1", "x"), new KeyValueModel.CompareAndSet("a2", "y", "z"));
     Map<String, String> state = Map.of("a3", "w");
 
-    assertThat(model.next(state, refused)).isEqualTo(state);
-    assertThat(model.output(state, refused)).containsExactly(Reply.done(), Reply.rejected());
+    assertThat(model.next(state, rejected)).isEqualTo(state);
+    assertThat(model.output(state, rejected)).containsExactly(Reply.done(), Reply.rejected());
     assertThat(model.next(state, List.of(new KeyValueModel.Delete("a3")))).isEmpty();
     assertThat(model.stateBytes(state)).isPositive();
-    assertThat(model.partition(refused)).isEqualTo('a');
+    assertThat(model.partition(rejected)).isEqualTo('a');
     assertThatThrownBy(
             () -> model.partition(List.of(new KeyValueModel.Get("a"), new KeyValueModel.Get("b"))))
         .hasMessageContaining("[get(a), get(b)] uses keys of several groups");

@@ -165,7 +165,7 @@ class WriteAheadLogContractTest {
         .containsExactlyInAnyOrderElementsOf(SEGMENTED_LOG_CAUGHT_BY.get(mutant));
   }
 
-  /** Otherwise a rule could be left out and nobody would notice. */
+  /** Otherwise a rule could be left out and no test would notice. */
   @Test
   void eachRuleAloneCatchesABrokenLog() {
     Set<String> alone =

@@ -104,7 +104,7 @@ class RedisServerTest {
     assertThatIllegalStateException().isThrownBy(closed::restart).withMessageContaining("closed");
     assertThatExceptionOfType(ChildProcessException.class)
         .isThrownBy(() -> RedisServer.start("--no-such-option", "1"))
-        .withMessageContaining("did not answer")
+        .withMessageContaining("did not respond")
         .withMessageContaining("no-such-option");
   }
 

@@ -288,7 +288,7 @@ class DiskTimeTest {
   }
 
   private static void journal(Simulation world, boolean inBackground) throws IOException {
-    TreeSet<Integer> confirmed = new TreeSet<>();
+    TreeSet<Integer> acknowledged = new TreeSet<>();
     SimulatedNode journal =
         world.addNode(
             "journal",
@@ -313,7 +313,7 @@ class DiskTimeTest {
         "client",
         node -> {
           int[] next = {1};
-          node.onMessage((from, message) -> confirmed.add(ByteBuffer.wrap(message).getInt()));
+          node.onMessage((from, message) -> acknowledged.add(ByteBuffer.wrap(message).getInt()));
           node.executor()
               .scheduleAtFixedRate(
                   () -> node.send("journal", ByteBuffer.allocate(4).putInt(next[0]++).array()),
@@ -332,9 +332,9 @@ class DiskTimeTest {
     world.faults().cease();
 
     ByteBuffer disk = ByteBuffer.wrap(Files.readAllBytes(journal.fileSystem().getPath("/file")));
-    for (int number : confirmed) {
+    for (int number : acknowledged) {
       assertThat(disk.limit() >= 4 * number + 4 && disk.getInt(4 * number) == number)
-          .as("confirmed write %d", number)
+          .as("acknowledged write %d", number)
           .isTrue();
     }
   }

@@ -83,7 +83,7 @@ class DyingNodeTest {
     assertThat(connections).hasSize(1).noneMatch(SimulatedConnection::isOpen);
   }
 
-  /** Red when Simulation throws what an event throws, whoever has died in it. */
+  /** Red when Simulation throws what an event throws, even if a node has died in it. */
   @Test
   void throwsNothingAnyMore() {
     dying(node -> {

@@ -200,7 +200,7 @@ class InvariantTest {
       Message request = Message.of(bytes);
       value[0] = request.at(1) == 0 ? value[0] : request.at(1);
       node.send(
-          from, new Message(Message.Type.ANSWER, new int[] {request.at(0), 1, value[0]}).bytes());
+          from, new Message(Message.Type.RESPONSE, new int[] {request.at(0), 1, value[0]}).bytes());
     });
   }
 }

@@ -13,7 +13,7 @@ record Message(Type type, int[] fields) {
     APPEND,
     APPENDED,
     REQUEST,
-    ANSWER
+    RESPONSE
   }
 
   static Message of(byte[] bytes) {

@@ -83,7 +83,7 @@ class PowerLossOfNodesTest {
 
     simulation.runFor(MINUTE);
 
-    assertThat(onDisk(journal)).containsAll(client.confirmed);
+    assertThat(onDisk(journal)).containsAll(client.acknowledged);
   }
 
   @Seeds(20)
@@ -97,19 +97,19 @@ class PowerLossOfNodesTest {
 
   /** Sends each number until it is acknowledged. */
   private static final class Client implements NodeProgram {
-    private final List<Integer> confirmed = new ArrayList<>();
+    private final List<Integer> acknowledged = new ArrayList<>();
 
     @Override
     public void start(SimulatedNode node) {
       node.onMessage((from, message) -> {
         int number = ByteBuffer.wrap(message).getInt();
-        if (number == confirmed.size() + 1) {
-          confirmed.add(number);
+        if (number == acknowledged.size() + 1) {
+          acknowledged.add(number);
         }
       });
       node.executor()
           .scheduleAtFixedRate(
-              () -> node.send("journal", bytes(confirmed.size() + 1)),
+              () -> node.send("journal", bytes(acknowledged.size() + 1)),
               0,
               100,
               TimeUnit.MILLISECONDS);
@@ -132,8 +132,8 @@ class PowerLossOfNodesTest {
     simulation.runFor(Duration.ZERO);
 
     assertThat(simulation.faults().counts()).containsOnlyKeys(FaultKind.CORRUPTION);
-    assertThat(client.confirmed).isNotEmpty();
-    assertThat(onDisk(journal).containsAll(client.confirmed)).isFalse();
+    assertThat(client.acknowledged).isNotEmpty();
+    assertThat(onDisk(journal).containsAll(client.acknowledged)).isFalse();
   }
 
   /** Red when NodeDisk.afterCrash keeps everything. */
@@ -170,15 +170,15 @@ class PowerLossOfNodesTest {
         world.runFor(Duration.ofSeconds(2));
         crashes += journal.isUp() ? 0 : 1;
         Set<Integer> left = onDisk(journal);
-        assertThat(left).containsAll(client.confirmed);
-        assertThat(left).hasSizeBetween(client.confirmed.size(), client.confirmed.size() + 1);
+        assertThat(left).containsAll(client.acknowledged);
+        assertThat(left).hasSizeBetween(client.acknowledged.size(), client.acknowledged.size() + 1);
 
         journal.restart();
-        int before = client.confirmed.size();
+        int before = client.acknowledged.size();
         world.runFor(Duration.ofSeconds(2));
 
-        assertThat(onDisk(journal)).containsAll(client.confirmed);
-        assertThat(client.confirmed).hasSizeGreaterThan(before);
+        assertThat(onDisk(journal)).containsAll(client.acknowledged);
+        assertThat(client.acknowledged).hasSizeGreaterThan(before);
       }
     }
     assertThat(crashes).isGreaterThan(70);

@@ -22,16 +22,17 @@ class RecordingClientTest {
   private final List<String> asked = new ArrayList<>();
 
   /** Adds a server that responds, rejects (0), or keeps silent (-1). */
-  private void server(String name, int answer) {
+  private void server(String name, int response) {
     simulation.addNode(
         name,
         node ->
             node.onMessage((from, bytes) -> {
               asked.add(name);
-              if (answer >= 0) {
+              if (response >= 0) {
                 int request = Message.of(bytes).at(0);
                 node.send(
-                    from, new Message(Message.Type.ANSWER, new int[] {request, answer, 0}).bytes());
+                    from,
+                    new Message(Message.Type.RESPONSE, new int[] {request, response, 0}).bytes());
               }
             }));
   }
@@ -83,10 +84,10 @@ class RecordingClientTest {
         "slow",
         node ->
             node.onMessage((from, bytes) -> {
-              byte[] answer =
-                  new Message(Message.Type.ANSWER, new int[] {Message.of(bytes).at(0), 1, 0})
+              byte[] response =
+                  new Message(Message.Type.RESPONSE, new int[] {Message.of(bytes).at(0), 1, 0})
                       .bytes();
-              node.executor().schedule(() -> node.send(from, answer), 200, TimeUnit.MILLISECONDS);
+              node.executor().schedule(() -> node.send(from, response), 200, TimeUnit.MILLISECONDS);
             }));
     SimulatedNode client =
         simulation.addNode(

@@ -198,7 +198,7 @@ final class ReplicatedRegister implements NodeProgram {
         log.put(++index, new RegisterLog.Entry(message.at(field), message.at(field + 1)));
       }
       int last = index;
-      confirm(() -> send(from, Message.Type.APPENDED, log.term, 1, last));
+      acknowledge(() -> send(from, Message.Type.APPENDED, log.term, 1, last));
       commit(Math.min(message.at(3), last));
     }
 
@@ -222,26 +222,26 @@ final class ReplicatedRegister implements NodeProgram {
 
     void request(String client, int number, int written) {
       if (role != Role.LEADER) {
-        send(client, Message.Type.ANSWER, number, 0, 0);
+        send(client, Message.Type.RESPONSE, number, 0, 0);
         return;
       }
       int index = log.size() + 1;
       log.put(index, new RegisterLog.Entry(log.term, written));
       waiting.put(index, Map.entry(client, number));
-      confirm(() -> {
+      acknowledge(() -> {
         match[self] = index;
         replicate();
       });
     }
 
     /** Makes the log durable, then acknowledges that: the order that two of the bugs get wrong. */
-    void confirm(Runnable confirmation) {
+    void acknowledge(Runnable acknowledgement) {
       if (bug == Bug.FORCE_IN_BACKGROUND) {
         node.executor("log").execute(log::force);
       } else if (bug != Bug.REPLY_BEFORE_FORCE) {
         log.force();
       }
-      confirmation.run();
+      acknowledgement.run();
       if (bug == Bug.REPLY_BEFORE_FORCE) {
         log.force();
       }
@@ -256,7 +256,7 @@ final class ReplicatedRegister implements NodeProgram {
         value = entry.value() == 0 ? value : entry.value();
         Map.Entry<String, Integer> client = waiting.remove(applied);
         if (client != null) {
-          send(client.getKey(), Message.Type.ANSWER, client.getValue(), 1, value);
+          send(client.getKey(), Message.Type.RESPONSE, client.getValue(), 1, value);
         }
       }
     }

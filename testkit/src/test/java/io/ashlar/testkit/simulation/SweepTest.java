@@ -178,6 +178,6 @@ class SweepTest {
     assertThat(check.run(1).failure()).as("one run may have such luck").isNull();
     assertThatThrownBy(() -> check.sweep(1, 3))
         .isExactlyInstanceOf(AssertionError.class)
-        .hasMessageStartingWith("no client was ever answered in 3 seeds from 1");
+        .hasMessageStartingWith("no client ever got a response in 3 seeds from 1");
   }
 }

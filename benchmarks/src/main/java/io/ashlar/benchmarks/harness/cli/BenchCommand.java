@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     name = "./bench",
     mixinStandardHelpOptions = true,
     versionProvider = BenchVersion.class,
-    description = "Measures Ashlar beside its peers and writes a report.",
+    description = "Measures Ashlar compared with its peers and writes a report.",
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Without arguments: the main cases, each beside one peer, in 4 rounds and under 5 minutes.",
+      "Without arguments: the main cases, each against one peer, in 4 rounds and under 5 minutes.",
       "With suites or cases: all their subjects in 3 rounds, without verdicts.",
       "Results are in benchmarks/target/bench/: report.html, summary.md, results.json."
     })
@@ -130,14 +130,14 @@ public final class BenchCommand implements Callable<Integer> {
       try {
         Plan.of(suites, selection);
       } catch (IllegalArgumentException e) {
-        return refuse(e);
+        return reject(e);
       }
     }
     return new CommandLine.RunLast().execute(parsed);
   }
 
   /** Prints only the error. The usage is shown only if the command line cannot be parsed. */
-  private int refuse(RuntimeException e) {
+  private int reject(RuntimeException e) {
     PrintWriter err = commandLine().getErr();
     err.println(e.getMessage());
     err.flush();
@@ -162,7 +162,7 @@ public final class BenchCommand implements Callable<Integer> {
         lock.close();
       }
     } catch (IllegalArgumentException | GoalsException e) {
-      return refuse(e);
+      return reject(e);
     }
   }
 
@@ -197,7 +197,7 @@ public final class BenchCommand implements Callable<Integer> {
       return suites;
     }
     EarlierBuild earlier = Earlier.in(Path.of(heading.before())).build();
-    out.printf("beside version %s as %s%n", earlier.version(), EarlierBuild.NAME);
+    out.printf("compared with version %s as %s%n", earlier.version(), EarlierBuild.NAME);
     for (PlannedCase planned : BenchRun.plan(suites, heading).cases()) {
       if (!earlier.cases().contains(planned.id())) {
         out.printf("  %s: the older version has no such case%n", planned.id());

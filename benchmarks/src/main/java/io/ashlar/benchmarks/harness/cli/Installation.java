@@ -34,7 +34,7 @@ public record Installation(Path target, List<Path> adapters) {
       List<Path> adapters =
           files.filter(file -> isAdapters(file.getFileName().toString())).sorted().toList();
       if (adapters.isEmpty()) {
-        throw new IllegalStateException("no ashlar-benchmarks-*.jar beside " + harnessJar);
+        throw new IllegalStateException("no ashlar-benchmarks-*.jar next to " + harnessJar);
       }
       return new Installation(target, adapters);
     } catch (IOException e) {

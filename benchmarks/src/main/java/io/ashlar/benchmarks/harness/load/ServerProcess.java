@@ -151,7 +151,7 @@ public final class ServerProcess implements AutoCloseable {
       try {
         String wrong = readiness.check(address());
         if (!wrong.isEmpty()) {
-          throw new MeasurementException("server answers wrongly: " + wrong + tail());
+          throw new MeasurementException("server responds incorrectly: " + wrong + tail());
         }
         return;
       } catch (IOException notYet) {

@@ -79,7 +79,7 @@ final class HtmlReport {
 
   private void renderHead() {
     Environment environment = results.environment();
-    html.markup("<header>\n").element("h1", "", "Ashlar beside its peers");
+    html.markup("<header>\n").element("h1", "", "Ashlar compared with its peers");
     html.markup("<p class=\"facts\">");
     html.text(
         String.join(
@@ -338,7 +338,7 @@ final class HtmlReport {
             + " if the whole interval is below the floor. Inconclusive does not mean passed. From"
             + " seven rounds on, an interval contains the true ratio in 95 of 100 runs. With four to"
             + " six rounds, the verdicts are only probable, and with fewer there are none. Absolute"
-            + " figures mean little without the peer beside them, and are only valid for this"
+            + " results mean little without those of the peer, and are only valid for this"
             + " machine.");
     html.markup("</section>\n");
   }

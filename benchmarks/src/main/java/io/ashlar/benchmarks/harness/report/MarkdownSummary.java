@@ -12,7 +12,7 @@ final class MarkdownSummary {
   static String render(Results results) {
     Environment environment = results.environment();
     StringBuilder out = new StringBuilder();
-    out.append("# Ashlar beside its peers\n\n");
+    out.append("# Ashlar compared with its peers\n\n");
     out.append(results.effort()).append(" run, ").append(results.started());
     out.append(", JDK ").append(environment.jdk()).append(", ").append(environment.processor());
     out.append(", ").append(environment.cores()).append(" cores, commit ");

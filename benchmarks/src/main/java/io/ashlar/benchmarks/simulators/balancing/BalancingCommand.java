@@ -64,7 +64,7 @@ public final class BalancingCommand implements Callable<Integer> {
       names = "--troubled",
       defaultValue = "2",
       paramLabel = "N",
-      description = "Servers that are slow or refuse calls; default: ${DEFAULT-VALUE}.")
+      description = "Servers that are slow or reject calls; default: ${DEFAULT-VALUE}.")
   private int troubled;
 
   @Option(
@@ -72,7 +72,7 @@ public final class BalancingCommand implements Callable<Integer> {
       defaultValue = "10",
       paramLabel = "FACTOR",
       description =
-          "The factor by which their calls take longer; 0 if they refuse calls; default:"
+          "The factor by which their calls take longer; 0 if they reject calls; default:"
               + " ${DEFAULT-VALUE}.")
   private double slowdown;
 
@@ -214,7 +214,7 @@ public final class BalancingCommand implements Callable<Integer> {
             serviceTimes.name().toLowerCase(Locale.ROOT).replace('_', '-'),
             serviceMillis,
             troubled,
-            slowdown == 0 ? "refuse calls" : (slowdown + " times slower").replace(".0 ", " "),
+            slowdown == 0 ? "reject calls" : (slowdown + " times slower").replace(".0 ", " "),
             100 * load,
             seeds,
             length);

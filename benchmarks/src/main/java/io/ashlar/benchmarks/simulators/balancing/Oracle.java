@@ -20,15 +20,15 @@ record Oracle(List<Server> servers, PolicyContext context) implements BalancingP
   }
 
   @Override
-  public int pick(long hash, IntPredicate refused) {
+  public int pick(long hash, IntPredicate rejected) {
     int size = servers.size();
     int start = context.random().get().nextInt(size);
-    int best = NOBODY;
+    int best = NONE;
     double soonest = Double.POSITIVE_INFINITY;
     for (int i = 0; i < size; i++) {
       int candidate = (start + i) % size;
       double expected = servers.get(candidate).expectedNanos();
-      if (expected < soonest && !refused.test(candidate)) {
+      if (expected < soonest && !rejected.test(candidate)) {
         soonest = expected;
         best = candidate;
       }

@@ -92,9 +92,9 @@ final class PolicySimulation {
     LoadBalancerBuilder options(LoadBalancerBuilder options, PolicySimulation simulation);
   }
 
-  private void probe(Endpoint endpoint, Consumer<LoadReport> answer) {
+  private void probe(Endpoint endpoint, Consumer<LoadReport> callback) {
     LoadReport report = servers.get(endpoint.address().getPort()).report();
-    time.after(PROBE_NANOS, () -> answer.accept(report));
+    time.after(PROBE_NANOS, () -> callback.accept(report));
   }
 
   /** Uses the index of a server as its port. */

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 /** A simulated server, which serves one call at a time. */
 final class Server {
   /** A rejected call ends much earlier than a served one, so the server looks fast. */
-  private static final long REFUSAL_NANOS = 100_000;
+  private static final long REJECTION_NANOS = 100_000;
 
   private final ServerModel model;
   private final VirtualTime time;
@@ -38,7 +38,7 @@ final class Server {
 
   void receive(Call call) {
     if (model.slowdownAt(time.getAsLong()) == 0) {
-      time.after(REFUSAL_NANOS, () -> call.done(false));
+      time.after(REJECTION_NANOS, () -> call.done(false));
       return;
     }
     waiting.add(new Arrival(call, time.getAsLong(), meter.begin()));

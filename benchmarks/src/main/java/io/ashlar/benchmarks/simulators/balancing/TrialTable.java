@@ -17,7 +17,7 @@ final class TrialTable {
 
   String head() {
     return " ".repeat(nameWidth)
-        + "  balancers    P50 ms    P99 ms  P99.9 ms   refused   busy: least  most  fairness";
+        + "  balancers    P50 ms    P99 ms  P99.9 ms  rejected   busy: least  most  fairness";
   }
 
   String row(Trial trial) {

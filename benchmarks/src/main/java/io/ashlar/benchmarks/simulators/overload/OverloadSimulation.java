@@ -49,7 +49,7 @@ import java.util.function.Function;
  */
 public final class OverloadSimulation {
   private static final long SECOND = 1_000_000_000;
-  private static final String ANSWER = "served";
+  private static final String RESPONSE = "served";
 
   /**
    * Number of seconds that the simulation continues, so that the last requests are completed, too.
@@ -60,7 +60,7 @@ public final class OverloadSimulation {
    * A pending response that can be cancelled cheaply. In an overload, most responses are cancelled
    * and remain in the queue.
    */
-  private static final class Answer extends CompletableFuture<String> {
+  private static final class Response extends CompletableFuture<String> {
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
       completeExceptionally(new GivenUp());
@@ -81,7 +81,7 @@ public final class OverloadSimulation {
 
   private final OverloadScenario scenario;
   private final VirtualScheduler time = new VirtualScheduler();
-  private final ArrayDeque<Answer> queue = new ArrayDeque<>();
+  private final ArrayDeque<Response> queue = new ArrayDeque<>();
   private final Chance arrivals;
   private final Chance serviceTimes;
   private final Client client;
@@ -123,7 +123,7 @@ public final class OverloadSimulation {
     count(counts.requests, second);
     client
         .call(() -> attempt(second))
-        .handle((answer, failure) -> {
+        .handle((response, failure) -> {
           if (failure == null) {
             count(counts.good, second);
           }
@@ -136,10 +136,10 @@ public final class OverloadSimulation {
   private CompletionStage<String> attempt(int requestSecond) {
     count(counts.attempts, requestSecond);
     count(counts.sent, second());
-    Answer answer = new Answer();
-    queue.add(answer);
+    Response response = new Response();
+    queue.add(response);
     work();
-    return answer;
+    return response;
   }
 
   /** Adds one to the count of a second, unless the second is after the end of the scenario. */
@@ -151,16 +151,16 @@ public final class OverloadSimulation {
 
   private void work() {
     while (busy < scenario.service().workers() && !queue.isEmpty()) {
-      Answer next = queue.remove();
+      Response next = queue.remove();
       busy++;
       double took = serviceTimes.nextExponential() * scenario.service().meanTime().toNanos();
       time.after((long) took, () -> served(next));
     }
   }
 
-  private void served(Answer answer) {
+  private void served(Response response) {
     busy--;
-    answer.complete(ANSWER);
+    response.complete(RESPONSE);
     work();
   }
 }

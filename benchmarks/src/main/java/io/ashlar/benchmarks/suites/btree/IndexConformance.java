@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that an index gives the same answers as a sorted map, whether it was filled by puts or at
+ * Checks that an index gives the same results as a sorted map, whether it was filled by puts or at
  * once.
  */
 public final class IndexConformance implements Conformance {

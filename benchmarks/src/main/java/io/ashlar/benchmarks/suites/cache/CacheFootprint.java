@@ -69,7 +69,7 @@ public final class CacheFootprint implements Counting {
     try {
       thread.join();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts a count", e);
+      throw new IllegalStateException("the count was interrupted", e);
     }
     return new WeakReference<>(thread);
   }

@@ -121,7 +121,7 @@ public final class CacheSuite {
             new JmhCase(
                 NAME,
                 "two-levels",
-                "get of a value in a Redis server on this machine with a local copy, beside a GET with"
+                "get of a value in a Redis server on this machine with a local copy, compared with a GET with"
                     + " Lettuce each time: 2,000 keys, Zipf 0.99; 1 thread",
                 CacheBenchmark.class.getName() + ".getHit",
                 CacheConformance.Unbounded.class.getName(),

@@ -89,7 +89,7 @@ public final class FailingLoad implements Counting {
     try {
       latch.await();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts a count", e);
+      throw new IllegalStateException("the count was interrupted", e);
     }
   }
 
@@ -97,7 +97,7 @@ public final class FailingLoad implements Counting {
     try {
       thread.join();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts a count", e);
+      throw new IllegalStateException("the count was interrupted", e);
     }
   }
 }

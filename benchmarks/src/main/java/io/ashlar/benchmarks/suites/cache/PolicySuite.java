@@ -48,7 +48,7 @@ public final class PolicySuite {
     cases.add(footprint(policies));
     return new Suite(
         NAME,
-        "the eviction policies beside each other: what each costs in the same cache",
+        "the eviction policies compared with each other: what each costs in the same cache",
         cases,
         "read-put-on-miss",
         Set.of());

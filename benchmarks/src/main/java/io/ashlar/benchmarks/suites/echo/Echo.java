@@ -20,7 +20,7 @@ public final class Echo {
   }
 
   /** Returns a complete response for the physical limit, without optional headers. */
-  static byte[] answer() {
+  static byte[] response() {
     String head =
         "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: "
             + TEXT.length()
@@ -38,9 +38,9 @@ public final class Echo {
       socket.connect(server, TIMEOUT_MILLIS);
       for (int request = 0; request < 2; request++) {
         socket.getOutputStream().write(HttpClient.request(PATH));
-        String answer = read(socket.getInputStream());
-        if (!answer.startsWith("HTTP/1.1 200 ") || !answer.contains("\r\n\r\n" + TEXT)) {
-          return "\"" + answer + "\"";
+        String response = read(socket.getInputStream());
+        if (!response.startsWith("HTTP/1.1 200 ") || !response.contains("\r\n\r\n" + TEXT)) {
+          return "\"" + response + "\"";
         }
       }
       return "";

@@ -24,12 +24,12 @@ public final class JdkEchoServer {
   static HttpServer start(int port) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-    server.createContext(Echo.PATH, JdkEchoServer::answer);
+    server.createContext(Echo.PATH, JdkEchoServer::respond);
     server.start();
     return server;
   }
 
-  private static void answer(HttpExchange exchange) throws IOException {
+  private static void respond(HttpExchange exchange) throws IOException {
     exchange.getResponseHeaders().set("Content-Type", "text/plain");
     exchange.sendResponseHeaders(200, BODY.length);
     exchange.getResponseBody().write(BODY);

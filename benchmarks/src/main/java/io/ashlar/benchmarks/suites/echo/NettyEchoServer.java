@@ -47,7 +47,7 @@ public final class NettyEchoServer {
             new ChannelInitializer<SocketChannel>() {
               @Override
               protected void initChannel(SocketChannel channel) {
-                channel.pipeline().addLast(new HttpServerCodec(), new Answering());
+                channel.pipeline().addLast(new HttpServerCodec(), new Responder());
               }
             })
         .bind(InetAddress.getLoopbackAddress(), port)
@@ -55,7 +55,7 @@ public final class NettyEchoServer {
         .channel();
   }
 
-  private static final class Answering extends SimpleChannelInboundHandler<HttpObject> {
+  private static final class Responder extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject message) {

@@ -51,7 +51,7 @@ public final class RawEchoServer implements Closeable {
         if (key.isAcceptable()) {
           accept();
         } else if (key.attachment() instanceof Connection connection) {
-          connection.answer();
+          connection.respond();
         }
       }
       selector.selectedKeys().clear();
@@ -74,15 +74,15 @@ public final class RawEchoServer implements Closeable {
   private static final class Connection {
     private final SocketChannel channel;
     private final ByteBuffer incoming = ByteBuffer.allocateDirect(1 << 14);
-    private final ByteBuffer answer = ByteBuffer.allocateDirect(Echo.answer().length);
+    private final ByteBuffer response = ByteBuffer.allocateDirect(Echo.response().length);
     private int lastBytes;
 
     Connection(SocketChannel channel) {
       this.channel = channel;
-      answer.put(Echo.answer());
+      response.put(Echo.response());
     }
 
-    void answer() throws IOException {
+    void respond() throws IOException {
       incoming.clear();
       try {
         int length = channel.read(incoming);
@@ -93,9 +93,9 @@ public final class RawEchoServer implements Closeable {
         for (int i = 0; i < length; i++) {
           lastBytes = (lastBytes << 8) | (incoming.get(i) & 0xFF);
           if (lastBytes == HEAD_END) {
-            answer.flip();
-            channel.write(answer);
-            answer.position(answer.limit());
+            response.flip();
+            channel.write(response);
+            response.position(response.limit());
           }
         }
       } catch (IOException peerLeft) {

@@ -76,7 +76,7 @@ public final class ThreadedEchoServer implements Closeable {
         for (int i = 0; i < length; i++) {
           lastBytes = (lastBytes << 8) | (buffer[i] & 0xFF);
           if (lastBytes == END) {
-            client.getOutputStream().write(Echo.answer());
+            client.getOutputStream().write(Echo.response());
           }
         }
       }

@@ -29,11 +29,11 @@ public final class FinaglePeakEwma implements Balancing {
 
   /** A service that returns itself, which identifies its endpoint. */
   private static final class Where extends Service<Object, Object> {
-    private final Future<Object> answer = Future.value(this);
+    private final Future<Object> response = Future.value(this);
 
     @Override
     public Future<Object> apply(Object request) {
-      return answer;
+      return response;
     }
   }
 

@@ -72,7 +72,7 @@ public final class LoadBalancerSuite {
         "peak-ewma",
         BalancingConformance.Fair.class,
         1,
-        "the better of two endpoints by latency and calls under way",
+        "the better of two endpoints by latency and calls in flight",
         List.of(ours(AshlarBalancings.PeakEwma.class)));
     choice(
         "peak-ewma-call",

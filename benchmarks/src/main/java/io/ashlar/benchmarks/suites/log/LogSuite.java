@@ -51,7 +51,7 @@ public final class LogSuite {
             new CountCase(
                 NAME,
                 FORCE,
-                forced + ", beside the same in a plain file; 1 thread",
+                forced + ", compared with the same in a plain file; 1 thread",
                 ForcedAppends.class.getName(),
                 LogConformance.class.getName(),
                 "fork",

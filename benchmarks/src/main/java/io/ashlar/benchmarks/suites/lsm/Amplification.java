@@ -111,7 +111,7 @@ public sealed class Amplification implements Counting
     }
     long nanos = System.nanoTime() - start;
     if (found > 0) {
-      throw new AssertionError(found + " values that nobody wrote");
+      throw new AssertionError(found + " values that were never written");
     }
     return (double) nanos / LOOKUPS;
   }

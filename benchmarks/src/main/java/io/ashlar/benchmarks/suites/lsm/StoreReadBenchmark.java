@@ -113,7 +113,7 @@ public class StoreReadBenchmark {
                 Entries.absentKey(requests.random.nextInt(state.keys), requests.key),
                 requests.value);
     if (length >= 0) {
-      throw new IllegalStateException("a value that nobody wrote");
+      throw new IllegalStateException("a value that was never written");
     }
     return length;
   }

@@ -66,7 +66,11 @@ public final class ProxySuite {
                 List.of(ours)),
             site(all.subList(0, 3)));
     return new Suite(
-        NAME, "the HTTP proxy beside others, one server behind each", cases, "steady", Set.of());
+        NAME,
+        "the HTTP proxy compared with others, one server behind each",
+        cases,
+        "steady",
+        Set.of());
   }
 
   /** This case also needs nginx as the server, and two load generators. */

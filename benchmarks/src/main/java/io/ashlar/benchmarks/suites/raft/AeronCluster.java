@@ -36,10 +36,10 @@ public final class AeronCluster implements Cluster {
   private static final byte[] READ = new byte[1];
 
   private final List<AutoCloseable> open = new ArrayList<>();
-  private final Queue<Map.Entry<byte[], Answer>> unsent = new ConcurrentLinkedQueue<>();
+  private final Queue<Map.Entry<byte[], Callback>> unsent = new ConcurrentLinkedQueue<>();
 
   /** Confined to the client's thread. Responses arrive in order. */
-  private final Queue<Answer> sent = new ArrayDeque<>();
+  private final Queue<Callback> sent = new ArrayDeque<>();
 
   private volatile boolean isClosed;
 
@@ -171,13 +171,13 @@ public final class AeronCluster implements Cluster {
   }
 
   @Override
-  public void command(byte[] command, Answer answer) {
-    unsent.add(Map.entry(command, answer));
+  public void command(byte[] command, Callback callback) {
+    unsent.add(Map.entry(command, callback));
   }
 
   @Override
-  public void read(Answer answer) {
-    command(READ, answer);
+  public void read(Callback callback) {
+    command(READ, callback);
   }
 
   @Override

@@ -70,30 +70,30 @@ public final class AshlarCluster implements Cluster {
   }
 
   @Override
-  public void command(byte[] command, Answer answer) {
+  public void command(byte[] command, Callback callback) {
     Object unused =
         leader()
             .propose(command)
             .whenComplete((result, failure) -> {
               if (result instanceof ProposalResult.Committed committed) {
-                answer.counted(ByteBuffer.wrap(committed.result()).getLong());
+                callback.counted(ByteBuffer.wrap(committed.result()).getLong());
               } else {
-                answer.failed(result + ", " + failure);
+                callback.failed(result + ", " + failure);
               }
             });
   }
 
   @Override
-  public void read(Answer answer) {
+  public void read(Callback callback) {
     Counter read = Objects.requireNonNull(counter, "not started");
     Object unused =
         leader()
             .read(() -> read.value)
             .whenComplete((value, failure) -> {
               if (failure == null) {
-                answer.counted(value);
+                callback.counted(value);
               } else {
-                answer.failed(failure.toString());
+                callback.failed(failure.toString());
               }
             });
   }

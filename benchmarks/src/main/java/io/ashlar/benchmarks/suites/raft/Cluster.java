@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /**
  * Three members of one system in this JVM, connected over loopback, which replicate a counter.
  *
- * <p>Each command adds one. It is answered when a majority has it on disk and the leader has
+ * <p>Each command adds one. It is acknowledged when a majority has it on disk and the leader has
  * applied it.
  */
 public interface Cluster extends AutoCloseable {
@@ -34,17 +34,17 @@ public interface Cluster extends AutoCloseable {
    * Sends a command to the leader.
    *
    * @param command of {@value #COMMAND_BYTES} bytes; never modified afterwards
-   * @param answer takes the counter after this command, in any thread
+   * @param outcome takes the counter after this command, in any thread
    */
-  void command(byte[] command, Answer answer);
+  void command(byte[] command, Callback outcome);
 
   /**
-   * Reads the counter from the leader. The read sees all commands that were answered before. The
-   * leader asks a majority for that, and relies on no clock.
+   * Reads the counter from the leader. The read sees all commands that were acknowledged before.
+   * The leader asks a majority for that, and relies on no clock.
    *
-   * @param answer takes the counter, in any thread
+   * @param outcome takes the counter, in any thread
    */
-  void read(Answer answer);
+  void read(Callback outcome);
 
   /** Returns how much longer than others this system is used before it is measured. */
   default double warmUpFactor() {
@@ -55,7 +55,7 @@ public interface Cluster extends AutoCloseable {
   void close();
 
   /** The callback of one request. */
-  interface Answer {
+  interface Callback {
     /** The request has succeeded, and the counter had this value. */
     void counted(long value);
 
@@ -64,10 +64,10 @@ public interface Cluster extends AutoCloseable {
   }
 
   /** Returns requests as the calls of a closed loop. */
-  static ClosedLoop.Calls calls(Consumer<Answer> request) {
+  static ClosedLoop.Calls calls(Consumer<Callback> request) {
     return loop -> {
-      Answer callback =
-          new Answer() {
+      Callback callback =
+          new Callback() {
             @Override
             public void counted(long value) {
               loop.completed();

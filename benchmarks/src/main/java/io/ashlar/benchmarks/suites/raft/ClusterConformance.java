@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Checks that a cluster counts each command once, and that a read sees all commands that were
- * answered before.
+ * acknowledged before.
  */
 public final class ClusterConformance implements Conformance {
   private static final int COMMANDS = 1_000;
@@ -35,7 +35,7 @@ public final class ClusterConformance implements Conformance {
   }
 
   /** Expects each number from 1 to {@link #COMMANDS} once. */
-  private static final class Sum implements Cluster.Answer {
+  private static final class Sum implements Cluster.Callback {
     private final BitSet missing = new BitSet();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
@@ -61,8 +61,8 @@ public final class ClusterConformance implements Conformance {
     }
   }
 
-  /** The answer to a single request, as a future. */
-  static final class Single implements Cluster.Answer {
+  /** The response to a single request, as a future. */
+  static final class Single implements Cluster.Callback {
     final CompletableFuture<Long> result = new CompletableFuture<>();
 
     @Override

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures a cluster under load. Beside each figure it reports the time of a force, measured just
+ * Measures a cluster under load. With each result it reports the time of an fsync, measured just
  * before on the same disk.
  */
 final class ClusterLoad {
@@ -49,7 +49,7 @@ final class ClusterLoad {
     return measure(
         adapter,
         cluster -> {
-          ClosedLoop.Calls request = Cluster.calls(answer -> cluster.command(command, answer));
+          ClosedLoop.Calls request = Cluster.calls(callback -> cluster.command(command, callback));
           double unused = ClosedLoop.rate(request, inFlight, warmUpOf(cluster));
           return Map.of(RATE, ClosedLoop.rate(request, inFlight, measuring));
         });
@@ -73,7 +73,7 @@ final class ClusterLoad {
     return measure(
         adapter,
         cluster -> {
-          // JRaft refuses reads until its leader has committed something.
+          // JRaft rejects reads until its leader has committed something.
           ClosedLoop.run(commandsOf(cluster), 1, 1);
           double unused = ClosedLoop.rate(Cluster.calls(cluster::read), WINDOW, warmUpOf(cluster));
           return Map.of(RATE, ClosedLoop.rate(Cluster.calls(cluster::read), WINDOW, measuring));
@@ -86,7 +86,7 @@ final class ClusterLoad {
 
   private static ClosedLoop.Calls commandsOf(Cluster cluster) {
     byte[] command = new byte[Cluster.COMMAND_BYTES];
-    return Cluster.calls(answer -> cluster.command(command, answer));
+    return Cluster.calls(callback -> cluster.command(command, callback));
   }
 
   private static Map<String, Double> measure(
@@ -101,7 +101,7 @@ final class ClusterLoad {
     }
   }
 
-  /** Returns the median time of an append to a file whose blocks exist, and its force. */
+  /** Returns the median time of an append to a file whose blocks exist, and its fsync. */
   static double rawForceMicros(Path folder) {
     Histogram forces = new Histogram(3);
     try (RawLog log = new RawLog()) {

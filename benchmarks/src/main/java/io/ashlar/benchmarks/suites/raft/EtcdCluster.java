@@ -82,23 +82,23 @@ public final class EtcdCluster implements Cluster {
   }
 
   @Override
-  public void command(byte[] command, Answer answer) {
+  public void command(byte[] command, Callback callback) {
     ByteSequence key = ByteSequence.from(Puts.key(puts), UTF_8);
     Puts.report(
         Objects.requireNonNull(leader)
             .put(key, ByteSequence.from(command))
             .thenApply(response -> 0L),
-        answer);
+        callback);
   }
 
   @Override
-  public void read(Answer answer) {
+  public void read(Callback callback) {
     GetOption count = GetOption.builder().isPrefix(true).withCountOnly(true).build();
     Puts.report(
         Objects.requireNonNull(leader)
             .get(ByteSequence.from("key", UTF_8), count)
             .thenApply(response -> response.getCount()),
-        answer);
+        callback);
   }
 
   @Override

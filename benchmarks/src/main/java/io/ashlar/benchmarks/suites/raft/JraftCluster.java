@@ -54,17 +54,17 @@ public final class JraftCluster implements Cluster {
       for (; entries.hasNext(); entries.next()) {
         value = ++next;
         if (entries.done() instanceof Command command) {
-          command.answer.counted(next);
+          command.callback.counted(next);
         }
       }
     }
   }
 
   /** Is run by JRaft only if the command has failed. */
-  private record Command(Answer answer) implements Closure {
+  private record Command(Callback callback) implements Closure {
     @Override
     public void run(Status status) {
-      answer.failed(status.toString());
+      callback.failed(status.toString());
     }
   }
 
@@ -108,17 +108,17 @@ public final class JraftCluster implements Cluster {
   }
 
   @Override
-  public void command(byte[] command, Answer answer) {
-    leader().apply(new Task(ByteBuffer.wrap(command), new Command(answer)));
+  public void command(byte[] command, Callback callback) {
+    leader().apply(new Task(ByteBuffer.wrap(command), new Command(callback)));
   }
 
   @Override
-  public void read(Answer answer) {
-    read(answer, ATTEMPTS);
+  public void read(Callback callback) {
+    read(callback, ATTEMPTS);
   }
 
   /** Under load, a confirmation by the followers can come too late, and the read is repeated. */
-  private void read(Answer answer, int attempts) {
+  private void read(Callback callback, int attempts) {
     Counter read = Objects.requireNonNull(counter, "not started");
     leader()
         .readIndex(
@@ -127,11 +127,11 @@ public final class JraftCluster implements Cluster {
               @Override
               public void run(Status status, long index, byte[] context) {
                 if (status.isOk()) {
-                  answer.counted(read.value);
+                  callback.counted(read.value);
                 } else if (attempts > 1) {
-                  read(answer, attempts - 1);
+                  read(callback, attempts - 1);
                 } else {
-                  answer.failed(status.toString());
+                  callback.failed(status.toString());
                 }
               }
             });

@@ -29,17 +29,17 @@ public final class MapCluster implements Cluster {
   }
 
   @Override
-  public void command(byte[] command, Answer answer) {
+  public void command(byte[] command, Callback callback) {
     Puts.report(
         Objects.requireNonNull(map).putAsync(Puts.key(puts), command).thenApply(existed -> 0L),
-        answer);
+        callback);
   }
 
   @Override
-  public void read(Answer answer) {
+  public void read(Callback callback) {
     Puts.report(
         Objects.requireNonNull(map).listAsync("key").thenApply(all -> (long) all.entries().size()),
-        answer);
+        callback);
   }
 
   /** The same as for etcd: four JVMs compile at the same time. */

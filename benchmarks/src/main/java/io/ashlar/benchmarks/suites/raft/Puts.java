@@ -17,13 +17,13 @@ public final class Puts implements Conformance {
     return "key" + puts.getAndIncrement() % KEYS;
   }
 
-  static void report(CompletableFuture<Long> result, Cluster.Answer answer) {
+  static void report(CompletableFuture<Long> result, Cluster.Callback callback) {
     Object unused =
         result.whenComplete((value, failure) -> {
           if (failure == null) {
-            answer.counted(value);
+            callback.counted(value);
           } else {
-            answer.failed(failure.toString());
+            callback.failed(failure.toString());
           }
         });
   }
@@ -33,7 +33,7 @@ public final class Puts implements Conformance {
     try (TemporaryFolder folder = TemporaryFolder.create();
         Cluster cluster = Cluster.named(adapter)) {
       cluster.start(folder.path());
-      ClosedLoop.run(Cluster.calls(answer -> cluster.command(new byte[1], answer)), 100, 100);
+      ClosedLoop.run(Cluster.calls(callback -> cluster.command(new byte[1], callback)), 100, 100);
       ClusterConformance.Single keys = new ClusterConformance.Single();
       cluster.read(keys);
       if (keys.result.join() != 100) {

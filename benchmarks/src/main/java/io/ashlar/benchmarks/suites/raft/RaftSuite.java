@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class RaftSuite {
   private static final String NAME = "raft";
 
-  /** Beside each figure, so that a slow disk is not taken for a slow protocol. */
+  /** With each result, so that a slow disk is not taken for a slow protocol. */
   private static final Metric FORCE = Metric.lowerIsBetter(ClusterLoad.FORCE, "us");
 
   private final Contender ours;

@@ -157,17 +157,17 @@ public final class RatisCluster implements Cluster {
   }
 
   @Override
-  public void command(byte[] command, Answer answer) {
+  public void command(byte[] command, Callback callback) {
     ByteString bytes = UnsafeByteOperations.unsafeWrap(command);
-    send(() -> bytes, RaftClientRequest.writeRequestType(), answer);
+    send(() -> bytes, RaftClientRequest.writeRequestType(), callback);
   }
 
   @Override
-  public void read(Answer answer) {
-    send(Message.EMPTY, RaftClientRequest.readRequestType(), answer);
+  public void read(Callback callback) {
+    send(Message.EMPTY, RaftClientRequest.readRequestType(), callback);
   }
 
-  private void send(Message message, RaftClientRequest.Type type, Answer answer) {
+  private void send(Message message, RaftClientRequest.Type type, Callback callback) {
     RaftServer server = Objects.requireNonNull(leader, "not started");
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
@@ -185,18 +185,18 @@ public final class RatisCluster implements Cluster {
       Object unused =
           division
               .submitClientRequestAsync(request)
-              .whenComplete((reply, failure) -> answer(reply, failure, answer));
+              .whenComplete((reply, failure) -> report(reply, failure, callback));
     } catch (IOException e) {
-      answer.failed(e.toString());
+      callback.failed(e.toString());
     }
   }
 
-  private static void answer(
-      @Nullable RaftClientReply reply, @Nullable Throwable failure, Answer answer) {
+  private static void report(
+      @Nullable RaftClientReply reply, @Nullable Throwable failure, Callback callback) {
     if (reply != null && reply.isSuccess()) {
-      answer.counted(reply.getMessage().getContent().asReadOnlyByteBuffer().getLong());
+      callback.counted(reply.getMessage().getContent().asReadOnlyByteBuffer().getLong());
     } else {
-      answer.failed(failure != null ? failure.toString() : String.valueOf(reply));
+      callback.failed(failure != null ? failure.toString() : String.valueOf(reply));
     }
   }
 

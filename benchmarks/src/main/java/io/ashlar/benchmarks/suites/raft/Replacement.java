@@ -109,7 +109,7 @@ public final class Replacement implements Counting {
 
   private Map<String, Double> measure(
       RaftClient client, List<ChildJvm> founders, String successor) {
-    ClosedLoop.Calls request = Cluster.calls(answer -> Puts.report(write(client), answer));
+    ClosedLoop.Calls request = Cluster.calls(callback -> Puts.report(write(client), callback));
     // The leader must have forgotten its first entries, or it would send no snapshot.
     do {
       double warmUp = ClosedLoop.rate(request, 256, phase.multipliedBy(4));

@@ -136,7 +136,7 @@ public final class AshlarGuards {
     public Guarded around(Supplier<String> body) {
       Pipeline pipeline = four();
       Call<CompletableFuture<String>, RuntimeException> call = () -> Stages.of(body);
-      return new Guarded(pipeline, () -> Stages.answer(pipeline.callAsync(call)));
+      return new Guarded(pipeline, () -> Stages.resultOf(pipeline.callAsync(call)));
     }
   }
 }

@@ -194,7 +194,7 @@ public final class FailsafeGuards {
     public Guarded around(Supplier<String> body) {
       FailsafeExecutor<String> executor = four().with(new Caller());
       CheckedSupplier<CompletionStage<String>> call = () -> Stages.of(body);
-      return new Guarded(executor, () -> Stages.answer(executor.getStageAsync(call)));
+      return new Guarded(executor, () -> Stages.resultOf(executor.getStageAsync(call)));
     }
   }
 }

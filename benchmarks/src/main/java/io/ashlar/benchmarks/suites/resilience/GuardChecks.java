@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for mechanisms, each checked with a new one. */
 final class GuardChecks {
-  private static final String ANSWER = "answer";
+  private static final String RESULT = "result";
   private static final int CALLS = 2 * Settings.WINDOW_CALLS;
   private static final int BAD_PERCENT_BELOW = 40;
   private static final long LIMIT_MILLIS = 20_000;
@@ -36,7 +36,7 @@ final class GuardChecks {
   /** The guarded call, which counts how often it is made. */
   private static final class Body implements Supplier<String> {
     final AtomicInteger made = new AtomicInteger();
-    Supplier<String> behaviour = () -> ANSWER;
+    Supplier<String> behaviour = () -> RESULT;
 
     @Override
     public String get() {
@@ -58,7 +58,7 @@ final class GuardChecks {
             if (made.get() - before <= times) {
               throw new Broken();
             }
-            return ANSWER;
+            return RESULT;
           };
     }
   }
@@ -71,7 +71,7 @@ final class GuardChecks {
     Body body = new Body();
     Supplier<String> call = around(body);
 
-    require("the result reaches the caller", ANSWER, call.get());
+    require("the result reaches the caller", RESULT, call.get());
     require("a call is made once", 1, body.made.get());
     body.fail();
     require("the failure reaches the caller", Broken.class, failure(call));
@@ -83,7 +83,7 @@ final class GuardChecks {
     make(Settings.WINDOW_CALLS - BAD_PERCENT_BELOW, call);
     body.fail();
     make(BAD_PERCENT_BELOW, call);
-    body.behaviour = () -> ANSWER;
+    body.behaviour = () -> RESULT;
 
     require("a circuit of few failures is closed", null, failure(call));
   }
@@ -95,7 +95,7 @@ final class GuardChecks {
     body.fail();
     make(CALLS, call);
 
-    requireRefusal("a circuit of many failures is open", body, call);
+    requireRejection("a circuit of many failures is open", body, call);
   }
 
   void opensWhenCallsAreSlow() {
@@ -106,7 +106,7 @@ final class GuardChecks {
     body.behaviour = GuardChecks::slowly;
     make(CALLS, call);
 
-    requireRefusal("a circuit of slow calls is open", body, call);
+    requireRejection("a circuit of slow calls is open", body, call);
   }
 
   private static String slowly() {
@@ -114,7 +114,7 @@ final class GuardChecks {
     while (System.nanoTime() - end < 0) {
       Thread.onSpinWait();
     }
-    return ANSWER;
+    return RESULT;
   }
 
   void makesNoCall() {
@@ -122,7 +122,7 @@ final class GuardChecks {
     Supplier<String> call = around(body);
 
     for (int i = 0; i < CALLS; i++) {
-      requireRefusal("an open circuit refuses", body, call);
+      requireRejection("an open circuit rejects", body, call);
     }
   }
 
@@ -161,7 +161,7 @@ final class GuardChecks {
         () -> {
           inside.countDown();
           await(leave, LIMIT_MILLIS);
-          return ANSWER;
+          return RESULT;
         };
     List<Future<String>> calls = new ArrayList<>();
     for (int i = 0; i < Settings.PLACES; i++) {
@@ -170,15 +170,15 @@ final class GuardChecks {
     require("as many as there are places are let in", true, areAllLetIn(inside, calls));
     whenFull.run();
     leave.countDown();
-    calls.forEach(ended -> require("who was let in is served", ANSWER, result(ended)));
+    calls.forEach(ended -> require("who was let in is served", RESULT, result(ended)));
   }
 
   /**
    * Makes one more call. If it is admitted, it returns immediately instead of waiting for its end.
    */
   private void requireFull(Body body, Supplier<String> call) {
-    body.behaviour = () -> ANSWER;
-    requireRefusal("one more is refused", body, call);
+    body.behaviour = () -> RESULT;
+    requireRejection("one more is rejected", body, call);
   }
 
   /**
@@ -214,10 +214,10 @@ final class GuardChecks {
     }
   }
 
-  private void requireRefusal(String rule, Body body, Supplier<String> call) {
+  private void requireRejection(String rule, Body body, Supplier<String> call) {
     int before = body.made.get();
-    Class<?> refusal = failure(call);
-    require(rule, true, refusal != null && refusal != Broken.class);
+    Class<?> rejection = failure(call);
+    require(rule, true, rejection != null && rejection != Broken.class);
     require(rule + ", its call is not made", before, body.made.get());
   }
 

@@ -16,7 +16,7 @@ public final class KeyedConformance implements Conformance {
     for (int permit = 0; permit < PERMITS; permit++) {
       require(adapter, "grants what a key has", KEYS, granted(limiter));
     }
-    require(adapter, "refuses what it has not", 0, granted(limiter));
+    require(adapter, "rejects what it has not", 0, granted(limiter));
   }
 
   private static int granted(LongPredicate limiter) {

@@ -24,7 +24,7 @@ public final class KeyedFootprint implements Counting {
     Keyed.Limited limited = Keyed.named(adapter).plenty(KEYS);
     for (int number = 0; number < KEYS; number++) {
       if (!limited.tryAcquire().test(Keyed.key(number))) {
-        throw new IllegalStateException("permit refused, must be granted");
+        throw new IllegalStateException("permit rejected, must be granted");
       }
     }
     long bytes = GraphLayout.parseInstance(limited.mechanism()).totalSize();

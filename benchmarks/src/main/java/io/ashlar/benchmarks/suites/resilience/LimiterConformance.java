@@ -21,7 +21,7 @@ public final class LimiterConformance implements Conformance {
     BooleanSupplier scarce = limiter.scarce();
     require(adapter, "the first permit of an hour is granted", scarce.getAsBoolean());
     for (int i = 0; i < TIMES; i++) {
-      require(adapter, "the second permit of an hour is refused", !scarce.getAsBoolean());
+      require(adapter, "the second permit of an hour is rejected", !scarce.getAsBoolean());
     }
   }
 

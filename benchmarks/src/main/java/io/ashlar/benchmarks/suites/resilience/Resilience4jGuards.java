@@ -196,7 +196,7 @@ public final class Resilience4jGuards {
               .withCircuitBreaker(CircuitBreaker.of(NAME, BY_COUNT))
               .withRetry(Retry.of(NAME, ATTEMPTS), TIMER)
               .decorate();
-      return new Guarded(call, () -> Stages.answer(call.get()));
+      return new Guarded(call, () -> Stages.resultOf(call.get()));
     }
   }
 }

@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ResilienceBenchmark {
   private static final String PACKAGE = "io.ashlar.benchmarks.suites.resilience.";
-  private static final String ANSWER = "done";
+  private static final String RESULT = "done";
 
   /** An admitted call. */
   @State(Scope.Benchmark)
@@ -47,7 +47,7 @@ public class ResilienceBenchmark {
     /** Builds the mechanism around an empty call. */
     @Setup
     public void build() {
-      call = Guard.named(adapter).around(() -> ANSWER).call();
+      call = Guard.named(adapter).around(() -> RESULT).call();
     }
   }
 
@@ -63,7 +63,7 @@ public class ResilienceBenchmark {
     /** Builds the mechanism around an empty call. */
     @Setup
     public void build() {
-      call = Guard.named(adapter).around(() -> ANSWER).call();
+      call = Guard.named(adapter).around(() -> RESULT).call();
     }
   }
 
@@ -172,21 +172,21 @@ public class ResilienceBenchmark {
 
   /** Makes a call that an open circuit rejects. */
   @Benchmark
-  public RuntimeException refused(Open state, Running running) {
-    String answer;
+  public RuntimeException rejected(Open state, Running running) {
+    String result;
     try {
-      answer = state.call.get();
-    } catch (RuntimeException refusal) {
-      return refusal;
+      result = state.call.get();
+    } catch (RuntimeException rejection) {
+      return rejection;
     }
-    throw new IllegalStateException("answer=" + answer + ", must be refused");
+    throw new IllegalStateException("result=" + result + ", must be rejected");
   }
 
   /** Acquires a permit from a limiter with enough of them. */
   @Benchmark
   public boolean permitGranted(Plenty state, Running running) {
     if (!state.limiter.getAsBoolean()) {
-      throw new IllegalStateException("permit refused, must be granted");
+      throw new IllegalStateException("permit rejected, must be granted");
     }
     return true;
   }
@@ -195,16 +195,16 @@ public class ResilienceBenchmark {
   @Benchmark
   public boolean permitOfAKey(Crowd state, Draw draw, Running running) {
     if (!state.limiter.test(draw.next())) {
-      throw new IllegalStateException("permit refused, must be granted");
+      throw new IllegalStateException("permit rejected, must be granted");
     }
     return true;
   }
 
   /** Asks a limiter without permits for one. */
   @Benchmark
-  public boolean permitRefused(Scarce state, Running running) {
+  public boolean permitRejected(Scarce state, Running running) {
     if (state.limiter.getAsBoolean()) {
-      throw new IllegalStateException("permit granted, must be refused");
+      throw new IllegalStateException("permit granted, must be rejected");
     }
     return false;
   }

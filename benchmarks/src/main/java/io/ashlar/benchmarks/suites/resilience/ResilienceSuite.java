@@ -104,10 +104,10 @@ public final class ResilienceSuite {
             resilience4j("-lock-free", Resilience4jGuards.LockFreeSlowCallBreaker.class)));
     add(
         "breaker-open",
-        "refused",
+        "rejected",
         GuardConformance.OpenBreaker.class,
         1,
-        "a call refused by an open circuit, with the exception thrown and caught",
+        "a call rejected by an open circuit, with the exception thrown and caught",
         List.of(
             ours(AshlarGuards.OpenBreaker.class),
             resilience4j("", Resilience4jGuards.OpenBreaker.class),
@@ -129,14 +129,14 @@ public final class ResilienceSuite {
         "permit-granted",
         "permitGranted",
         LimiterConformance.class,
-        "a permit that is granted; limits that never refuse, 1,000,000,000 a second (Resilience4j:"
+        "a permit that is granted; limits that never reject, 1,000,000,000 a second (Resilience4j:"
             + " 1,073,741,823 in 10 ms)",
         limiters);
     oneAndTwoThreads(
-        "permit-refused",
-        "permitRefused",
+        "permit-rejected",
+        "permitRejected",
         LimiterConformance.class,
-        "a permit that is refused without waiting; one permit an hour, and it is taken",
+        "a permit that is rejected without waiting; one permit an hour, and it is taken",
         limiters);
     add(
         "keyed",
@@ -230,7 +230,7 @@ public final class ResilienceSuite {
         "admitted",
         GuardConformance.Four.class,
         "a call through retry, breaker (last 100 calls), rate limiter and bulkhead, from the"
-            + " outside in, that goes well at once; Failsafe with its smooth limiter",
+            + " outside in, that succeeds immediately; Failsafe with its smooth limiter",
         List.of(
             ours(AshlarGuards.Four.class),
             resilience4j("", Resilience4jGuards.Four.class),

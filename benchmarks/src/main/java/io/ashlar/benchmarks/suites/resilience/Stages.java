@@ -20,7 +20,7 @@ final class Stages {
   }
 
   /** Returns the result of the stage, or throws its original exception. */
-  static String answer(CompletionStage<String> stage) {
+  static String resultOf(CompletionStage<String> stage) {
     try {
       return stage.toCompletableFuture().join();
     } catch (CompletionException wrapped) {

@@ -60,9 +60,9 @@ public final class AshlarCalling implements Calling {
   }
 
   @Override
-  public void call(Consumer<byte[]> answer) {
+  public void call(Consumer<byte[]> callback) {
     CompletableFuture<?> unused =
-        echo.echoLater(message).thenAccept(result -> answer.accept(result.bytes()));
+        echo.echoLater(message).thenAccept(result -> callback.accept(result.bytes()));
   }
 
   @Override

@@ -31,15 +31,15 @@ public interface Calling extends AutoCloseable {
   /**
    * Starts a call.
    *
-   * @param answer takes the bytes of the response, in any thread
+   * @param receiver takes the bytes of the response, in any thread
    */
-  void call(Consumer<byte[]> answer);
+  void call(Consumer<byte[]> receiver);
 
   /** Makes a call and waits for its response. */
   default byte[] callAndWait() {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    call(answer::complete);
-    return answer.join();
+    CompletableFuture<byte[]> receiver = new CompletableFuture<>();
+    call(receiver::complete);
+    return receiver.join();
   }
 
   /** Returns the calls of a closed loop, which checks the size of each response. */

@@ -13,9 +13,9 @@ public final class CallingConformance implements Conformance {
   @Override
   public void check(String adapter) {
     try (Calling calling = Calling.named(adapter)) {
-      CompletableFuture<byte[]> answer = new CompletableFuture<>();
-      calling.call(answer::complete);
-      if (!Arrays.equals(answer.join(), Calling.payload())
+      CompletableFuture<byte[]> response = new CompletableFuture<>();
+      calling.call(response::complete);
+      if (!Arrays.equals(response.join(), Calling.payload())
           || !Arrays.equals(calling.callAndWait(), Calling.payload())) {
         throw new AssertionError(adapter + " does not return the payload");
       }

@@ -56,12 +56,12 @@ public final class GrpcCalling implements Calling {
   }
 
   @Override
-  public void call(Consumer<byte[]> answer) {
+  public void call(Consumer<byte[]> callback) {
     ClientCalls.asyncUnaryCall(
-        channel.newCall(ECHO, CallOptions.DEFAULT), message, new Answer(answer));
+        channel.newCall(ECHO, CallOptions.DEFAULT), message, new Observer(callback));
   }
 
-  private record Answer(Consumer<byte[]> consumer) implements StreamObserver<BytesValue> {
+  private record Observer(Consumer<byte[]> consumer) implements StreamObserver<BytesValue> {
     @Override
     public void onNext(BytesValue value) {
       consumer.accept(value.getValue().toByteArray());

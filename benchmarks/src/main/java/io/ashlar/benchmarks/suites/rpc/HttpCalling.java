@@ -106,8 +106,8 @@ public final class HttpCalling implements Calling {
     private final ArrayDeque<Consumer<byte[]>> waiting = new ArrayDeque<>();
     private boolean reading;
 
-    void send(Channel channel, Message message, Consumer<byte[]> answer) {
-      waiting.add(answer);
+    void send(Channel channel, Message message, Consumer<byte[]> callback) {
+      waiting.add(callback);
       FullHttpRequest request =
           described(
               new DefaultFullHttpRequest(
@@ -133,11 +133,11 @@ public final class HttpCalling implements Calling {
   }
 
   @Override
-  public void call(Consumer<byte[]> answer) {
+  public void call(Consumer<byte[]> callback) {
     if (channel.eventLoop().inEventLoop()) {
-      client.send(channel, message, answer);
+      client.send(channel, message, callback);
     } else {
-      channel.eventLoop().execute(() -> client.send(channel, message, answer));
+      channel.eventLoop().execute(() -> client.send(channel, message, callback));
     }
   }
 

@@ -48,8 +48,8 @@ public final class NettyCalling implements Calling {
     private @Nullable ByteBuf batch;
     private boolean reading;
 
-    void send(Channel channel, byte[] message, Consumer<byte[]> answer) {
-      waiting.add(answer);
+    void send(Channel channel, byte[] message, Consumer<byte[]> callback) {
+      waiting.add(callback);
       if (batch == null) {
         batch = channel.alloc().directBuffer(1 << 14);
       }
@@ -84,11 +84,11 @@ public final class NettyCalling implements Calling {
   }
 
   @Override
-  public void call(Consumer<byte[]> answer) {
+  public void call(Consumer<byte[]> callback) {
     if (channel.eventLoop().inEventLoop()) {
-      client.send(channel, message, answer);
+      client.send(channel, message, callback);
     } else {
-      channel.eventLoop().execute(() -> client.send(channel, message, answer));
+      channel.eventLoop().execute(() -> client.send(channel, message, callback));
     }
   }
 

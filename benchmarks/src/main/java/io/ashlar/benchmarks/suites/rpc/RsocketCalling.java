@@ -36,7 +36,7 @@ public final class RsocketCalling implements Calling {
                 .block());
   }
 
-  private Mono<byte[]> answer() {
+  private Mono<byte[]> request() {
     return client.requestResponse(ByteBufPayload.create(message)).map(RsocketCalling::bytes);
   }
 
@@ -48,13 +48,13 @@ public final class RsocketCalling implements Calling {
   }
 
   @Override
-  public void call(Consumer<byte[]> answer) {
-    var unused = answer().subscribe(answer);
+  public void call(Consumer<byte[]> callback) {
+    var unused = request().subscribe(callback);
   }
 
   @Override
   public byte[] callAndWait() {
-    return Objects.requireNonNull(answer().block());
+    return Objects.requireNonNull(request().block());
   }
 
   @Override

@@ -4,7 +4,7 @@ package io.ashlar.benchmarks.harness.cli;
 public final class ListedCase {
   private ListedCase() {}
 
-  /** Answers {@code --list}. */
+  /** Appears in {@code --list}. */
   public static void main(String[] arguments) {
     System.out.println("fake - a suite that is played");
     System.out.println("  fake/first                     played <first> (headline)");

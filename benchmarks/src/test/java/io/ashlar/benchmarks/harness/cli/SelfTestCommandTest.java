@@ -52,7 +52,7 @@ class SelfTestCommandTest {
   void endsWithTheFirstFailure() {
     assertThat(selfTest((s, round) -> -1, "--runs", "3")).isEqualTo(1);
 
-    assertThat(out.toString()).contains("answered wrongly").doesNotContain("run  1");
+    assertThat(out.toString()).contains("responded incorrectly").doesNotContain("run  1");
   }
 
   @Test

@@ -73,7 +73,7 @@ class ForkRequestTest {
 
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> ForkMain.main(arguments.toArray(String[]::new)))
-        .withMessage("broken: answers wrongly");
+        .withMessage("broken: responds incorrectly");
   }
 
   @Test

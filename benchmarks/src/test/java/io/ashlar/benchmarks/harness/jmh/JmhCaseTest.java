@@ -128,7 +128,7 @@ class JmhCaseTest {
     assertThatExceptionOfType(MeasurementException.class)
         .isThrownBy(() -> measured.measure(BROKEN, round()))
         .withMessageContaining("child exited with 1")
-        .withMessageContaining("broken: answers wrongly");
+        .withMessageContaining("broken: responds incorrectly");
   }
 
   @Test

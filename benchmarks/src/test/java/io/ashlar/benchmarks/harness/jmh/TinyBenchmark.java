@@ -15,7 +15,7 @@ public final class TinyBenchmark {
     @Override
     public void check(String adapter) {
       if (adapter.equals("broken")) {
-        throw new AssertionError("broken: answers wrongly");
+        throw new AssertionError("broken: responds incorrectly");
       }
     }
   }

@@ -73,7 +73,7 @@ class ServerProcessTest {
     assertThatThrownBy(
             () -> ServerProcess.start(shell("exec sleep 60"), session(), a -> "\"404\"", LIMIT))
         .isInstanceOf(MeasurementException.class)
-        .hasMessage("server answers wrongly: \"404\", without a word");
+        .hasMessage("server responds incorrectly: \"404\", without a word");
     assertThatNothingIsLeft();
   }
 

@@ -98,9 +98,9 @@ class PolicySimulationTest {
 
   @Test
   void serverRejectsCallsAndRecovers() {
-    Episode refusing = new Episode(Duration.ZERO, Duration.ofSeconds(20), 0);
+    Episode rejecting = new Episode(Duration.ZERO, Duration.ofSeconds(20), 0);
 
-    PolicyRun run = run(scenario(servers(4, refusing), 0.5, 1), 1, "round-robin");
+    PolicyRun run = run(scenario(servers(4, rejecting), 0.5, 1), 1, "round-robin");
 
     // A quarter of the calls for half of the time.
     assertThat(run.failedShare()).isCloseTo(0.125, within(0.01));

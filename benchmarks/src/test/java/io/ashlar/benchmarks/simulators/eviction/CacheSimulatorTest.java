@@ -97,7 +97,7 @@ class CacheSimulatorTest {
   @ParameterizedTest
   @CsvSource({
     "--sizes=0, '--sizes=0, must be from 1 to 2^28'",
-    "--policies=mru, 'policy=mru, must be one of adaptive, lru'",
+    "--policies=mru, 'policy=mru, must be one of lru, lfu, adaptive'",
     "--format=tape, 'format=tape, must be arc'",
   })
   void rejectsWrongUsageWithTheValue(String option, String message) {

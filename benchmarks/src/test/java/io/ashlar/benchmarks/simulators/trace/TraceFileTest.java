@@ -194,7 +194,7 @@ class TraceFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"damaged.gz", "damaged.xz"})
+  @ValueSource(strings = {"corrupted.gz", "corrupted.xz"})
   void namesTheFileWhosePackingIsCorrupted(String name) throws IOException {
     Path file = Files.writeString(folder.resolve(name), "this was never packed");
 

@@ -118,13 +118,13 @@ class EchoSuiteTest {
     HttpServer server = JdkEchoServer.start(0);
     try (EchoClient client = new EchoClient()) {
       client.open(server.getAddress(), 2);
-      List<Boolean> answers = new ArrayList<>();
+      List<Boolean> responses = new ArrayList<>();
       client.send(1);
-      while (answers.isEmpty()) {
-        client.poll(1_000, (line, ok) -> answers.add(line == 1 && ok));
+      while (responses.isEmpty()) {
+        client.poll(1_000, (line, ok) -> responses.add(line == 1 && ok));
       }
 
-      assertThat(answers).containsExactly(true);
+      assertThat(responses).containsExactly(true);
     } finally {
       server.stop(0);
     }
@@ -179,9 +179,9 @@ class EchoSuiteTest {
       socket
           .getOutputStream()
           .write(io.ashlar.benchmarks.harness.load.generator.HttpClient.request(path));
-      byte[] answer = new byte[64];
-      int length = socket.getInputStream().read(answer);
-      return new String(answer, 0, length, StandardCharsets.US_ASCII);
+      byte[] response = new byte[64];
+      int length = socket.getInputStream().read(response);
+      return new String(response, 0, length, StandardCharsets.US_ASCII);
     }
   }
 

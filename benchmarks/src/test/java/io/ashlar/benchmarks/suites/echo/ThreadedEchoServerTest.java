@@ -12,7 +12,7 @@ class ThreadedEchoServerTest {
       Thread thread = new Thread(() -> serve(server));
       thread.start();
 
-      assertThat(Echo.check(server.address())).as("what is wrong with an answer").isEmpty();
+      assertThat(Echo.check(server.address())).as("what is wrong with a response").isEmpty();
       assertThat(Echo.check(server.address())).as("over a second connection").isEmpty();
     }
   }

@@ -38,7 +38,7 @@ class RaftSuiteTest {
         .doesNotThrowAnyException();
   }
 
-  /** Otherwise a measurement would wait for the answer to a request that has failed. */
+  /** Otherwise a measurement would wait for the response to a request that has failed. */
   @Test
   void failuresAreReported(@TempDir Path folder) {
     Cluster cluster = new AshlarCluster();
@@ -50,7 +50,8 @@ class RaftSuiteTest {
     assertThatExceptionOfType(RuntimeException.class)
         .isThrownBy(() ->
             ClosedLoop.rate(
-                Cluster.calls(answer -> cluster.command(new byte[Cluster.COMMAND_BYTES], answer)),
+                Cluster.calls(
+                    callback -> cluster.command(new byte[Cluster.COMMAND_BYTES], callback)),
                 1,
                 Duration.ofMillis(1)));
   }
@@ -113,19 +114,19 @@ class RaftSuiteTest {
         .toList();
   }
 
-  /** Answers each command with the same number. */
+  /** Responds to each command with the same number. */
   public static final class Forgetful implements Cluster {
     @Override
     public void start(Path folder) {}
 
     @Override
-    public void command(byte[] command, Answer answer) {
-      answer.counted(1);
+    public void command(byte[] command, Callback callback) {
+      callback.counted(1);
     }
 
     @Override
-    public void read(Answer answer) {
-      answer.failed("cannot read");
+    public void read(Callback callback) {
+      callback.failed("cannot read");
     }
 
     @Override
@@ -133,7 +134,7 @@ class RaftSuiteTest {
   }
 
   @Test
-  void wrongAnswersAreNotMeasured() {
+  void wrongResponsesAreNotMeasured() {
     assertThatExceptionOfType(RuntimeException.class)
         .isThrownBy(() -> new ClusterConformance().check(Forgetful.class.getName()))
         .withMessageContaining("the counter was 1 twice");
@@ -142,7 +143,7 @@ class RaftSuiteTest {
         .withMessageContaining("cannot read");
   }
 
-  /** Answers the commands with the numbers from a first one on, and reads seven. */
+  /** Responds to the commands with the numbers from a first one on, and reads seven. */
   private static class Counter implements Cluster {
     private long next;
 
@@ -154,13 +155,13 @@ class RaftSuiteTest {
     public void start(Path folder) {}
 
     @Override
-    public void command(byte[] command, Answer answer) {
-      answer.counted(next++);
+    public void command(byte[] command, Callback callback) {
+      callback.counted(next++);
     }
 
     @Override
-    public void read(Answer answer) {
-      answer.counted(7);
+    public void read(Callback callback) {
+      callback.counted(7);
     }
 
     @Override

@@ -88,12 +88,12 @@ class GuardConformanceTest {
             new GuardConformance.SlowCallBreaker(),
             EverySecond.class,
             "a circuit of quick calls is closed"),
-        arguments(new GuardConformance.OpenBreaker(), Nothing.class, "an open circuit refuses"),
+        arguments(new GuardConformance.OpenBreaker(), Nothing.class, "an open circuit rejects"),
         arguments(
             new GuardConformance.OpenBreaker(),
-            CallsAndRefuses.class,
-            "an open circuit refuses, its call is not made"),
-        arguments(new GuardConformance.Places(), Nothing.class, "one more is refused"),
+            CallsAndRejects.class,
+            "an open circuit rejects, its call is not made"),
+        arguments(new GuardConformance.Places(), Nothing.class, "one more is rejected"),
         arguments(
             new GuardConformance.Places(),
             KeepsPlaces.class,
@@ -188,7 +188,7 @@ class GuardConformanceTest {
   }
 
   /** Rejects when the call is made. */
-  public static final class CallsAndRefuses implements Guard {
+  public static final class CallsAndRejects implements Guard {
     @Override
     public Guarded around(Supplier<String> body) {
       return guarded(() -> {

@@ -30,7 +30,7 @@ class KeyedConformanceTest {
         .withMessageContaining("grants what a key has: expected 1000, was 3");
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> conformance.check(Generous.class.getName()))
-        .withMessageContaining("refuses what it has not: expected 0, was 1000");
+        .withMessageContaining("rejects what it has not: expected 0, was 1000");
   }
 
   /** Red when the table is weighed before its keys are in it, or without them. */

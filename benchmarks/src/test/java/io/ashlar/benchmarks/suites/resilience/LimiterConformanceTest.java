@@ -60,7 +60,7 @@ class LimiterConformanceTest {
     return Stream.of(
         arguments(Stingy.class, "a permit of plenty is granted"),
         arguments(Closed.class, "the first permit of an hour is granted"),
-        arguments(Unlimited.class, "the second permit of an hour is refused"));
+        arguments(Unlimited.class, "the second permit of an hour is rejected"));
   }
 
   /** Has not enough. */

@@ -144,8 +144,8 @@ class RpcSuiteTest {
   /** Responds with other bytes. */
   public static final class Wrong implements Calling {
     @Override
-    public void call(Consumer<byte[]> answer) {
-      answer.accept(new byte[SIZE]);
+    public void call(Consumer<byte[]> callback) {
+      callback.accept(new byte[SIZE]);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class JCache<K, V> implements Cache<K, V> {
   private final Source<K, V> source;
   private final Statistics statistics = new Statistics();
   private final Listeners<K, V> listeners = new Listeners<>();
-  private final Lives lives;
+  private final Expirations expirations;
   private final Slots<K, V> slots;
 
   /** Stores nothing. It lets threads share the load of a key, and detects cycles of loads. */
@@ -55,8 +55,8 @@ final class JCache<K, V> implements Cache<K, V> {
     settings.getCacheEntryListenerConfigurations().forEach(listeners::add);
     UnaryOperator<Object> copier =
         settings.isStoreByValue() ? new Copier(manager.getClassLoader()) : UnaryOperator.identity();
-    this.lives = new Lives(settings.getExpiryPolicyFactory().create());
-    this.slots = new Slots<>(this, maximumSize, lives, listeners, copier);
+    this.expirations = new Expirations(settings.getExpiryPolicyFactory().create());
+    this.slots = new Slots<>(this, maximumSize, expirations, listeners, copier);
     this.loads = io.ashlar.cache.Cache.builder().name(name).maximumSize(0).build();
   }
 
@@ -472,7 +472,7 @@ final class JCache<K, V> implements Cache<K, V> {
       @Override
       public void remove() {
         if (last == null) {
-          throw new IllegalStateException("nothing was shown since the last removal");
+          throw new IllegalStateException("no entry to remove: call next first");
         }
         JCache.this.remove(last.getKey());
         last = null;
@@ -530,7 +530,7 @@ final class JCache<K, V> implements Cache<K, V> {
     closed = true;
     slots.entries().invalidateAll();
     listeners.close();
-    lives.close();
+    expirations.close();
     source.close();
   }
 

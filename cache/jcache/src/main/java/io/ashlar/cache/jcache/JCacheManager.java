@@ -42,7 +42,7 @@ final class JCacheManager implements CacheManager {
     JCache<K, V> cache = new JCache<>(this, name, new Settings<>(configuration), maximumSize());
     if (caches.putIfAbsent(name, cache) != null) {
       cache.discard();
-      throw new CacheException("name=" + name + ", there is such a cache already");
+      throw new CacheException("name=" + name + ", a cache with this name already exists");
     }
     cache.showBeans();
     return cache;

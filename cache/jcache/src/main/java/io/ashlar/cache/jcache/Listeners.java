@@ -55,7 +55,7 @@ final class Listeners<K, V> {
 
   void add(CacheEntryListenerConfiguration<K, V> configuration) {
     if (registrations.stream().anyMatch(known -> known.configuration.equals(configuration))) {
-      throw new IllegalArgumentException("this listener is registered already");
+      throw new IllegalArgumentException("this listener is already registered");
     }
     Factory<CacheEntryEventFilter<? super K, ? super V>> filter =
         configuration.getCacheEntryEventFilterFactory();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Slots<K, V> {
   private final JCache<K, V> owner;
-  private final Lives lives;
+  private final Expirations expirations;
   private final Listeners<K, V> listeners;
   private final UnaryOperator<Object> copier;
   private final LocalCache<K, Held<V>> entries;
@@ -32,18 +32,18 @@ final class Slots<K, V> {
   Slots(
       JCache<K, V> owner,
       long maximumSize,
-      Lives lives,
+      Expirations expirations,
       Listeners<K, V> listeners,
       UnaryOperator<Object> copier) {
     this.owner = owner;
-    this.lives = lives;
+    this.expirations = expirations;
     this.listeners = listeners;
     this.copier = copier;
     this.entries =
         Cache.builder()
             .name(owner.getName())
             .maximumSize(maximumSize)
-            .timeToLive((K key, Held<V> held) -> held.life())
+            .timeToLive((K key, Held<V> held) -> held.lifetime())
             .removalListener(this::removed)
             .build();
   }
@@ -139,11 +139,11 @@ final class Slots<K, V> {
       return held != null && held.value().equals(value);
     }
 
-    /** The value is read: that may prolong or end its life. */
+    /** The value is read: that may prolong or end its lifetime. */
     void use() {
-      Duration life = held == null ? null : lives.afterUse();
-      if (held != null && life != null) {
-        keep(new Held<>(held.value(), life));
+      Duration lifetime = held == null ? null : expirations.afterUse();
+      if (held != null && lifetime != null) {
+        keep(new Held<>(held.value(), lifetime));
       }
     }
 
@@ -168,26 +168,26 @@ final class Slots<K, V> {
       Held<V> old = held;
       V copied = copy(value);
       if (old == null) {
-        Duration life = lives.ofNew();
-        if (isOver(life)) {
+        Duration lifetime = expirations.ofNew();
+        if (isOver(lifetime)) {
           return false;
         }
-        keep(new Held<>(copied, life));
+        keep(new Held<>(copied, lifetime));
         events.add(event(EventType.CREATED, key, copied, null));
         return true;
       }
-      Duration life = lives.afterUpdate();
-      keep(new Held<>(copied, life == null ? rest(old) : life));
+      Duration lifetime = expirations.afterUpdate();
+      keep(new Held<>(copied, lifetime == null ? rest(old) : lifetime));
       events.add(event(EventType.UPDATED, key, copied, old.value()));
       return true;
     }
 
     private Duration rest(Held<V> old) {
-      return entries.inspection().remainingTimeToLive(key).orElse(old.life());
+      return entries.inspection().remainingTimeToLive(key).orElse(old.lifetime());
     }
 
     private void keep(Held<V> next) {
-      if (isOver(next.life())) {
+      if (isOver(next.lifetime())) {
         entries.invalidate(key);
         events.add(event(EventType.EXPIRED, key, next.value(), next.value()));
         held = null;
@@ -197,8 +197,8 @@ final class Slots<K, V> {
       }
     }
 
-    private static boolean isOver(Duration life) {
-      return life.isZero() || life.isNegative();
+    private static boolean isOver(Duration lifetime) {
+      return lifetime.isZero() || lifetime.isNegative();
     }
 
     /** Removes the value, if there is one. */

@@ -10,6 +10,6 @@ final class Unwrapping {
         return type.cast(candidate);
       }
     }
-    throw new IllegalArgumentException("type=" + type.getName() + ", is nothing of this");
+    throw new IllegalArgumentException("type=" + type.getName() + ", is not a type of this object");
   }
 }

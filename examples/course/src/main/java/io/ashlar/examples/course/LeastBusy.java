@@ -16,11 +16,11 @@ public final class LeastBusy implements BalancingPolicy {
       }
 
       @Override
-      public int pick(long hash, IntPredicate refused) {
-        int best = NOBODY;
+      public int pick(long hash, IntPredicate rejected) {
+        int best = NONE;
         for (int place = 0; place < snapshot.availableCount(); place++) {
           int index = snapshot.available(place);
-          if (!refused.test(index) && (best == NOBODY || calls(index) < calls(best))) {
+          if (!rejected.test(index) && (best == NONE || calls(index) < calls(best))) {
             best = index;
           }
         }

@@ -71,7 +71,7 @@ class FaultsTest {
     }
   }
 
-  /** Red if a server that accepts a request and never answers fails the request. */
+  /** Red if a server that accepts a request and never responds fails the request. */
   @Test
   void suspensionOfOneOfThreeServers() throws Exception {
     try (ReverseProxy proxy = proxyOfProcesses("    responseTimeout: 1s\n");

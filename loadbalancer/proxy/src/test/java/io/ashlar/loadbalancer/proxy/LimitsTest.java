@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The proxy stays within its limits, and everything beyond them gets a clear answer. */
+/** The proxy stays within its limits, and everything beyond them gets a clear response. */
 @ExtendWith(NettyLeaks.class)
 class LimitsTest {
   private static final boolean SOAK = Tier.current() == Tier.SOAK;
@@ -207,14 +207,14 @@ class LimitsTest {
         String start = "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nh";
         slow.add(new Client(proxy.address()).send(start));
       }
-      List<String> answers = new ArrayList<>();
+      List<String> responses = new ArrayList<>();
       for (Client client : slow) {
-        answers.add(client.rest());
+        responses.add(client.rest());
         client.close(); // so that the proxy need not wait for it
       }
 
       assertThat(metrics(proxy)).doesNotContainPattern(UNHEALTHY);
-      assertThat(answers)
+      assertThat(responses)
           .allMatch(response -> response.endsWith("408 the request takes too long\n"));
     } finally {
       for (Client client : slow) {

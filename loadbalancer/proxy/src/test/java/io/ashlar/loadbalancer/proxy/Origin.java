@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
-/** A server that reads whole requests and answers with prepared bytes. */
+/** A server that reads whole requests and responds with prepared bytes. */
 final class Origin implements AutoCloseable {
   /** Responds to a request. */
   @FunctionalInterface

@@ -289,7 +289,7 @@ class ReverseProxyTest {
   }
 
   /**
-   * A server refuses a large body and closes the connection without reading it. Red if the error of
+   * A server rejects a large body and closes the connection without reading it. Red if the error of
    * the next write ends the exchange before the response is read.
    */
   @ParameterizedTest
@@ -300,7 +300,7 @@ class ReverseProxyTest {
     String response =
         "HTTP/1.1 413 Too Large\r\n" + (hasLength ? "Content-Length: 2\r\n" : "") + "\r\nno";
     try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Thread refusing =
+      Thread rejecting =
           new Thread(() -> {
             while (!server.isClosed()) {
               try (Socket socket = server.accept()) {
@@ -311,8 +311,8 @@ class ReverseProxyTest {
               }
             }
           });
-      refusing.setDaemon(true);
-      refusing.start();
+      rejecting.setDaemon(true);
+      rejecting.start();
       String body = "x".repeat(1 << 20);
       String head = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + body.length() + "\r\n\r\n";
       try (ReverseProxy proxy =
@@ -328,7 +328,7 @@ class ReverseProxyTest {
     }
   }
 
-  /** RFC 9110, section 8.6. Requests with two lengths are refused, see docs/framing.md. */
+  /** RFC 9110, section 8.6. Requests with two lengths are rejected, see docs/framing.md. */
   @ParameterizedTest
   @ValueSource(strings = {"Content-Length: 2\r\nContent-Length: 2", "Content-Length: 2, 2"})
   void acceptsAServerThatRepeatsALength(String lengths) throws IOException {
@@ -399,7 +399,7 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if bytes that nobody requested become the response of the next client. */
+  /** Red if unsolicited bytes become the response of the next client. */
   @Test
   void neverUsesAConnectionWithUnrequestedBytes() throws IOException {
     try (Origin origin = Origin.of(OK + "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nevil");

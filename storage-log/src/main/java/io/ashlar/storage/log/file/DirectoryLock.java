@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * {@code isValid()} still returns true. A second store in this process must therefore be rejected
  * before it opens the lock file, by checking {@link #HELD}. That check misses a store that was
  * loaded by another class loader, or that reaches the directory through another mount. The JDK
- * refuses such a store, but only after it has opened the file. Its channel is therefore kept open
+ * rejects such a store, but only after it has opened the file. Its channel is therefore kept open
  * permanently, in {@link #KEPT}.
  *
  * <p>No caller's thread performs I/O on the channel, because an interrupt would close it.

@@ -67,7 +67,7 @@ public final class RecordReader {
     long synced = remains(end).synced();
     if (synced > end) {
       throw new CorruptionException(
-          file + " is damaged at byte " + end + ", and was durable up to byte " + synced);
+          file + " is corrupted at byte " + end + ", and was durable up to byte " + synced);
     }
     return false;
   }

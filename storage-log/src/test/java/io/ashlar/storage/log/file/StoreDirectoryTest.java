@@ -114,7 +114,7 @@ class StoreDirectoryTest {
         StoreDirectory.lock(Path.of(arguments[0]), false);
         System.out.println("locked");
       } catch (StorageException e) {
-        System.out.println("refused");
+        System.out.println("rejected");
       }
       while (System.in.read() >= 0) {
         // Until the other side is closed.
@@ -124,7 +124,7 @@ class StoreDirectoryTest {
 
   /**
    * What a rejected opener must not do: open the lock's file and close it again. Red if it does,
-   * with neither {@code HELD} to refuse it before nor {@code KEPT} to keep the channel.
+   * with neither {@code HELD} to reject it before nor {@code KEPT} to keep the channel.
    */
   @Test
   void secondChannelClosedOnTheLockFileDoesNotDropTheLock() {
@@ -133,13 +133,13 @@ class StoreDirectoryTest {
           .isInstanceOf(StorageException.class);
 
       assertThat(first.isReadOnly()).isFalse();
-      assertThat(whatAnotherProcessIsTold()).isEqualTo("refused");
+      assertThat(whatAnotherProcessIsTold()).isEqualTo("rejected");
     }
   }
 
   /**
    * The same where our own list of locked directories does not help, as the other opener came by
-   * another class loader. Red if {@code lock} closes the channel that it was refused for.
+   * another class loader. Red if {@code lock} closes the channel that it was rejected for.
    */
   @Test
   void lockOfAStoreByAnotherClassLoaderIsNotDropped() throws IOException {
@@ -152,7 +152,7 @@ class StoreDirectoryTest {
           .hasMessageEndingWith("is open in this process");
 
       assertThat(lock.isValid()).isTrue();
-      assertThat(whatAnotherProcessIsTold()).isEqualTo("refused");
+      assertThat(whatAnotherProcessIsTold()).isEqualTo("rejected");
     }
   }
 

@@ -132,7 +132,7 @@ class RecordFileTest {
   }
 
   @Test
-  void damageToWhatWasDurableIsCorruption() throws IOException {
+  void changeOfDurableBytesIsCorruption() throws IOException {
     try (RecordWriter writer = new RecordWriter(AppendableFile.create(path), NUMBER)) {
       append(writer, "first");
       append(writer, "second");
@@ -146,7 +146,7 @@ class RecordFileTest {
 
     assertThatThrownBy(this::texts)
         .isInstanceOf(CorruptionException.class)
-        .hasMessage("/MANIFEST-000007 is damaged at byte 20, and was durable up to byte 41");
+        .hasMessage("/MANIFEST-000007 is corrupted at byte 20, and was durable up to byte 41");
   }
 
   /** A copy of the file within a record must not be taken for the file, whatever is corrupted. */

@@ -41,7 +41,7 @@ public final class BatchReader {
   public boolean next() {
     if (left == 0) {
       if (at != end) {
-        throw new CorruptionException("a batch has " + (end - at) + " bytes behind its end");
+        throw new CorruptionException("a batch has " + (end - at) + " bytes after its end");
       }
       return false;
     }
@@ -59,7 +59,7 @@ public final class BatchReader {
     at += valueLength;
     if (kind == Trailer.PUT_UNTIL && valueLength < Long.BYTES) {
       throw new CorruptionException(
-          "a batch has a value that ends, but of " + valueLength + " bytes");
+          "a batch has an expiring value of only " + valueLength + " bytes");
     }
     return true;
   }

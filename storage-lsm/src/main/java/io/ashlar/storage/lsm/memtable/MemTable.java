@@ -131,7 +131,7 @@ public final class MemTable implements MemoryRun {
 
   private void requireOwner() {
     if (readers.isRetired()) {
-      throw new IllegalStateException("the memtable was retired; it takes no more writes");
+      throw new IllegalStateException("the memtable was retired; it accepts no more writes");
     }
   }
 

@@ -110,7 +110,7 @@ public final class Compactions implements Maintenance.Work {
   private final Set<CompactionPlan> running = ConcurrentHashMap.newKeySet();
 
   /** The corruption found, by file. */
-  private final Map<FileMetadata, CorruptionException> damaged = new ConcurrentHashMap<>();
+  private final Map<FileMetadata, CorruptionException> corrupted = new ConcurrentHashMap<>();
 
   private final Pause pause;
 
@@ -156,7 +156,7 @@ public final class Compactions implements Maintenance.Work {
 
   /** Returns a description of the corruption for each corrupted table. */
   public List<String> corruption() {
-    return damaged.values().stream()
+    return corrupted.values().stream()
         .map(corruption -> String.valueOf(corruption.getMessage()))
         .toList();
   }
@@ -185,7 +185,7 @@ public final class Compactions implements Maintenance.Work {
     if (pause.isOn()) {
       return null;
     }
-    busy.addAll(damaged.keySet());
+    busy.addAll(corrupted.keySet());
     CompactionStrategy strategy = strategies.get();
     CompactionPlan plan = strategy.pick(version, busy::contains, clockMillis.getAsLong());
     if (plan == null && idle) {
@@ -222,7 +222,7 @@ public final class Compactions implements Maintenance.Work {
     }
     requests.remove();
     for (FileMetadata file : files) {
-      CorruptionException corruption = damaged.get(file);
+      CorruptionException corruption = corrupted.get(file);
       if (corruption != null) {
         return cancelled -> request.end(corruption);
       }
@@ -268,10 +268,10 @@ public final class Compactions implements Maintenance.Work {
   private StorageException notMade(CompactionPlan plan, StorageException met) {
     CorruptionException first = null;
     for (FileMetadata file : plan.files()) {
-      CorruptionException corruption = files.damageOf(file);
+      CorruptionException corruption = files.corruptionOf(file);
       if (corruption != null) {
-        damaged.put(file, corruption);
-        LOG.error("a table is damaged, and compactions leave it alone from now on", corruption);
+        corrupted.put(file, corruption);
+        LOG.error("a table is corrupted, and compactions skip it from now on", corruption);
         first = first == null ? corruption : first;
       }
     }

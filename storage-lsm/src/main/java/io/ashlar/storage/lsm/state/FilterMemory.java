@@ -64,7 +64,7 @@ public final class FilterMemory {
     try {
       table.filter = table.reader.readFilter(buffer);
     } catch (StorageException | OutOfMemoryError e) {
-      LOG.debug("lookups do without a filter, which cannot be read now", e);
+      LOG.debug("a filter cannot be read, so lookups bypass it", e);
     }
   }
 }

@@ -32,7 +32,8 @@ public final class Merging {
     for (int i = operands.size() - 1; i >= 0; i--) {
       value = operator.merge(key, value, operands.get(i));
       if (value == null) {
-        throw new StorageException("the merge operator " + operator.name() + " gave null", null);
+        throw new StorageException(
+            "the merge operator " + operator.name() + " returned null", null);
       }
     }
     return Objects.requireNonNull(value, "operands");

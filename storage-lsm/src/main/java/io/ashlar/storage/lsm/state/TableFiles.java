@@ -94,7 +94,7 @@ public final class TableFiles implements TableAccess {
    * io.ashlar.storage.lsm.table.BloomFilter}.
    */
   private int bitsAboveTheLastLevel() {
-    return Math.min(options.filterBitsPerKey() * 3 / 2, TableOptions.MOST_FILTER_BITS);
+    return Math.min(options.filterBitsPerKey() * 3 / 2, TableOptions.MAX_FILTER_BITS);
   }
 
   /** Returns a new id. It is never 0, which matches any id. */
@@ -194,7 +194,7 @@ public final class TableFiles implements TableAccess {
    * Reads a whole table and verifies it. Returns the corruption, or null. A table that cannot be
    * opened at the moment is not corrupted.
    */
-  @Nullable CorruptionException damageOf(FileMetadata file) {
+  @Nullable CorruptionException corruptionOf(FileMetadata file) {
     try {
       table(file.number()).reader.verifyChecksums();
       return null;

@@ -62,7 +62,7 @@ final class BlockFile {
     try {
       target.parse(data, unpacked);
     } catch (CorruptionException e) {
-      throw damaged(position, String.valueOf(e.getMessage()), e);
+      throw corruption(position, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -79,15 +79,16 @@ final class BlockFile {
     int packed = length - TableLayout.BLOCK_HEADER_BYTES;
     int written = (int) INT.get(stored, at + TableLayout.BLOCK_LENGTH);
     if (written != packed) {
-      throw damaged(position, "length=" + written + ", expected " + packed, null);
+      throw corruption(position, "length=" + written + ", expected " + packed, null);
     }
     int expected = BlockChecksum.of(stored, at, packed, uniqueId, position);
     int found = (int) INT.get(stored, at + TableLayout.BLOCK_CHECKSUM);
     if (found != expected) {
-      throw damaged(position, String.format("checksum=%08x, expected %08x", found, expected), null);
+      throw corruption(
+          position, String.format("checksum=%08x, expected %08x", found, expected), null);
     }
     if (stored[at + TableLayout.BLOCK_KIND] != kind) {
-      throw damaged(
+      throw corruption(
           position, "kind=" + stored[at + TableLayout.BLOCK_KIND] + ", expected " + kind, null);
     }
     return (int) INT.get(stored, at + TableLayout.BLOCK_UNPACKED_LENGTH);
@@ -101,11 +102,11 @@ final class BlockFile {
       Codecs.of(stored[at + TableLayout.BLOCK_CODEC], codec)
           .decompress(stored, body, packed, target, 0, unpacked);
     } catch (CorruptionException e) {
-      throw damaged(position, String.valueOf(e.getMessage()), e);
+      throw corruption(position, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private CorruptionException damaged(long position, String what, @Nullable Throwable cause) {
+  private CorruptionException corruption(long position, String what, @Nullable Throwable cause) {
     return new CorruptionException(
         "block at " + position + " of " + file.path() + ": " + what, cause);
   }

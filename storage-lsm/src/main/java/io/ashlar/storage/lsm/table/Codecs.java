@@ -65,7 +65,7 @@ public final class Codecs {
       case ZstdCodec.ID -> zstd(1);
       default ->
           throw new StorageException(
-              "block was packed by codec " + id + ", which is neither built in nor configured",
+              "block was compressed by codec " + id + ", which is neither built in nor configured",
               null);
     };
   }

@@ -24,7 +24,7 @@ public record TableOptions(
     int filterBitsPerKey,
     long uniqueId) {
   /** The maximum number of filter bits per key. */
-  public static final int MOST_FILTER_BITS = 64;
+  public static final int MAX_FILTER_BITS = 64;
 
   /** Checks the ranges of the options. */
   public TableOptions {
@@ -35,10 +35,10 @@ public record TableOptions(
         restartInterval,
         "a power of two from 1 to 4096");
     check(
-        filterBitsPerKey >= 0 && filterBitsPerKey <= MOST_FILTER_BITS,
+        filterBitsPerKey >= 0 && filterBitsPerKey <= MAX_FILTER_BITS,
         "filterBitsPerKey",
         filterBitsPerKey,
-        "0 to " + MOST_FILTER_BITS);
+        "0 to " + MAX_FILTER_BITS);
   }
 
   private static void check(boolean right, String name, int value, String range) {

@@ -70,7 +70,7 @@ public record TableProperties(
             in.readVarint(),
             new String(in.readSized(), StandardCharsets.UTF_8));
     if (in.remaining() > 0) {
-      throw new CorruptionException("properties go on after byte " + in.position());
+      throw new CorruptionException("properties continue after byte " + in.position());
     }
     return read;
   }

@@ -33,7 +33,7 @@ final class CurrentFile {
     long number = space < 0 ? -1 : FileKind.MANIFEST.number(line.substring(0, space));
     if (number < 0 || !line.equals(line(number))) {
       throw new CorruptionException(
-          directory.current() + " is damaged, or of another kind of store: " + line.trim());
+          directory.current() + " is corrupted, or of another kind of store: " + line.trim());
     }
     return number;
   }

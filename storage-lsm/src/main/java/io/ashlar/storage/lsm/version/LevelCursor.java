@@ -122,12 +122,12 @@ public final class LevelCursor extends Cursor {
 
     @Override
     public void next() {
-      throw new IllegalStateException("the cursor is nowhere");
+      throw new IllegalStateException("the cursor is not positioned");
     }
 
     @Override
     public void previous() {
-      throw new IllegalStateException("the cursor is nowhere");
+      throw new IllegalStateException("the cursor is not positioned");
     }
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Range tombstones may overlap in any way. For almost all readers only the newest one that
  * covers a key matters. The keys are therefore divided wherever another tombstone becomes the
- * newest, and one binary search finds the answer for a key, regardless of how many tombstones cover
+ * newest, and one binary search finds the result for a key, regardless of how many tombstones cover
  * it. The memory grows with the number of tombstones, not with the depth of their overlap. For
  * example, if a log is truncated repeatedly, each tombstone covers all previous ones, and together
  * they form a single range.

@@ -223,7 +223,7 @@ public final class Version {
     Set<Long> numbers = new HashSet<>();
     for (FileMetadata file : files()) {
       if (!numbers.add(file.number())) {
-        throw new IllegalStateException("file " + file.number() + " is there twice");
+        throw new IllegalStateException("file " + file.number() + " is a duplicate");
       }
       if (compare(file.smallest(), file.largest()) > 0) {
         throw new IllegalStateException("file " + file.number() + " ends before it begins");

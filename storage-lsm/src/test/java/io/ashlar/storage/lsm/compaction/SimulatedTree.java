@@ -93,20 +93,20 @@ final class SimulatedTree {
   }
 
   /** The same around files that are never free. */
-  void idle(Predicate<FileMetadata> damaged) {
-    CompactionPlan plan = pickIdle(damaged);
+  void idle(Predicate<FileMetadata> corrupted) {
+    CompactionPlan plan = pickIdle(corrupted);
     for (int i = 0; plan != null; i++) {
       if (i == 10_000) {
         throw new IllegalStateException("no end of " + plan);
       }
       compact(plan);
-      plan = pickIdle(damaged);
+      plan = pickIdle(corrupted);
     }
   }
 
-  private @Nullable CompactionPlan pickIdle(Predicate<FileMetadata> damaged) {
-    CompactionPlan needed = strategy.pick(version, damaged, 0);
-    return needed == null ? strategy.pickIdle(version, damaged) : needed;
+  private @Nullable CompactionPlan pickIdle(Predicate<FileMetadata> corrupted) {
+    CompactionPlan needed = strategy.pick(version, corrupted, 0);
+    return needed == null ? strategy.pickIdle(version, corrupted) : needed;
   }
 
   private void compact(CompactionPlan plan) {

@@ -71,7 +71,7 @@ class StrategyTest {
     assertThat(tree.writeAmplification()).isLessThan(0.75 * strict.writeAmplification());
   }
 
-  /** Of a small store up to a third may be dead under way, and a few flushes. */
+  /** Of a small store up to a third may be dead in between, and a few flushes. */
   @Test
   void leveledTradesSpaceOfSmallStoresForWriting() {
     SimulatedTree tree = overwrite(new Leveled(SHAPE), KEYS, 10 * KEYS);
@@ -97,9 +97,9 @@ class StrategyTest {
     for (int keys = KEYS / 8; keys <= 4 * KEYS; keys *= 2) {
       SimulatedTree tree = overwrite(strategy(name), keys, 2 * KEYS);
       List<FileMetadata> files = tree.version().files();
-      FileMetadata damaged = files.get(files.size() / 2);
+      FileMetadata corrupted = files.get(files.size() / 2);
 
-      tree.idle(damaged::equals);
+      tree.idle(corrupted::equals);
       tree.idle();
 
       assertThat(tree.version().level(0)).hasSizeLessThan(SHAPE.runs());

@@ -14,7 +14,7 @@ class BatchReaderTest {
   @CsvSource({
     "1, -1, '', count=-1",
     "-1, 1, '', sequence=-1",
-    "1, 0, 00, 1 bytes behind its end",
+    "1, 0, 00, 1 bytes after its end",
     "1, 1, 09, unknown kind 9",
     "1, 1, '', 1 changes early",
     "1, 1, 0301610162, of 1 bytes",

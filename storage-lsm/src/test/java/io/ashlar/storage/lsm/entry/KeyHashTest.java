@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("jdk")
 class KeyHashTest {
-  /** These values are in the filters of every table: whoever changes them changes the format. */
+  /** These values are in the filters of every table: changing them changes the format. */
   @ParameterizedTest
   @CsvSource({
     " 0, 1E0F508289CE8BE2",

@@ -159,7 +159,7 @@ class MemTableTest {
     assertThat(table.acquire()).isFalse();
     assertThatIllegalStateException()
         .isThrownBy(() -> put(table, "b", 2, "2"))
-        .withMessageContaining("takes no more writes");
+        .withMessageContaining("accepts no more writes");
     assertThat(get(table, "a", 1)).isEqualTo("1");
 
     table.release();

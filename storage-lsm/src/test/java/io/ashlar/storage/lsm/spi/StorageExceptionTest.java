@@ -13,7 +13,7 @@ class StorageExceptionTest {
         new CorruptionException("000012.sst, block 7: checksum differs");
 
     assertThat(corruption).isInstanceOf(StorageException.class).hasNoCause();
-    assertThat(new CorruptionException("000012.sst is damaged", corruption)).hasCause(corruption);
+    assertThat(new CorruptionException("000012.sst is corrupted", corruption)).hasCause(corruption);
     assertThat(new StorageException("cannot read 000012.sst", corruption)).hasCause(corruption);
   }
 }

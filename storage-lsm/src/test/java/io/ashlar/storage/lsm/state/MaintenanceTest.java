@@ -180,14 +180,14 @@ class MaintenanceTest {
 
   @Test
   void failsTheStoreIfTheExecutorRejects() {
-    Maintenance refused =
+    Maintenance rejected =
         new Maintenance(
             task -> {
               throw new RejectedExecutionException("shut down");
             },
             health,
             urgent);
-    refused.wake();
+    rejected.wake();
 
     assertThat(health.failure()).hasMessage("shut down");
   }

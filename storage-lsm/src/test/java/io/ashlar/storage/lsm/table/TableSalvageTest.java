@@ -29,17 +29,20 @@ class TableSalvageTest {
       SampleTable.options().withBlockBytes(256).withUniqueId(5);
 
   @TempDir private Path directory;
-  private Path damaged;
+  private Path corrupted;
   private final List<SampleEntry> entries = new ArrayList<>();
 
   @BeforeEach
   void writeTable() {
-    damaged = directory.resolve("damaged");
+    corrupted = directory.resolve("corrupted");
     for (int i = 0; i < 100; i++) {
       entries.add(put(String.format("key%03d", i), i, "value " + i * i));
     }
     SampleTable.write(
-        damaged, OPTIONS, entries, new RangeTombstone("a".getBytes(UTF_8), "b".getBytes(UTF_8), 3));
+        corrupted,
+        OPTIONS,
+        entries,
+        new RangeTombstone("a".getBytes(UTF_8), "b".getBytes(UTF_8), 3));
   }
 
   @Test
@@ -52,11 +55,11 @@ class TableSalvageTest {
 
   @Test
   void losesNoMoreThanTheBlockThatHasAFlippedByte() throws IOException {
-    byte[] intact = Files.readAllBytes(damaged);
+    byte[] intact = Files.readAllBytes(corrupted);
     for (int at = 0; at < intact.length; at += 7) {
       byte[] bytes = intact.clone();
       bytes[at] ^= 1;
-      Files.write(damaged, bytes);
+      Files.write(corrupted, bytes);
 
       TableSalvage salvage = salvage(OPTIONS.withUniqueId(0));
 
@@ -70,8 +73,8 @@ class TableSalvageTest {
 
   @Test
   void savesWhatIsLeftOfAFileThatWasCut() throws IOException {
-    byte[] intact = Files.readAllBytes(damaged);
-    Files.write(damaged, Arrays.copyOf(intact, intact.length / 2));
+    byte[] intact = Files.readAllBytes(corrupted);
+    Files.write(corrupted, Arrays.copyOf(intact, intact.length / 2));
 
     salvage(OPTIONS);
 
@@ -80,7 +83,7 @@ class TableSalvageTest {
 
   @Test
   void needsToKnowWhichFileItIs() throws IOException {
-    Files.write(damaged, new byte[200]);
+    Files.write(corrupted, new byte[200]);
 
     assertThatExceptionOfType(CorruptionException.class)
         .isThrownBy(() -> salvage(OPTIONS.withUniqueId(0)));
@@ -91,7 +94,7 @@ class TableSalvageTest {
   @Test
   void savesWhatADiskStillGives() {
     CrashFileSystem disk = CrashFileSystem.create();
-    Path file = disk.getPath("/damaged");
+    Path file = disk.getPath("/corrupted");
     for (int i = 100; i < 1000; i++) {
       entries.add(put(String.format("key%03d", i), i, "value " + i * i));
     }
@@ -115,7 +118,7 @@ class TableSalvageTest {
     } catch (IOException e) {
       throw new AssertionError(e);
     }
-    try (ReadableFile source = ReadableFile.open(damaged);
+    try (ReadableFile source = ReadableFile.open(corrupted);
         AppendableFile file = AppendableFile.create(repaired);
         TableWriter writer = new TableWriter(file, OPTIONS, new TableBuffers())) {
       TableSalvage salvage = TableSalvage.copy(source, options, writer);

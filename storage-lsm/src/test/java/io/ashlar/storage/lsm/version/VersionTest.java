@@ -101,7 +101,7 @@ class VersionTest {
             VersionEdit.builder().added(0, file(1, "a", "b")).added(1, file(1, "a", "b")).build());
     Version reversed = EMPTY.apply(VersionEdit.builder().added(0, file(1, "b", "a")).build());
 
-    assertThatThrownBy(twice::check).hasMessage("file 1 is there twice");
+    assertThatThrownBy(twice::check).hasMessage("file 1 is a duplicate");
     assertThatThrownBy(reversed::check).hasMessage("file 1 ends before it begins");
     EMPTY.check();
   }

@@ -65,13 +65,13 @@ public final class ClosedLoop {
     // A stall may have taken the whole period.
     long giveUp = System.nanoTime() + DRAIN_NANOS;
     while (answers.sum() == before && System.nanoTime() - giveUp < 0) {
-      client.poll(WAIT_MILLIS, this::answered);
+      client.poll(WAIT_MILLIS, this::onResponse);
     }
     double rate = (answers.sum() - before) * 1e9 / (System.nanoTime() - start);
     isEnding = true;
     pollUntil(System.nanoTime() + DRAIN_NANOS);
     if (inFlight > 0) {
-      throw new IOException(inFlight + " requests were not answered");
+      throw new IOException(inFlight + " requests got no response");
     }
     join(probe);
     return new Result(answers.sum(), rate, probe.nanosPerRequest());
@@ -79,13 +79,13 @@ public final class ClosedLoop {
 
   private void pollUntil(long nanoTime) throws IOException {
     while (System.nanoTime() - nanoTime < 0 && inFlight > 0) {
-      client.poll(WAIT_MILLIS, this::answered);
+      client.poll(WAIT_MILLIS, this::onResponse);
     }
   }
 
-  private void answered(int line, boolean ok) {
+  private void onResponse(int line, boolean ok) {
     if (!ok) {
-      throw new IllegalStateException("a wrong answer after " + answers.sum() + " right ones");
+      throw new IllegalStateException("a wrong response after " + answers.sum() + " correct ones");
     }
     answers.increment();
     if (isEnding) {

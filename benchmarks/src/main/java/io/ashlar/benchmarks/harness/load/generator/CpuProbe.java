@@ -20,7 +20,7 @@ final class CpuProbe extends Thread {
   private final List<ProcessHandle> processes;
   private final long fromNanoTime;
   private final long toNanoTime;
-  private final LongSupplier answers;
+  private final LongSupplier responses;
   private volatile double nanosPerRequest = Double.NaN;
   private volatile double resolution = Double.NaN;
 
@@ -30,9 +30,9 @@ final class CpuProbe extends Thread {
    * @param pid the server, or 0 for none
    * @param fromNanoTime {@link System#nanoTime} at the beginning of the measuring time
    * @param toNanoTime {@link System#nanoTime} at its end
-   * @param answers returns the number of requests completed so far
+   * @param responses returns the number of requests completed so far
    */
-  CpuProbe(long pid, long fromNanoTime, long toNanoTime, LongSupplier answers) {
+  CpuProbe(long pid, long fromNanoTime, long toNanoTime, LongSupplier responses) {
     super("cpu-probe");
     setDaemon(true);
     processes =
@@ -41,20 +41,20 @@ final class CpuProbe extends Thread {
             .toList();
     this.fromNanoTime = fromNanoTime;
     this.toNanoTime = toNanoTime;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   @Override
   public void run() {
     waitUntil(fromNanoTime);
     long cpuBefore = cpuNanos();
-    long answersBefore = answers.getAsLong();
+    long responsesBefore = responses.getAsLong();
     waitUntil(toNanoTime);
     long cpu = cpuNanos() - cpuBefore;
-    long answered = answers.getAsLong() - answersBefore;
-    if (cpuBefore >= 0 && cpu >= 0 && answered > 0) {
-      nanosPerRequest = (double) cpu / answered;
-      resolution = RESOLUTION_NANOS / answered;
+    long completed = responses.getAsLong() - responsesBefore;
+    if (cpuBefore >= 0 && cpu >= 0 && completed > 0) {
+      nanosPerRequest = (double) cpu / completed;
+      resolution = RESOLUTION_NANOS / completed;
     }
   }
 

@@ -44,7 +44,7 @@ public final class Generator {
     long begin = System.nanoTime();
     CpuProbe probe =
         new CpuProbe(
-            serverPid, begin + stage.warmUpNanos(), begin + stage.endNanos(), tally::answers);
+            serverPid, begin + stage.warmUpNanos(), begin + stage.endNanos(), tally::responses);
     probe.start();
     OpenLoop loop = new OpenLoop(stage, System::nanoTime, this::send, tally);
     long giveUp = begin + stage.endNanos() + drainNanos;
@@ -85,8 +85,8 @@ public final class Generator {
   }
 
   private static void throwIfNothingWorks(LoadTally tally) throws IOException {
-    if (tally.answers() == 0) {
-      throw new IOException("the server answered no request");
+    if (tally.responses() == 0) {
+      throw new IOException("the server responded to no request");
     }
   }
 

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  * thread, which may spin: one selector, no library that could also be a peer, and no garbage.
  */
 public class HttpClient implements LoadClient {
-  private static final int MAX_ANSWER = 1 << 16;
+  private static final int MAX_RESPONSE = 1 << 16;
 
   private final byte[] request;
   private final byte[] body;
@@ -67,12 +67,12 @@ public class HttpClient implements LoadClient {
   }
 
   @Override
-  public void poll(long waitMillis, Answers answers) throws IOException {
+  public void poll(long waitMillis, Answers callback) throws IOException {
     int ready = waitMillis > 0 ? selector.select(waitMillis) : selector.selectNow();
     if (ready > 0) {
       for (SelectionKey key : selector.selectedKeys()) {
         if (key.attachment() instanceof Connection connection) {
-          receive(connection, answers);
+          receive(connection, callback);
         }
       }
       selector.selectedKeys().clear();
@@ -102,31 +102,31 @@ public class HttpClient implements LoadClient {
     }
   }
 
-  private void receive(Connection connection, Answers answers) throws IOException {
-    Answer answer;
+  private void receive(Connection connection, Answers callback) throws IOException {
+    Outcome response;
     try {
       if (connection.request.hasRemaining() && connection.underWay) {
         connection.flush();
       }
-      answer = connection.read();
+      response = connection.read();
     } catch (IOException broken) {
-      answer = Answer.BROKEN;
+      response = Outcome.BROKEN;
     }
-    if (answer == Answer.PART) {
+    if (response == Outcome.PART) {
       return;
     }
     boolean underWay = connection.underWay;
     connection.underWay = false;
-    if (answer == Answer.BROKEN) {
+    if (response == Outcome.BROKEN) {
       connection.channel.close();
       connections[connection.line] = connect(connection.line);
     }
     if (underWay) {
-      answers.completed(connection.line, answer == Answer.RIGHT);
+      callback.completed(connection.line, response == Outcome.RIGHT);
     }
   }
 
-  private enum Answer {
+  private enum Outcome {
     PART,
     RIGHT,
     WRONG,
@@ -141,7 +141,7 @@ public class HttpClient implements LoadClient {
     private final int line;
     private final SocketChannel channel;
     private final ByteBuffer request = ByteBuffer.wrap(HttpClient.this.request);
-    private final ByteBuffer answer = ByteBuffer.allocate(MAX_ANSWER);
+    private final ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE);
     private @org.jspecify.annotations.Nullable SelectionKey key;
     private boolean underWay;
 
@@ -163,21 +163,21 @@ public class HttpClient implements LoadClient {
       }
     }
 
-    Answer read() throws IOException {
-      int length = channel.read(answer);
-      if (length < 0 || !answer.hasRemaining() || (length > 0 && !underWay)) {
-        return Answer.BROKEN;
+    Outcome read() throws IOException {
+      int length = channel.read(response);
+      if (length < 0 || !response.hasRemaining() || (length > 0 && !underWay)) {
+        return Outcome.BROKEN;
       }
-      HttpAnswer head = HttpAnswer.parse(answer.array(), answer.position());
+      HttpResponse head = HttpResponse.parse(response.array(), response.position());
       if (!head.isComplete()) {
-        return head.isMalformed() ? Answer.BROKEN : Answer.PART;
+        return head.isMalformed() ? Outcome.BROKEN : Outcome.PART;
       }
       boolean right =
           head.status() == 200
               && java.util.Arrays.equals(
-                  answer.array(), head.bodyStart(), answer.position(), body, 0, body.length);
-      answer.clear();
-      return right ? Answer.RIGHT : Answer.WRONG;
+                  response.array(), head.bodyStart(), response.position(), body, 0, body.length);
+      response.clear();
+      return right ? Outcome.RIGHT : Outcome.WRONG;
     }
   }
 }

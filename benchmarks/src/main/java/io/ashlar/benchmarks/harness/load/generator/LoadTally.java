@@ -5,7 +5,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The counts of one stage of a load. It records requests whose intended start is in the measuring
- * time. Only the generator's thread writes it; {@link #answers()} may be called by any thread.
+ * time. Only the generator's thread writes it; {@link #responses()} may be called by any thread.
  *
  * <p>All times are nanoseconds from the beginning of the stage.
  */
@@ -19,9 +19,9 @@ final class LoadTally {
   private final Histogram latency = histogram();
   private final Histogram service = histogram();
   private final Histogram lag = histogram();
-  private final LongAdder answers = new LongAdder();
+  private final LongAdder responses = new LongAdder();
   private long intended;
-  private long answeredInWindow;
+  private long completedInWindow;
   private long errors;
   private long unanswered;
 
@@ -39,10 +39,10 @@ final class LoadTally {
   }
 
   /** Records a completed request. */
-  void answered(long intendedStart, long sent, long now, boolean ok) {
-    answers.increment();
+  void completed(long intendedStart, long sent, long now, boolean ok) {
+    responses.increment();
     if (ok && counts(intendedStart) && counts(now)) {
-      answeredInWindow++;
+      completedInWindow++;
     }
     if (counts(intendedStart)) {
       record(latency, now - intendedStart);
@@ -60,8 +60,8 @@ final class LoadTally {
   }
 
   /** Returns the number of requests completed since the beginning, including the warm-up. */
-  long answers() {
-    return answers.sum();
+  long responses() {
+    return responses.sum();
   }
 
   /**
@@ -75,7 +75,7 @@ final class LoadTally {
     return new LoadResult(
         windowEnd - windowStart,
         Math.max(intended, latency.getTotalCount()) / seconds,
-        answeredInWindow / seconds,
+        completedInWindow / seconds,
         errors,
         unanswered,
         latency,

@@ -101,13 +101,13 @@ final class OpenLoop {
   /** Records the response on a line, which is free again. */
   void completed(int line, boolean ok) {
     if (!busy[line]) {
-      throw new IllegalStateException("line=" + line + " was answered without a request");
+      throw new IllegalStateException("line=" + line + " got a response without a request");
     }
     long now = nanoTime.getAsLong() - start;
     busy[line] = false;
     freeSince[line] = now;
     free[(firstFree + freeCount++) % free.length] = line;
-    tally.answered(intended[line], sent[line], now, ok);
+    tally.completed(intended[line], sent[line], now, ok);
   }
 
   /** Returns whether every request has been sent and completed. */

@@ -92,7 +92,7 @@ class GeneratorTest {
 
     assertThatThrownBy(() -> generator.run(stage(200, 2, 0, 20)))
         .isInstanceOf(IOException.class)
-        .hasMessage("the server answered no request");
+        .hasMessage("the server responded to no request");
   }
 
   @Test
@@ -163,7 +163,7 @@ class GeneratorTest {
     GeneratorMain.main(request.toArguments().toArray(String[]::new));
 
     assertThat(Files.readString(result))
-        .as("no server answers within a nanosecond")
+        .as("no server responds within a nanosecond")
         .startsWith("{\"maximumRate\":0.0,")
         .contains("\"held\":false");
   }
@@ -206,7 +206,7 @@ class GeneratorTest {
       client.open(server.getAddress(), 1);
 
       assertThatThrownBy(() -> ClosedLoop.run(client, 1, 0, Duration.ZERO, Duration.ofSeconds(60)))
-          .hasMessage("a wrong answer after 0 right ones");
+          .hasMessage("a wrong response after 0 correct ones");
     }
   }
 
@@ -243,16 +243,16 @@ class GeneratorTest {
   }
 
   /**
-   * Responds to the first requests and no more; breaks immediately if told to answer less than
+   * Responds to the first requests and no more; breaks immediately if told to complete less than
    * none.
    */
   private static final class Deaf implements LoadClient {
     private final List<Integer> abandoned = new ArrayList<>();
-    private final Deque<Integer> underWay = new ArrayDeque<>();
-    private int answersLeft;
+    private final Deque<Integer> inFlight = new ArrayDeque<>();
+    private int responsesLeft;
 
     Deaf(int answers) {
-      answersLeft = answers;
+      responsesLeft = answers;
     }
 
     @Override
@@ -260,10 +260,10 @@ class GeneratorTest {
 
     @Override
     public void send(int line) throws IOException {
-      if (answersLeft < 0) {
+      if (responsesLeft < 0) {
         throw new IOException("broken");
       }
-      underWay.add(line);
+      inFlight.add(line);
     }
 
     @Override
@@ -273,9 +273,9 @@ class GeneratorTest {
 
     @Override
     public void poll(long waitMillis, Answers answers) {
-      if (answersLeft > 0 && !underWay.isEmpty()) {
-        answersLeft--;
-        answers.completed(underWay.remove(), true);
+      if (responsesLeft > 0 && !inFlight.isEmpty()) {
+        responsesLeft--;
+        answers.completed(inFlight.remove(), true);
       }
     }
 

@@ -32,7 +32,7 @@ class OpenLoopTest {
   /**
    * Coordinated omission: a server that responds in 1 ms stalls once, for one second of ten. A
    * tenth of the users meet the stall, waiting half a second on average. Red when the latency is
-   * measured from the actual send ({@code now - sent} in {@link LoadTally#answered}): then 64
+   * measured from the actual send ({@code now - sent} in {@link LoadTally#completed}): then 64
    * requests in ten thousand show the stall, one a line, and p99 is 1 ms.
    */
   @Test
@@ -132,7 +132,7 @@ class OpenLoopTest {
   void reportsALargeLagWhateverTheLatency(long lagMicros, long latencyMicros, boolean limited) {
     LoadTally tally = new LoadTally(stage(100, 1, 0, SECOND));
     tally.lag(0, lagMicros * 1_000);
-    tally.answered(0, 0, latencyMicros * 1_000, true);
+    tally.completed(0, 0, latencyMicros * 1_000, true);
 
     assertThat(tally.result(1, 1).isGeneratorLimited()).isEqualTo(limited);
   }
@@ -175,7 +175,7 @@ class OpenLoopTest {
     LoadResult result = tally.result(1, 1);
     assertThat(result.errors()).isEqualTo(1);
     assertThat(result.achievedRate()).isEqualTo(50);
-    assertThat(tally.answers()).isEqualTo(2);
+    assertThat(tally.responses()).isEqualTo(2);
     assertThat(loop.isDone()).isTrue();
     assertThat(loop.sendDue()).isEqualTo(Long.MAX_VALUE);
   }

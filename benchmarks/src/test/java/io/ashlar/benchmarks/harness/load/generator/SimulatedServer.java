@@ -12,18 +12,18 @@ import java.util.function.LongUnaryOperator;
  * from one stage to the next, and a stage ends with its last response.
  */
 final class SimulatedServer implements WarmUp.Probe, LongSupplier {
-  private final LongUnaryOperator answerAt;
+  private final LongUnaryOperator responseAt;
   private long now;
 
   /** The stages it was put under, in order. */
   final List<LoadStage> stages = new ArrayList<>();
 
-  SimulatedServer(LongUnaryOperator answerAt) {
-    this.answerAt = answerAt;
+  SimulatedServer(LongUnaryOperator responseAt) {
+    this.responseAt = responseAt;
   }
 
   /**
-   * A server that answers one after the other: the first {@code cold} requests take {@code
+   * A server that responds one after the other: the first {@code cold} requests take {@code
    * coldNanos} each, the others {@code warmNanos}.
    */
   static SimulatedServer warmingUp(int cold, long coldNanos, long warmNanos) {
@@ -43,19 +43,22 @@ final class SimulatedServer implements WarmUp.Probe, LongSupplier {
   @Override
   public LoadResult run(LoadStage stage) {
     stages.add(stage);
-    PriorityQueue<long[]> underWay = new PriorityQueue<>(Comparator.comparingLong(a -> a[0]));
+    PriorityQueue<long[]> inFlight = new PriorityQueue<>(Comparator.comparingLong(a -> a[0]));
     LoadTally tally = new LoadTally(stage);
     OpenLoop loop =
         new OpenLoop(
-            stage, this, line -> underWay.add(new long[] {answerAt.applyAsLong(now), line}), tally);
+            stage,
+            this,
+            line -> inFlight.add(new long[] {responseAt.applyAsLong(now), line}),
+            tally);
     while (!loop.isDone()) {
       long idle = loop.sendDue();
       long nextDue = idle == 0 || idle == Long.MAX_VALUE ? Long.MAX_VALUE : now + idle;
-      long[] next = underWay.peek();
+      long[] next = inFlight.peek();
       if (next == null || nextDue < next[0]) {
         now = nextDue;
       } else {
-        underWay.remove();
+        inFlight.remove();
         now = next[0];
         loop.completed((int) next[1], true);
       }

@@ -59,7 +59,11 @@ import picocli.CommandLine.Spec;
         "Looks into the files of a store. Keys and values are shown as text where they are.",
     synopsisSubcommandLabel = "COMMAND",
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:all well", "1:damage, or a file that cannot be read", "2:wrong usage"})
+    exitCodeList = {
+      "0:no corruption",
+      "1:corruption, or a file that cannot be read",
+      "2:wrong usage"
+    })
 public final class LsmTool implements Runnable {
   private static final String DIRECTORY = "The store's directory.";
 
@@ -194,7 +198,7 @@ public final class LsmTool implements Runnable {
 
   @Command(
       name = "repair",
-      description = "Saves what can be read of a damaged store into a new one.")
+      description = "Saves what can be read of a corrupted store into a new one.")
   void repair(
       @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
       @Parameters(paramLabel = "NEW", description = "Where the new store is made.") Path target) {

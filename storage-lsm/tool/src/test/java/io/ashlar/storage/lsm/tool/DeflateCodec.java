@@ -42,7 +42,7 @@ public final class DeflateCodec implements CompressionCodec {
         throw new CorruptionException("a block is too short");
       }
     } catch (DataFormatException e) {
-      throw new CorruptionException("a block is damaged", e);
+      throw new CorruptionException("a block is corrupted", e);
     } finally {
       inflater.end();
     }

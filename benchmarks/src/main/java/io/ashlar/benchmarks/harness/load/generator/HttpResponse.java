@@ -8,7 +8,7 @@ package io.ashlar.benchmarks.harness.load.generator;
  * @param status status code, or 0 while unknown
  * @param bodyStart offset of the body, or 0 while unknown
  */
-record HttpAnswer(State state, int status, int bodyStart) {
+record HttpResponse(State state, int status, int bodyStart) {
 
   /** How much of a response has arrived. */
   enum State {
@@ -20,8 +20,8 @@ record HttpAnswer(State state, int status, int bodyStart) {
   private static final byte[] LENGTH = {
     'c', 'o', 'n', 't', 'e', 'n', 't', '-', 'l', 'e', 'n', 'g', 't', 'h', ':'
   };
-  private static final HttpAnswer PART = new HttpAnswer(State.PART, 0, 0);
-  private static final HttpAnswer MALFORMED = new HttpAnswer(State.MALFORMED, 0, 0);
+  private static final HttpResponse PART = new HttpResponse(State.PART, 0, 0);
+  private static final HttpResponse MALFORMED = new HttpResponse(State.MALFORMED, 0, 0);
 
   boolean isComplete() {
     return state == State.COMPLETE;
@@ -32,7 +32,7 @@ record HttpAnswer(State state, int status, int bodyStart) {
   }
 
   /** Parses the first {@code end} bytes, which begin with a response that may be incomplete. */
-  static HttpAnswer parse(byte[] bytes, int end) {
+  static HttpResponse parse(byte[] bytes, int end) {
     int length = -1;
     int lineStart = 0;
     for (int at = 0; at < end; at++) {
@@ -49,13 +49,13 @@ record HttpAnswer(State state, int status, int bodyStart) {
     return PART;
   }
 
-  private static HttpAnswer withBody(byte[] bytes, int bodyStart, int length, int end) {
+  private static HttpResponse withBody(byte[] bytes, int bodyStart, int length, int end) {
     if (length < 0 || bodyStart < 14 || bytes[0] != 'H' || bodyStart + (long) length < end) {
       return MALFORMED;
     }
     return bodyStart + (long) length > end
         ? PART
-        : new HttpAnswer(State.COMPLETE, number(bytes, 8, 12), bodyStart);
+        : new HttpResponse(State.COMPLETE, number(bytes, 8, 12), bodyStart);
   }
 
   private static boolean startsWithLength(byte[] bytes, int from, int to) {

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * Converts the results of an {@link ExpiryPolicy} to durations of the cache. A policy that throws
  * has no effect.
  */
-final class Lives {
+final class Expirations {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
   private final ExpiryPolicy policy;
 
-  Lives(ExpiryPolicy policy) {
+  Expirations(ExpiryPolicy policy) {
     this.policy = policy;
   }
 
@@ -23,8 +23,8 @@ final class Lives {
   }
 
   Duration ofNew() {
-    Duration life = ask(policy::getExpiryForCreation);
-    return life == null ? FOREVER : life;
+    Duration lifetime = ask(policy::getExpiryForCreation);
+    return lifetime == null ? FOREVER : lifetime;
   }
 
   /** Null if it stays as it is. */
@@ -37,18 +37,18 @@ final class Lives {
     return ask(policy::getExpiryForAccess);
   }
 
-  private static @Nullable Duration ask(Supplier<javax.cache.expiry.@Nullable Duration> question) {
-    javax.cache.expiry.Duration answer;
+  private static @Nullable Duration ask(Supplier<javax.cache.expiry.@Nullable Duration> getter) {
+    javax.cache.expiry.Duration duration;
     try {
-      answer = question.get();
+      duration = getter.get();
     } catch (RuntimeException e) {
       return null;
     }
-    if (answer == null) {
+    if (duration == null) {
       return null;
     }
-    return answer.isEternal()
+    return duration.isEternal()
         ? FOREVER
-        : Duration.of(answer.getDurationAmount(), answer.getTimeUnit().toChronoUnit());
+        : Duration.of(duration.getDurationAmount(), duration.getTimeUnit().toChronoUnit());
   }
 }

@@ -6,13 +6,15 @@ package io.ashlar.cache.store;
  * @param nanosToLive the time to live; {@link Long#MAX_VALUE} if the value does not expire
  * @param nanosToRefresh the time until the value becomes stale; used only if each value has its own
  */
-public record Life(long nanosToLive, long nanosToRefresh) {
-  public static final Life FOREVER = new Life(Long.MAX_VALUE, Long.MAX_VALUE);
+public record Lifetime(long nanosToLive, long nanosToRefresh) {
+  public static final Lifetime FOREVER = new Lifetime(Long.MAX_VALUE, Long.MAX_VALUE);
 
-  /** Returns the life of a value that was written earlier and has at most the given time left. */
-  public Life endingAfter(long nanos) {
+  /**
+   * Returns the lifetime of a value that was written earlier and has at most the given time left.
+   */
+  public Lifetime endingAfter(long nanos) {
     long age = Math.max(0, nanosToLive - nanos);
-    return new Life(
+    return new Lifetime(
         nanosToLive - age,
         nanosToRefresh == Long.MAX_VALUE ? nanosToRefresh : Math.max(0, nanosToRefresh - age));
   }

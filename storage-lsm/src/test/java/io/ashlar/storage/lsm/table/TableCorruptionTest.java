@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Whatever happens to a file, a table returns the correct value or reports that it is corrupted.
  */
-class TableDamageTest {
+class TableCorruptionTest {
   private static final TableOptions OPTIONS =
       SampleTable.options().withBlockBytes(256).withUniqueId(0xABCDL);
   private static final RangeTombstone RANGE =
@@ -48,14 +48,14 @@ class TableDamageTest {
   @Test
   void neverReturnsAWrongResultWhenAByteIsFlipped() throws IOException {
     byte[] intact = Files.readAllBytes(path);
-    int refused = 0;
+    int rejected = 0;
     for (int at = 0; at < intact.length; at++) {
-      byte[] damaged = intact.clone();
-      damaged[at] ^= (byte) (1 << at % 8);
-      Files.write(path, damaged);
+      byte[] corrupted = intact.clone();
+      corrupted[at] ^= (byte) (1 << at % 8);
+      Files.write(path, corrupted);
 
-      if (!readsAllOrRefuses(at)) {
-        refused++;
+      if (!readsAllOrRejects(at)) {
+        rejected++;
       }
       int flipped = at;
       assertThatExceptionOfType(CorruptionException.class)
@@ -63,10 +63,10 @@ class TableDamageTest {
           .isThrownBy(() -> verify(flipped));
     }
     // Only the header at the beginning is not needed to read.
-    assertThat(refused).isEqualTo(intact.length - TableLayout.HEADER_BYTES);
+    assertThat(rejected).isEqualTo(intact.length - TableLayout.HEADER_BYTES);
   }
 
-  private boolean readsAllOrRefuses(int at) {
+  private boolean readsAllOrRejects(int at) {
     try (TableReader table = SampleTable.open(path, OPTIONS)) {
       Cursor cursor = table.cursor(ReadPurpose.QUERY);
       cursor.seekToFirst();

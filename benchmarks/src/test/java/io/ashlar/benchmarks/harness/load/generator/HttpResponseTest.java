@@ -7,28 +7,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class HttpAnswerTest {
+class HttpResponseTest {
 
   @Test
   void parsesEveryPrefixOfAResponseAsIncomplete() {
-    byte[] answer = bytes("HTTP/1.1 404 No\r\nX: 1\r\ncOnTent-Length: 12\r\n\r\nHello, world");
+    byte[] response = bytes("HTTP/1.1 404 No\r\nX: 1\r\ncOnTent-Length: 12\r\n\r\nHello, world");
 
-    for (int end = 0; end < answer.length; end++) {
-      assertThat(HttpAnswer.parse(answer, end).state())
+    for (int end = 0; end < response.length; end++) {
+      assertThat(HttpResponse.parse(response, end).state())
           .as("first %d bytes", end)
-          .isEqualTo(HttpAnswer.State.PART);
+          .isEqualTo(HttpResponse.State.PART);
     }
-    HttpAnswer whole = HttpAnswer.parse(answer, answer.length);
+    HttpResponse whole = HttpResponse.parse(response, response.length);
     assertThat(whole.isComplete()).isTrue();
     assertThat(whole.status()).isEqualTo(404);
-    assertThat(whole.bodyStart()).isEqualTo(answer.length - 12);
+    assertThat(whole.bodyStart()).isEqualTo(response.length - 12);
   }
 
   @Test
   void anEmptyBodyIsComplete() {
-    byte[] answer = bytes("HTTP/1.1 204 No\nContent-Length:0\n\n");
+    byte[] response = bytes("HTTP/1.1 204 No\nContent-Length:0\n\n");
 
-    assertThat(HttpAnswer.parse(answer, answer.length).isComplete()).isTrue();
+    assertThat(HttpResponse.parse(response, response.length).isComplete()).isTrue();
   }
 
   @ParameterizedTest
@@ -42,9 +42,9 @@ class HttpAnswerTest {
         "SSH-2.0-OpenSSH_9\r\ncontent-length: 0\r\n\r\n"
       })
   void rejectsAResponseWithoutALength(String text) {
-    byte[] answer = bytes(text);
+    byte[] response = bytes(text);
 
-    assertThat(HttpAnswer.parse(answer, answer.length).isMalformed()).isTrue();
+    assertThat(HttpResponse.parse(response, response.length).isMalformed()).isTrue();
   }
 
   private static byte[] bytes(String text) {
