@@ -58,8 +58,7 @@ public final class BatchReader {
     valueOffset = at;
     at += valueLength;
     if (kind == Trailer.PUT_UNTIL && valueLength < Long.BYTES) {
-      throw new CorruptionException(
-          "a batch has an expiring value of only " + valueLength + " bytes");
+      throw new CorruptionException("a batch has an expiring value of " + valueLength + " bytes");
     }
     return true;
   }
