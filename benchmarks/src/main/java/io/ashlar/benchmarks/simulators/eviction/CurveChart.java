@@ -94,7 +94,7 @@ final class CurveChart {
 
   private void line(Curve curve, double labelHeight) {
     Policy policy = curve.policy();
-    String color = "c" + policy.ordinal();
+    String color = "c" + List.of(Policy.values()).indexOf(policy);
     double[] x = result.sizes().stream().mapToDouble(this::x).toArray();
     double[] y = curve.percents().stream().mapToDouble(this::y).toArray();
     svg.polyline(color + (policy == Policy.OPTIMAL ? " series dashed" : " series"), x, y);
