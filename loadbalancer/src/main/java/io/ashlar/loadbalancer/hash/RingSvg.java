@@ -89,7 +89,7 @@ public final class RingSvg {
   private String summary() {
     return String.format(
         Locale.ROOT,
-        "members: %d; standard deviation %.1f %% of the mean, largest share %.2f times its due,"
+        "members: %d; standard deviation %.1f %% of the mean, largest share %.2f times the mean,"
             + " least %.2f",
         members.size(),
         100 * balance.deviation(),
@@ -130,7 +130,7 @@ public final class RingSvg {
   }
 
   private void bars() {
-    text(LEFT, TOP - 14, "panel", "start", "Share of the keys, in multiples of its due");
+    text(LEFT, TOP - 14, "panel", "start", "Share of the keys, in multiples of the fair share");
     double step = 0.25;
     while (balance.peak() > MAX_STEPS * step) {
       step *= 2;

@@ -62,15 +62,15 @@ abstract sealed class WaitingLimiter implements RateLimiter, Waiting.Limiter
 
   @Override
   public final void acquire() {
-    acquire(1, maxWaitNanos);
+    acquire(1, maxWaitNanos, maxWait);
   }
 
   @Override
   public final void acquire(long permits, Duration maxWait) {
-    acquire(permits, Waits.nanos(Waits.checked(maxWait)));
+    acquire(permits, Waits.nanos(Waits.checked(maxWait)), maxWait);
   }
 
-  private void acquire(long permits, long maxWaitNanos) {
+  private void acquire(long permits, long maxWaitNanos, @Nullable Duration maxWait) {
     long wait = request(permits, now());
     if (wait == 0) {
       return;
@@ -78,7 +78,7 @@ abstract sealed class WaitingLimiter implements RateLimiter, Waiting.Limiter
     long most = mostNanos(wait, maxWaitNanos);
     long missing = maySucceed(wait, most) ? waiting.await(this, permits, most) : wait;
     if (missing != 0) {
-      throw rejection(permits, missing);
+      throw new RateLimitedException(name, permits, missing, maxWait);
     }
   }
 

@@ -18,6 +18,14 @@ class LimiterOptionsTest {
   }
 
   @Test
+  void rejectionNamesTheWaitOfItsCaller() {
+    RateLimiter limiter = RateLimiter.of(Limit.tokenBucket(Rate.perSecond(1), 50));
+
+    assertThatThrownBy(() -> limiter.acquire(51, Duration.ofMillis(10)))
+        .hasMessageContaining("permits=51, retryAfter=never, maxWait=PT0.01S");
+  }
+
+  @Test
   void rejectsRatesThatAreNone() {
     assertRejected("permits=0, must be >= 1", () -> Rate.perSecond(0));
     assertRejected("period=PT0S", () -> Rate.of(1, Duration.ZERO));

@@ -89,7 +89,7 @@ public final class RingCommand implements Callable<Integer> {
               ids -> MaglevTable.of(ids, MaglevTable.DEFAULT_SLOTS)));
       out.println(
           BalanceRow.of(
-              "anchor, twice the seats",
+              "anchor, double capacity",
               nodes,
               trials,
               ids -> AnchorTable.of(ids, 2 * nodes),
