@@ -3,6 +3,7 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
@@ -123,7 +124,9 @@ class HealingTest {
     String name = group.followers().get(0);
     int id = group.id(name);
     group.simulation.network().partition(List.of(leader), List.of(name));
-    group.simulation.addNode("twin", node -> VirtualNodes.member(node, name).build());
+    group.simulation.addNode(
+        "twin",
+        node -> VirtualNodes.member(node, name).stateMachine(new MapStateMachine()).build());
 
     group.run(20_000);
 
