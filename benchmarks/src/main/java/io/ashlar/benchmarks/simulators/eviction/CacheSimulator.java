@@ -117,9 +117,18 @@ public final class CacheSimulator implements Callable<Integer> {
         new Player(policies, sizes, peer -> PeerAdapters.jarsIn(libraries.resolve(peer)))) {
       for (Trace trace : traces) {
         try {
+          trace
+              .detectedFormat()
+              .ifPresent(
+                  format -> err.println(trace.label() + ": read as " + format + "; see --format"));
           results.add(player.play(trace, new Progress(trace.label(), err, System::nanoTime)));
         } catch (MalformedTraceException | TraceTooLongException | UncheckedIOException e) {
           err.println(e.getMessage());
+        } catch (OutOfMemoryError e) { // all memory of the trace is garbage now
+          err.println(
+              trace.label()
+                  + ": out of memory; choose fewer or smaller --sizes, --policies without optimal,"
+                  + " or a larger heap with JDK_JAVA_OPTIONS=-Xmx8g");
         }
       }
     } catch (IllegalStateException missingPeer) {
@@ -128,7 +137,10 @@ public final class CacheSimulator implements Callable<Integer> {
     boolean failed = results.size() < traces.size();
     if (!results.isEmpty()) {
       out.print(output.render(new Table(results)));
-      out.flush();
+      if (out.checkError()) {
+        failed = true;
+        err.println("the table could not be written");
+      }
       failed |= html.isPresent() && !write(html.get(), CurveChart.page(results), err);
     }
     err.flush();

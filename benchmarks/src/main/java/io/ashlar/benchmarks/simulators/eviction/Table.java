@@ -36,6 +36,7 @@ final class Table {
   /** Returns a GitHub-flavoured table. */
   String markdown() {
     List<List<String>> all = new ArrayList<>(rows);
+    all.replaceAll(row -> row.stream().map(cell -> cell.replace("|", "\\|")).toList());
     all.add(
         1,
         IntStream.range(0, rows.get(0).size())

@@ -97,12 +97,12 @@ public final class OverloadCommand implements Callable<Integer> {
   private Duration length = Duration.ZERO;
 
   @Option(
-      names = "--patience",
+      names = "--timeout",
       defaultValue = "500ms",
       converter = SpanText.class,
       paramLabel = "TIME",
       description = "Time limit of each attempt; default: ${DEFAULT-VALUE}.")
-  private Duration patience = Duration.ZERO;
+  private Duration timeout = Duration.ZERO;
 
   @Option(
       names = "--attempts",
@@ -173,10 +173,10 @@ public final class OverloadCommand implements Callable<Integer> {
   private Optional<Integer> rate = Optional.empty();
 
   @Option(
-      names = "--places",
+      names = "--max-concurrent",
       paramLabel = "N",
       description = "Limits the number of concurrent attempts (bulkhead).")
-  private Optional<Integer> places = Optional.empty();
+  private Optional<Integer> maxConcurrent = Optional.empty();
 
   @Option(
       names = "--seed",
@@ -265,18 +265,18 @@ public final class OverloadCommand implements Callable<Integer> {
 
   private Policies policies() {
     return new Policies(
-        patience,
+        timeout,
         new Policies.Retries(attempts, backoff, budget, budgetShare, budgetCapacity),
         breaker.map(window -> new Policies.Breaker(window, breakerFailures, breakerWait)),
         rate,
-        places);
+        maxConcurrent);
   }
 
   /** Returns the clients to compare, with the user's own as the last one and without duplicates. */
   private List<Policies> compared(Policies yours) {
     List<Policies> all = new ArrayList<>();
-    all.add(Policies.patienceOnly(patience));
-    Policies free = Policies.retriesOnly(patience, yours.retries());
+    all.add(Policies.timeoutOnly(timeout));
+    Policies free = Policies.retriesOnly(timeout, yours.retries());
     if (attempts > 1 && !isJust(yours, free)) {
       all.add(free);
     }

@@ -22,18 +22,18 @@ import java.util.Optional;
 /**
  * The settings of a client. {@link #in} creates the module's own objects from them.
  *
- * @param patience how long a client waits for an attempt
+ * @param timeout how long a client waits for an attempt
  * @param retries retry settings
  * @param breaker circuit breaker settings, if there is one
  * @param ratePerSecond maximum number of attempts per second, if there is a limit
- * @param places maximum number of concurrent attempts, if there is a limit
+ * @param maxConcurrent maximum number of concurrent attempts, if there is a limit
  */
 record Policies(
-    Duration patience,
+    Duration timeout,
     Retries retries,
     Optional<Breaker> breaker,
     Optional<Integer> ratePerSecond,
-    Optional<Integer> places) {
+    Optional<Integer> maxConcurrent) {
   private static final int SLICES = 10;
 
   /**
@@ -66,20 +66,19 @@ record Policies(
   record Breaker(Duration window, double failureRate, Duration openWait) {}
 
   /** Returns a client that only has a time limit. */
-  static Policies patienceOnly(Duration patience) {
-    return new Policies(
-        patience, Retries.OFF, Optional.empty(), Optional.empty(), Optional.empty());
+  static Policies timeoutOnly(Duration timeout) {
+    return new Policies(timeout, Retries.OFF, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** Returns a client with a time limit and free retries. */
-  static Policies retriesOnly(Duration patience, Retries retries) {
+  static Policies retriesOnly(Duration timeout, Retries retries) {
     return new Policies(
-        patience, retries.unpaid(), Optional.empty(), Optional.empty(), Optional.empty());
+        timeout, retries.unpaid(), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** Returns the same settings with free retries. */
   Policies unpaid() {
-    return new Policies(patience, retries.unpaid(), breaker, ratePerSecond, places);
+    return new Policies(timeout, retries.unpaid(), breaker, ratePerSecond, maxConcurrent);
   }
 
   /**
@@ -91,7 +90,7 @@ record Policies(
     PipelineBuilder builder =
         Pipeline.builder()
             .ticker(world.ticker())
-            .timeLimiter(TimeLimiter.builder(patience).scheduler(world.scheduler()).build());
+            .timeLimiter(TimeLimiter.builder(timeout).scheduler(world.scheduler()).build());
     breaker.ifPresent(numbers -> builder.breaker(breakerIn(world, numbers)));
     ratePerSecond.ifPresent(rate ->
         builder.rateLimiter(
@@ -99,7 +98,7 @@ record Policies(
                 .limit(Limit.tokenBucket(Rate.perSecond(rate), rate))
                 .ticker(world.ticker())
                 .build()));
-    places.ifPresent(
+    maxConcurrent.ifPresent(
         limit -> builder.bulkhead(Bulkhead.builder(limit).ticker(world.ticker()).build()));
     Backoff backoff = retries.waits().backoff();
     if (retries.payment() != Payment.REQUESTS) {
@@ -161,7 +160,7 @@ record Policies(
     }
     breaker.ifPresent(numbers -> parts.add("breaker"));
     ratePerSecond.ifPresent(rate -> parts.add("at most " + rate + "/s"));
-    places.ifPresent(limit -> parts.add("at most " + limit + " at once"));
+    maxConcurrent.ifPresent(limit -> parts.add("at most " + limit + " at once"));
     return String.join(", ", parts);
   }
 

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.simulators.trace;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
@@ -24,11 +26,37 @@ record CommaSeparatedText(int column) implements TextFormat {
     if (line.charAt(0) == '#') {
       return;
     }
-    String[] values = line.split(",", column + 1);
-    if (values.length < column) {
-      throw new IllegalArgumentException("values=" + values.length);
+    List<String> values = split(line);
+    boolean hasOtherDelimiter = values.size() == 1 && line.matches("[^\"]*[;\t].*");
+    if (values.size() < column || hasOtherDelimiter) {
+      throw new IllegalArgumentException("values=" + values.size());
     }
-    request.accept(key(values[column - 1].trim()));
+    request.accept(key(values.get(column - 1).trim()));
+  }
+
+  /** Splits at commas outside of quotes. A doubled quote within quotes is one quote. */
+  private static List<String> split(String line) {
+    List<String> values = new ArrayList<>();
+    StringBuilder value = new StringBuilder();
+    boolean quoted = false;
+    for (int i = 0; i < line.length(); i++) {
+      char next = line.charAt(i);
+      if (next == ',' && !quoted) {
+        values.add(value.toString());
+        value.setLength(0);
+      } else if (next != '"') {
+        value.append(next);
+      } else if (quoted && line.startsWith("\"", i + 1)) {
+        value.append(line.charAt(i++));
+      } else {
+        quoted = !quoted;
+      }
+    }
+    if (quoted) {
+      throw new IllegalArgumentException("a quote is not closed");
+    }
+    values.add(value.toString());
+    return values;
   }
 
   /** A number as it is; any other text by a hash of 64 bits, so that few of millions collide. */

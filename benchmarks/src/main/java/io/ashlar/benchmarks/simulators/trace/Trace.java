@@ -25,6 +25,16 @@ public interface Trace {
   String label();
 
   /**
+   * {@return the format that was detected in a file} Empty if none had to be detected.
+   *
+   * @throws MalformedTraceException if the format is uncertain
+   * @throws java.io.UncheckedIOException if a file cannot be read; the message names it
+   */
+  default Optional<TraceFormat> detectedFormat() {
+    return Optional.empty();
+  }
+
+  /**
    * Shows every request, in order.
    *
    * @param request told each key

@@ -8,6 +8,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
@@ -28,11 +29,41 @@ record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
 
   @Override
   public void forEach(LongConsumer request) {
-    try (InputStream in = new BufferedInputStream(unpacked(), FormatDetection.HEAD_BYTES)) {
+    try (InputStream in = open()) {
       TraceFormat known = format.isPresent() ? format.get() : detect(in);
       known.reader().read(path.toString(), in, request);
     } catch (IOException e) {
       throw new UncheckedIOException(path + ": " + reason(e), e);
+    }
+  }
+
+  @Override
+  public Optional<TraceFormat> detectedFormat() {
+    try (InputStream in = open()) {
+      return format.isPresent() ? Optional.empty() : Optional.of(detect(in));
+    } catch (IOException e) {
+      throw new UncheckedIOException(path + ": " + reason(e), e);
+    }
+  }
+
+  /** Opens the content after its byte order mark, if it has one. */
+  private InputStream open() throws IOException {
+    if (Files.exists(path) && !Files.isRegularFile(path)) {
+      throw new IOException("not a regular file; a trace is read more than once");
+    }
+    InputStream in = new BufferedInputStream(unpacked(), FormatDetection.HEAD_BYTES);
+    try {
+      in.mark(4);
+      String magic = HexFormat.of().formatHex(in.readNBytes(4));
+      in.reset();
+      if (magic.matches("28b52ffd|1f8b08..|fd377a58")) {
+        throw new IOException("compressed: decompress it first, unless it can be named .gz or .xz");
+      }
+      in.skipNBytes(magic.startsWith("efbbbf") ? 3 : 0);
+      return in;
+    } catch (IOException e) {
+      in.close();
+      throw e;
     }
   }
 
@@ -73,7 +104,7 @@ record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
                 path.toString(),
                 0,
                 head.length + " bytes of no certain format",
-                "a known format: name it"));
+                "a known format: name it with --format"));
   }
 
   /** Apart from the rest: this library is there only if the user added it. */

@@ -44,7 +44,7 @@ public final class TraceFormat {
   /**
    * Values separated by commas, one request a line. A key that is no whole number is taken by a
    * 64-bit hash of its text. Lines that start with {@code #} are skipped, and so is a first line
-   * without any digit: it names the columns. There are no quotes: a comma always separates.
+   * without any digit: it names the columns. A value in quotes may contain commas.
    *
    * @param column the one with the key, from 1
    * @return the format

@@ -42,7 +42,7 @@ class CacheSimulatorTest {
             tiny.trace         6     2   0.00    33.33
             tiny.trace         6     3  50.00    50.00
             """);
-    assertThat(err.toString()).isEmpty();
+    assertThat(err.toString().lines()).containsExactly("tiny.trace: read as lirs; see --format");
   }
 
   @Test
@@ -209,6 +209,24 @@ class CacheSimulatorTest {
 
     assertThat(err.toString().lines())
         .containsExactly("long: 6,000,000 requests, 3.0 M/s", "long: 12,000,000 requests, 3.0 M/s");
+  }
+
+  @Test
+  void escapesALabelInMarkdown() throws IOException {
+    Path odd = Files.writeString(folder.resolve("a|b"), "1\n");
+
+    run("--policies=lru", "--markdown", odd.toString());
+
+    assertThat(out.toString()).contains("| a\\|b ");
+  }
+
+  @Test
+  void failsIfTheTableCannotBeWritten() {
+    PrintWriter closed = new PrintWriter(out);
+    closed.close();
+    CommandLine command = new CommandLine(new CacheSimulator()).setErr(new PrintWriter(err));
+
+    assertThat(command.setOut(closed).execute("--policies=lru", trace)).isOne();
   }
 
   @Test

@@ -83,7 +83,7 @@ class OverloadCommandTest {
     int code =
         run(
             SMALL
-                + "--attempts 1 --breaker 10s --breaker-wait 2s --rate 300 --places 400"
+                + "--attempts 1 --breaker 10s --breaker-wait 2s --rate 300 --max-concurrent 400"
                 + " --backoff none");
 
     assertThat(code).isZero();
@@ -150,15 +150,15 @@ class OverloadCommandTest {
       strings = {
         "--nosuch",
         "--workers 0",
-        "--patience 5",
-        "--patience 0s",
+        "--timeout 5",
+        "--timeout 0s",
         "--backoff full:1s",
         "--backoff sometimes",
         "--backoff full:2s:1s",
         "--attempts 0",
         "--budget-share 7",
         "--rate 0",
-        "--places 0",
+        "--max-concurrent 0",
         "--breaker 10s --breaker-failures 0",
         "--breaker 10s --breaker-failures 50",
         "--length 20s",

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,50 @@ class TraceFormatTest {
 
     assertThat(Trace.of(file, TraceFormat.ORACLE_GENERAL).toArray(3))
         .containsExactly(7, Long.MIN_VALUE, 7);
+  }
+
+  @Test
+  void detectsOracleGeneral() throws IOException {
+    ByteBuffer records = ByteBuffer.allocate(100 * 24).order(ByteOrder.LITTLE_ENDIAN);
+    for (int i = 0; i < 100; i++) {
+      records.putInt(i).putLong(i % 10).putInt(512).putLong(i < 90 ? i + 10 : -1);
+    }
+    Path file = Files.write(folder.resolve("requests"), records.array());
+
+    assertThat(Trace.of(file).detectedFormat()).hasValue(TraceFormat.ORACLE_GENERAL);
+  }
+
+  @Test
+  void skipsAByteOrderMark() throws IOException {
+    Path file = Files.writeString(folder.resolve("windows.txt"), "\ufeff1\r\n2\r\n100\r\n");
+
+    assertThat(Trace.of(file).toArray(10)).containsExactly(1, 2, 100);
+  }
+
+  @Test
+  void rejectsCompressedBytesAndDirectories() throws IOException {
+    Path file = Files.write(folder.resolve("a.zst"), HexFormat.of().parseHex("28b52ffd"));
+
+    assertThatThrownBy(() -> Trace.of(file, TraceFormat.INTS).toArray(10))
+        .hasMessageContaining("decompress it first");
+    assertThatThrownBy(() -> Trace.of(folder).toArray(10))
+        .hasMessageContaining("not a regular file");
+  }
+
+  @Test
+  void commaInQuotesDoesNotSeparate() throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), "\"Doe, \"\"J\"\"\",17\nx,\"18\"\n");
+
+    assertThat(Trace.of(file, TraceFormat.csv(2)).toArray(10)).containsExactly(17, 18);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"17;0;x", "17\t0\tx", "\"17,0"})
+  void rejectsOtherDelimitersAndOpenQuotes(String line) throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), line);
+
+    assertThatThrownBy(() -> Trace.of(file, TraceFormat.csv(1)).toArray(10))
+        .hasMessageContaining("expected values separated by commas");
   }
 
   @Test
