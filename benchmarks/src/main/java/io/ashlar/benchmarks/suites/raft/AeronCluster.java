@@ -57,6 +57,7 @@ public final class AeronCluster implements Cluster {
     private volatile boolean leads;
 
     @Override
+    @SuppressWarnings("ThreadPriorityCheck") // the client shares the cores, and must drain
     public void onSessionMessage(
         ClientSession session,
         long time,

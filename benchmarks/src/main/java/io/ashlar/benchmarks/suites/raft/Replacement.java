@@ -112,7 +112,7 @@ public final class Replacement implements Counting {
     ClosedLoop.Calls request = Cluster.calls(callback -> Puts.report(write(client), callback));
     // The leader must have forgotten its first entries, or it would send no snapshot.
     do {
-      double warmUp = ClosedLoop.rate(request, 256, phase.multipliedBy(4));
+      double unused = ClosedLoop.rate(request, 256, phase.multipliedBy(4));
     } while (writes.get() < 30_000);
     double load = ClosedLoop.rate(request, 256, phase.dividedBy(2)) / 2;
     founders.forEach(process -> process.send(""));
