@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,8 @@ class LayersTest {
         LoadBalancer.builder()
             .source(EndpointSource.fixed(Picks.endpoints(weights)))
             .policy(Policies.subset(2, Policies.roundRobin()))
+            // Some arcs end with so small a part of an endpoint that 26 picks would miss it.
+            .random(() -> new SplittableRandom(1))
             .build();
     String subset = Picks.word(balancer, 26);
     assertThat(subset.chars().distinct().count()).isBetween(2L, 3L);
