@@ -46,10 +46,11 @@ class SizeAdviceTest {
   @Tag("ci")
   void isWithinThreePointsOfTheTruth(int maximum, double exponent) {
     long seed = Long.getLong("ashlar.seed", 20_261_217);
-    LocalCache<Long, Long> cache = Cache.builder().maximumSize(maximum).sizeAdvice().build();
+    LocalCache<Long, Long> cache =
+        Cache.builder().maximumSize(maximum).sizeAdvice().seed(seed).build();
     List<LocalCache<Long, Long>> others =
         IntStream.of(maximum / 2, maximum * 2, maximum * 4)
-            .mapToObj(size -> Cache.builder().maximumSize(size).<Long, Long>build())
+            .mapToObj(size -> Cache.builder().maximumSize(size).seed(seed).<Long, Long>build())
             .toList();
     KeyDistribution keys = KeyDistribution.zipf(20L * maximum, exponent);
     SeededRandom random = SeededRandom.of(seed);
