@@ -71,6 +71,9 @@ public final class Caller {
   private volatile @Nullable String end;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
+  /** Written by the event loop. */
+  private volatile int generation;
+
   // The following are confined to the event loop.
   private final Timeouts timeouts;
   private final Session session;
@@ -108,6 +111,22 @@ public final class Caller {
   /** Returns a future that is completed when this caller has ended. */
   public CompletableFuture<Boolean> closed() {
     return closed;
+  }
+
+  /** Returns how often the group was replaced. Leases and revisions belong to one generation. */
+  public int generation() {
+    return generation;
+  }
+
+  /**
+   * Forgets the session and fails its commands, because a new group has replaced the old one and
+   * reuses its ids. Called in the event loop.
+   */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+  public void beginGeneration() {
+    generation++;
+    admit();
+    session.reset();
   }
 
   /** Describes the group. */
@@ -179,6 +198,14 @@ public final class Caller {
 
   /** Sends whatever is due. Called in the event loop. */
   public void pump() {
+    admit();
+    if (!isPaused) {
+      session.pump();
+      waiting.values().forEach(this::sendWaiting);
+    }
+  }
+
+  private void admit() {
     timeouts.beginTurn();
     for (ClientCall call = added.poll(); call != null; call = added.poll()) {
       timeouts.add(call);
@@ -187,10 +214,6 @@ public final class Caller {
       } else {
         queueOf(call).add(call);
       }
-    }
-    if (!isPaused) {
-      session.pump();
-      waiting.values().forEach(this::sendWaiting);
     }
   }
 

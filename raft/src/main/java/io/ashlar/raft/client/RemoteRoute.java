@@ -72,6 +72,9 @@ public final class RemoteRoute implements Route {
   /** The member that gets the requests, or empty. */
   private String target = "";
 
+  /** That of the last target's group, or 0. */
+  private long clusterId;
+
   /** Connects to the members, over peers that this route owns. */
   public RemoteRoute(
       Peers peers, LongSupplier ticker, @Nullable Executor executor, long timeoutNanos) {
@@ -193,6 +196,14 @@ public final class RemoteRoute implements Route {
     if (!best.equals(target)) {
       target = best;
       outstanding.abandon(peer -> true, "the leader has changed");
+    }
+    Announcement chosen = views.get(target);
+    long id = chosen == null ? 0 : chosen.membership().clusterId();
+    if (id != 0 && id != clusterId) {
+      if (clusterId != 0) {
+        caller.beginGeneration();
+      }
+      clusterId = id;
     }
     wake();
   }

@@ -1,5 +1,6 @@
 package io.ashlar.raft.client;
 
+import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.SessionExpiredException;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
@@ -153,6 +154,15 @@ final class Session {
     id = 0;
     openBytes = 0;
     mustResend = false;
+  }
+
+  /** Ends the session and all its commands, which may refer to the state of the former group. */
+  void reset() {
+    expire();
+    List<ClientCall> stale = List.copyOf(unsent);
+    unsent.clear();
+    String reason = "the group was founded again without its state; the command was not sent to it";
+    stale.forEach(call -> call.result.completeExceptionally(new NoLeaderException(reason)));
   }
 
   void abort(String reason) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,7 +185,7 @@ public final class FencedLock {
       if (token == MapFormat.NO_REQUEST || !lease.isAlive()) {
         expired();
       } else if (token != 0) {
-        result.complete(Optional.of(new Hold(caller, lease, token, () -> release(lease, number))));
+        result.complete(Optional.of(new Hold(caller, lease, token, () -> unlock(lease, number))));
       } else if (!result.isDone()) {
         Object unused =
             caller
@@ -198,17 +199,22 @@ public final class FencedLock {
 
     /** Retries for as long as the lease would keep the request. */
     private void release(Lease lease, long number) {
-      if (lease.isAlive()) {
-        byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), number);
-        Object unused =
-            caller
-                .call(Request.Kind.SESSION, command, caller.settings().timeoutNanos())
-                .whenComplete((done, failure) -> {
-                  if (failure != null) {
-                    caller.schedule(() -> release(lease, number), RETRY_NANOS);
-                  }
-                });
+      Object unused = unlock(lease, number);
+    }
+
+    /** Releases, and returns the outcome of the first attempt. */
+    private CompletableFuture<byte[]> unlock(Lease lease, long number) {
+      if (!lease.isAlive()) {
+        return CompletableFuture.completedFuture(new byte[0]);
       }
+      byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), number);
+      return caller
+          .call(Request.Kind.SESSION, command, caller.settings().timeoutNanos())
+          .whenComplete((done, failure) -> {
+            if (failure != null) {
+              caller.schedule(() -> release(lease, number), RETRY_NANOS);
+            }
+          });
     }
   }
 
@@ -217,16 +223,17 @@ public final class FencedLock {
     private final Caller caller;
     private final Lease lease;
     private final long token;
-    private final Runnable release;
+    private final Supplier<CompletableFuture<byte[]>> unlock;
 
     /** Completed with true if the lock is lost, and with false if it is released. */
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
-    private Hold(Caller caller, Lease lease, long token, Runnable release) {
+    private Hold(
+        Caller caller, Lease lease, long token, Supplier<CompletableFuture<byte[]>> unlock) {
       this.caller = caller;
       this.lease = lease;
       this.token = token;
-      this.release = release;
+      this.unlock = unlock;
       // Unlike a stage of the lease alone, this one is collected with the hold.
       Object unused = lease.end().acceptEither(end, done -> end.complete(true));
     }
@@ -255,11 +262,26 @@ public final class FencedLock {
       return this;
     }
 
+    /**
+     * Releases the lock and waits for the acknowledgement, regardless of the current {@link
+     * Deadline}. Does nothing if this hold has ended.
+     *
+     * @throws io.ashlar.raft.RaftException if the group does not respond within the client's
+     *     timeout. The release is then retried in the background
+     */
+    public void release() {
+      if (end.complete(false)) {
+        // An interrupt cancels the future that is awaited, which must not be the one that retries.
+        CompletableFuture<byte[]> acknowledged = unlock.get().copy();
+        Object unused = caller.await(() -> acknowledged);
+      }
+    }
+
     /** Releases the lock. Does not wait for that. Idempotent. */
     @Override
     public void close() {
       if (end.complete(false)) {
-        release.run();
+        Object unused = unlock.get();
       }
     }
   }

@@ -20,6 +20,7 @@ public final class Lease implements AutoCloseable {
 
   private final Caller caller;
   private final long id;
+  private final int generation;
   private final Duration timeToLive;
 
   /** Completed with true if the lease is lost, and with false if it is closed. */
@@ -31,6 +32,7 @@ public final class Lease implements AutoCloseable {
   private Lease(Caller caller, long id, Duration timeToLive, long requestedAt) {
     this.caller = caller;
     this.id = id;
+    this.generation = caller.generation();
     this.timeToLive = timeToLive;
     this.renewedAt = requestedAt;
   }
@@ -95,7 +97,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private void finish(boolean isLost) {
-    if (end.complete(isLost)) {
+    if (end.complete(isLost) && generation == caller.generation()) {
       Object unused =
           caller.call(
               Request.Kind.SESSION,
@@ -115,7 +117,7 @@ public final class Lease implements AutoCloseable {
 
   /** {@return whether the lease certainly still exists} Once false, it stays false. */
   public boolean isAlive() {
-    return !end.isDone() && leftNanos() > 0;
+    return !end.isDone() && leftNanos() > 0 && generation == caller.generation();
   }
 
   /**

@@ -25,6 +25,7 @@ public final class Watch implements AutoCloseable {
 
   private final Caller caller;
   private final String prefix;
+  private final int generation;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   // The following are guarded by this object.
@@ -40,6 +41,7 @@ public final class Watch implements AutoCloseable {
   Watch(Caller caller, String prefix, long afterRevision) {
     this.caller = caller;
     this.prefix = prefix;
+    this.generation = caller.generation();
     this.cursor = afterRevision;
   }
 
@@ -64,7 +66,10 @@ public final class Watch implements AutoCloseable {
     CompletableFuture<Boolean> ready;
     synchronized (this) {
       isPolling = false;
-      if (reply != null && end == null) {
+      if (generation != caller.generation() && end == null) {
+        end =
+            new WatchLaggedException("the group was founded again: list \"" + prefix + "\" again");
+      } else if (reply != null && end == null) {
         decode(Fields.input(reply));
       } else if (failure instanceof IllegalArgumentException
           || failure instanceof IllegalStateException) {

@@ -22,18 +22,21 @@ class CoordinationExampleTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final byte[] ONE = {1};
 
+  private final String[] members = LocalMembers.members("alone");
   private RaftNode node;
   private ReplicatedMap map;
 
+  private RaftNode foundGroup() {
+    return RaftNode.builder(Cluster.of("alone", members))
+        .inMemory()
+        .stateMachine(new MapStateMachine())
+        .serveClients()
+        .build();
+  }
+
   @BeforeEach
   void start() {
-    String[] members = LocalMembers.members("alone");
-    node =
-        RaftNode.builder(Cluster.of("alone", members))
-            .inMemory()
-            .stateMachine(new MapStateMachine())
-            .serveClients()
-            .build();
+    node = foundGroup();
     // snippet: connect
     map = ReplicatedMap.connect(Cluster.ofClient(members));
     // end
@@ -63,6 +66,34 @@ class CoordinationExampleTest {
         .containsExactly(map.entry("stock"))
         .doesNotContain(stock);
     assertThat(Set.of(stock)).hasToString("[stock (1 B, revision " + stock.revision() + ")]");
+  }
+
+  @Test
+  void releaseReturnsWhenTheLockIsFree() {
+    FencedLock.Hold hold = map.lock("report").acquire().join();
+
+    hold.release();
+    hold.release();
+
+    assertThat(ReplicatedMap.of(node.client()).lock("report").tryAcquire()).isPresent();
+  }
+
+  /** A new group gives out the same ids of sessions and leases, and the same revisions, again. */
+  @Test
+  void clientThatOutlivesItsGroupLosesItsLeasesAndWatches() {
+    Lease old = map.lease(Duration.ofHours(1));
+    map.put("key", ONE);
+    Watch watch = map.watch("", map.list("").revision());
+    node.close();
+    node = foundGroup();
+    ReplicatedMap inside = ReplicatedMap.of(node.client());
+    inside.put("other", ONE, inside.lease(Duration.ofHours(1)));
+
+    assertThatThrownBy(() -> watch.next(WAIT)).isInstanceOf(WatchLaggedException.class);
+    assertThat(old.isAlive()).isFalse();
+    old.close();
+    map.put("key", ONE);
+    assertThat(map.list("").entries()).extracting(KeyValue::key).containsExactly("key", "other");
   }
 
   @Test
