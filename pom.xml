@@ -40,6 +40,7 @@
     <module>raft</module>
     <module>raft/tool</module>
     <module>distributed-kv</module>
+    <module>coordination</module>
     <module>capacity</module>
     <module>spring-boot</module>
     <module>benchmarks</module>
@@ -99,6 +100,7 @@
     <jcache.version>1.1.1</jcache.version>
     <kafka.version>4.1.1</kafka.version>
     <cron-utils.version>9.2.1</cron-utils.version>
+    <curator.version>5.9.0</curator.version>
     <jsqlparser.version>5.3</jsqlparser.version>
     <postgresql.version>42.7.13</postgresql.version>
 
@@ -322,6 +324,16 @@
         <groupId>com.github.jsqlparser</groupId>
         <artifactId>jsqlparser</artifactId>
         <version>${jsqlparser.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.curator</groupId>
+        <artifactId>curator-recipes</artifactId>
+        <version>${curator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.curator</groupId>
+        <artifactId>curator-test</artifactId>
+        <version>${curator.version}</version>
       </dependency>
       <dependency>
         <groupId>com.cronutils</groupId>

@@ -29,7 +29,7 @@ import javax.tools.ToolProvider;
  * production code needs no switches for its tests.
  *
  * @param root the root package of the module
- * @param file the source file below the root package, without its ending
+ * @param file the main or test source file below the root package, without its ending
  * @param original a string that occurs once in the file
  * @param replacement the mistake
  */
@@ -51,7 +51,9 @@ public record SourcePatch(String root, String file, String original, String repl
   private Map<String, byte[]> compile() {
     String source;
     try {
-      source = Files.readString(Path.of("src/main/java", root.replace('.', '/'), file + ".java"));
+      String path = root.replace('.', '/') + "/" + file + ".java";
+      Path main = Path.of("src/main/java", path);
+      source = Files.readString(Files.exists(main) ? main : Path.of("src/test/java", path));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

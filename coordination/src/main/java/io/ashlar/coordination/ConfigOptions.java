@@ -1,0 +1,85 @@
+package io.ashlar.coordination;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The options of a {@link ConfigStore}. Immutable. */
+public final class ConfigOptions {
+  private static final int MAX_HISTORY = 100;
+
+  private final Consumer<ConfigSnapshot> validator;
+  private final @Nullable Path localCopy;
+  private final int maxHistory;
+
+  private ConfigOptions(
+      Consumer<ConfigSnapshot> validator, @Nullable Path localCopy, int maxHistory) {
+    this.validator = validator;
+    this.localCopy = localCopy;
+    this.maxHistory = maxHistory;
+  }
+
+  /**
+   * {@return options that validate some keys in each version} Other keys are kept unchecked, so
+   * releases that know different keys can share a configuration.
+   *
+   * @param keys the keys that this process reads
+   */
+  public static ConfigOptions of(ConfigKey<?>... keys) {
+    List<ConfigKey<?>> all = List.of(keys);
+    if (all.stream().map(ConfigKey::name).distinct().count() < all.size()) {
+      throw new IllegalArgumentException("keys=" + all + ", must have distinct names");
+    }
+    return new ConfigOptions(snapshot -> all.forEach(snapshot::get), null, 20);
+  }
+
+  /**
+   * {@return a copy with a further check, for constraints between keys}
+   *
+   * @param check throws if a version is invalid
+   */
+  public ConfigOptions withValidator(Consumer<? super ConfigSnapshot> check) {
+    return new ConfigOptions(validator.andThen(check), localCopy, maxHistory);
+  }
+
+  /**
+   * {@return a copy that saves each valid version in a file} The process starts from that file if
+   * the back end does not respond within two seconds. Default: none.
+   *
+   * @param file is replaced atomically; missing directories are created. Opening fails if the file
+   *     has other content
+   */
+  public ConfigOptions withLocalCopy(Path file) {
+    return new ConfigOptions(validator, file.toAbsolutePath(), maxHistory);
+  }
+
+  /**
+   * {@return a copy whose updates retain another number of versions} Default: 20.
+   *
+   * @param versions from 1 to 100, including the current one
+   */
+  public ConfigOptions withMaxHistory(int versions) {
+    if (versions < 1 || versions > MAX_HISTORY) {
+      throw new IllegalArgumentException(
+          "maxHistory=" + versions + ", must be from 1 to " + MAX_HISTORY);
+    }
+    return new ConfigOptions(validator, localCopy, versions);
+  }
+
+  /** {@return all checks, as one that throws if a version is invalid} */
+  public Consumer<ConfigSnapshot> validator() {
+    return validator;
+  }
+
+  /** {@return the file of the local copy} */
+  public Optional<Path> localCopy() {
+    return Optional.ofNullable(localCopy);
+  }
+
+  /** {@return the number of retained versions} */
+  public int maxHistory() {
+    return maxHistory;
+  }
+}

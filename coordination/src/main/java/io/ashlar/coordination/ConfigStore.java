@@ -1,0 +1,89 @@
+package io.ashlar.coordination;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * A named set of settings that processes share and change at run time. Thread-safe.
+ *
+ * <p>Each change creates a new version of the whole set, so readers never see a part of a change. A
+ * version that fails validation is not applied: the previous one stays, and the rejection is
+ * reported. The last valid version also stays while the back end is unreachable or has lost its
+ * data.
+ */
+public interface ConfigStore extends AutoCloseable {
+  /** {@return the latest valid version that this process knows} Never blocks. */
+  ConfigSnapshot current();
+
+  /**
+   * {@return a value of the current version} Use {@link #current} to read several consistently.
+   *
+   * @param key the key
+   * @param <T> the type of its value
+   */
+  default <T> T get(ConfigKey<T> key) {
+    return current().get(key);
+  }
+
+  /**
+   * Changes any number of keys atomically. Afterwards, {@link #current} includes the change.
+   *
+   * @param change gets the stored version; is called again after a concurrent change
+   * @return the new version, or the stored one if nothing has changed
+   * @throws InvalidConfigException if the result fails validation or exceeds 100 KiB, or if the
+   *     stored version is no properties file
+   * @throws BackendUnavailableException if nothing was changed
+   * @throws UnknownUpdateOutcomeException if the change may have been stored
+   */
+  ConfigSnapshot update(UnaryOperator<ConfigSnapshot> change);
+
+  /**
+   * {@return the versions that {@link #update} has stored or replaced and that are retained, newest
+   * first}
+   *
+   * @throws BackendUnavailableException if the back end cannot be reached
+   */
+  List<ConfigSnapshot> history();
+
+  /**
+   * Stores the values of an earlier version as a new version. Fails as {@link #update} does, but
+   * also replaces a version that is no properties file.
+   *
+   * @param version one of the {@link #history}
+   * @return the new version
+   * @throws IllegalArgumentException if that version is not retained
+   */
+  ConfigSnapshot rollback(long version);
+
+  /**
+   * Calls a listener with the current version now, and then after changes. It may skip versions,
+   * but always reaches the latest, also after a lost connection.
+   *
+   * @param listener is never called concurrently. If it blocks, only its own calls are delayed. An
+   *     exception from the first call ends the subscription and is thrown; later ones are logged
+   * @return ends the subscription when it is closed
+   */
+  Subscription subscribe(Consumer<? super ConfigSnapshot> listener);
+
+  /**
+   * Calls a listener when a stored version is not applied, and now if the stored one is such a
+   * version. Rejections are also logged and counted.
+   *
+   * @param listener as for {@link #subscribe}
+   * @return ends the subscription when it is closed
+   */
+  Subscription onRejected(Consumer<? super InvalidConfigException> listener);
+
+  /** Stops following the back end. The last version stays readable. Idempotent. */
+  @Override
+  void close();
+
+  /** A listener's subscription. */
+  @FunctionalInterface
+  interface Subscription extends AutoCloseable {
+    /** Ends the subscription. Idempotent. */
+    @Override
+    void close();
+  }
+}

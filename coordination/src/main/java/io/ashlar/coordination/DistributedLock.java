@@ -1,0 +1,79 @@
+package io.ashlar.coordination;
+
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A lock that at most one holder among all processes has, for as long as its lease is renewed.
+ *
+ * <p>A holder that is suspended beyond its lease loses the lock, and continues without knowing it.
+ * No lock can prevent that. If it must not write then, pass the {@linkplain Hold#token fencing
+ * token} to the resource, which rejects tokens below the greatest one that it has seen.
+ *
+ * <p>Thread-safe. Not reentrant. A hold belongs to no thread, so any thread may close it.
+ */
+public interface DistributedLock {
+  /**
+   * Waits for the lock, indefinitely or until the current {@link Deadline}.
+   *
+   * @return the hold, which must be closed
+   * @throws BackendUnavailableException if the back end is unreachable for the timeout, or for that
+   *     of its own client
+   * @throws DeadlineExceededException if the deadline passes
+   * @throws IllegalStateException if this thread has acquired the lock and it is still held. If
+   *     another thread will close that hold, use {@link #tryAcquire(Duration)}
+   */
+  Hold acquire();
+
+  /**
+   * Waits for the lock for a limited time. The back end gets a tenth of the {@linkplain
+   * CoordinationOptions#withTimeout timeout} beyond that to respond, by default one second.
+   *
+   * @param maxWait zero for a single attempt; a shorter {@link Deadline} takes precedence
+   * @return the hold, which must be closed; empty if another holder has the lock
+   * @throws BackendUnavailableException if the back end is unreachable
+   */
+  Optional<Hold> tryAcquire(Duration maxWait);
+
+  /** {@return the hold if the lock is free, which must be closed} */
+  default Optional<Hold> tryAcquire() {
+    return tryAcquire(Duration.ZERO);
+  }
+
+  /** {@return whether holds have fencing tokens} False on Redis. */
+  boolean hasTokens();
+
+  /** The time during which the lock is held. Thread-safe. */
+  interface Hold extends AutoCloseable {
+    /**
+     * {@return the fencing token, greater than those of all earlier holds of this lock}
+     *
+     * @throws UnsupportedOperationException if the back end cannot guarantee that
+     */
+    long token();
+
+    /**
+     * {@return whether the lease is still valid} Once false, it stays false. Any amount of time can
+     * pass before the use of a resource, so this does not replace the token.
+     */
+    boolean isHeld();
+
+    /**
+     * Adds a listener for the loss of the lock. The holder notices a lost connection at the end of
+     * its lease, before the back end grants the lock again.
+     *
+     * @param listener is called once in another thread, also if the lock is lost already
+     * @return this hold
+     */
+    Hold onLost(Runnable listener);
+
+    /**
+     * Releases the lock and waits for the acknowledgement, also in an interrupted thread. If that
+     * fails, it logs a warning and retries in the background. Idempotent.
+     */
+    @Override
+    void close();
+  }
+}

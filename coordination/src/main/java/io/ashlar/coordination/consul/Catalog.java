@@ -1,0 +1,236 @@
+package io.ashlar.coordination.consul;
+
+import io.ashlar.coordination.CoordinationOptions;
+import io.ashlar.coordination.engine.Directory;
+import io.ashlar.coordination.engine.Feed;
+import io.ashlar.coordination.engine.Names;
+import io.ashlar.loadbalancer.Endpoint;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Services of the agent with a TTL check. See {@code docs/formats/coordination.md}. */
+record Catalog(ConsulApi api, CoordinationOptions options) implements Directory {
+  private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
+
+  private static final int REPORTS_PER_LOOKUP = 3;
+
+  /** The prefix of this client's own metadata and checks. */
+  private static final String OWN = "ashlar-";
+
+  /** The output of a check that the instance has set to critical; otherwise it has expired. */
+  private static final String UNHEALTHY = "the instance reports that it is unhealthy";
+
+  @Override
+  public Feed<List<Instance>> watch(String service) {
+    Map<String, Endpoint> previous = new HashMap<>();
+    return api.follow("health/service/" + service)
+        .map(response -> {
+          Map<String, Instance> instances = new HashMap<>();
+          Map<String, Endpoint> listed = new HashMap<>();
+          for (Json entry : response.json().items()) {
+            endpoint(entry)
+                .ifPresent(endpoint -> {
+                  listed.put(endpoint.id(), endpoint);
+                  List<Json> failing = checks(entry, "critical");
+                  if (failing.stream().noneMatch(Catalog::hasExpired)) {
+                    // An instance that has moved to another agent is listed twice for a while.
+                    instances.merge(
+                        endpoint.id(),
+                        new Instance(endpoint, failing.isEmpty()),
+                        (one, other) -> one.isHealthy() ? one : other);
+                  }
+                });
+          }
+          previous.keySet().removeAll(listed.keySet());
+          previous.forEach((id, left) -> instances.put(id, new Instance(left, false)));
+          previous.clear();
+          previous.putAll(listed);
+          return List.copyOf(instances.values());
+        });
+  }
+
+  private static List<Json> checks(Json entry, String status) {
+    return entry.get("Checks").items().stream()
+        .filter(check -> check.get("Status").text().equals(status))
+        .toList();
+  }
+
+  private static boolean hasExpired(Json check) {
+    String id = check.get("CheckID").text();
+    return id.equals("serfHealth")
+        || (id.startsWith(OWN) && !check.get("Output").text().equals(UNHEALTHY));
+  }
+
+  /**
+   * Also reads the services of other clients, but not those of this client under another prefix.
+   */
+  private Optional<Endpoint> endpoint(Json entry) {
+    Json service = entry.get("Service");
+    Map<String, String> metadata = service.get("Meta").strings();
+    String id =
+        metadata.getOrDefault(
+            OWN + "id", entry.get("Node").get("Node").text() + "/" + service.get("ID").text());
+    if (!metadata.getOrDefault(OWN + "prefix", options.prefix()).equals(options.prefix())) {
+      return Optional.empty();
+    } else if (service.get("Port").number() == 0) {
+      LOG.warn("the instance {} is ignored: it has no port", id);
+      return Optional.empty();
+    }
+    String host = service.get("Address").text();
+    Json weight =
+        service.get("Weights").get(checks(entry, "warning").isEmpty() ? "Passing" : "Warning");
+    try {
+      Endpoint endpoint =
+          Endpoint.of(
+                  id,
+                  host.isEmpty() ? entry.get("Node").get("Address").text() : host,
+                  (int) service.get("Port").number())
+              .withWeight(
+                  metadata.containsKey(OWN + "drained")
+                      ? 0
+                      : weight.value() == null ? 1 : (int) weight.number())
+              .withZone(metadata.getOrDefault(OWN + "zone", ""))
+              .withPriority(Integer.parseInt(metadata.getOrDefault(OWN + "priority", "0")));
+      metadata.keySet().removeIf(name -> name.startsWith(OWN));
+      return Optional.of(endpoint.withMetadata(metadata));
+    } catch (IllegalArgumentException e) {
+      LOG.warn("the instance {} is ignored: {}", id, e.toString());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public Presence presence(String service, Endpoint instance) {
+    if (instance.metadata().keySet().stream().anyMatch(name -> name.startsWith(OWN))) {
+      throw new IllegalArgumentException("the names of metadata must not begin with " + OWN);
+    }
+    return new AgentService(service, instance);
+  }
+
+  private final class AgentService implements Presence {
+    private final String service;
+    private final Endpoint instance;
+    private final String id;
+
+    private final String owner = UUID.randomUUID().toString();
+
+    private boolean wasWritten;
+    private boolean wasInCatalog;
+    private int reports;
+
+    AgentService(String service, Endpoint instance) {
+      this.service = service;
+      this.instance = instance;
+      this.id = Names.escape(options.prefix()) + ":" + service + ":" + Names.escape(instance.id());
+    }
+
+    @Override
+    public boolean report(boolean isHealthy) {
+      if (wasWritten) {
+        String registered = registeredOwner();
+        if (!registered.isEmpty() && !registered.equals(owner)) {
+          return false;
+        } else if (!registered.isEmpty()
+            && updateCheck(isHealthy).status() == 200
+            && !isLostInCatalog()) {
+          return true;
+        }
+      }
+      register(isHealthy);
+      wasWritten = true;
+      // The agent keeps the state of a check that it knows from an earlier process.
+      Object unused = updateCheck(isHealthy).ok();
+      return true;
+    }
+
+    /**
+     * After a restore of the servers, the agent notices only a minute later. An instance that was
+     * never seen in the catalog may be hidden by the ACL.
+     */
+    private boolean isLostInCatalog() {
+      if (reports++ % REPORTS_PER_LOOKUP != 0) {
+        return false;
+      }
+      String filter = URLEncoder.encode("Service.ID==\"" + id + "\"", StandardCharsets.UTF_8);
+      boolean isListed =
+          !api.get("health/service/" + service + "?filter=" + filter).json().items().isEmpty();
+      wasInCatalog |= isListed;
+      return wasInCatalog && !isListed;
+    }
+
+    private ConsulApi.Response updateCheck(boolean isHealthy) {
+      return api.put(
+          "agent/check/update/" + OWN + id,
+          Map.of("Status", status(isHealthy), "Output", isHealthy ? "" : UNHEALTHY));
+    }
+
+    private static String status(boolean isHealthy) {
+      return isHealthy ? "passing" : "critical";
+    }
+
+    private String registeredOwner() {
+      ConsulApi.Response response = api.get("agent/service/" + id);
+      return response.status() == 404 ? "" : response.json().get("Meta").get(OWN + "owner").text();
+    }
+
+    private void register(boolean isHealthy) {
+      Map<String, String> metadata = new HashMap<>(instance.metadata());
+      metadata.put(OWN + "id", instance.id());
+      metadata.put(OWN + "prefix", options.prefix());
+      metadata.put(OWN + "owner", owner);
+      // The agent sends only changed services and checks to the servers.
+      metadata.put(OWN + "report", Integer.toString(reports));
+      metadata.put(OWN + "zone", instance.zone());
+      metadata.put(OWN + "priority", Integer.toString(instance.priority()));
+      if (instance.weight() == 0) {
+        metadata.put(OWN + "drained", "true"); // Consul's weights begin at 1
+      }
+      int weight = Math.max(1, instance.weight());
+      Map<String, String> check =
+          Map.of(
+              "CheckID",
+              OWN + id,
+              "Notes",
+              "report " + reports,
+              "TTL",
+              options.timeToLive().toMillis() + "ms",
+              "Status",
+              status(isHealthy),
+              "DeregisterCriticalServiceAfter",
+              "1m");
+      Object unused =
+          api.put(
+                  "agent/service/register",
+                  Map.of(
+                      "ID",
+                      id,
+                      "Name",
+                      service,
+                      "Address",
+                      instance.address().getHostString(),
+                      "Port",
+                      instance.address().getPort(),
+                      "Meta",
+                      metadata,
+                      "Weights",
+                      Map.of("Passing", weight, "Warning", weight),
+                      "Check",
+                      check))
+              .ok();
+    }
+
+    @Override
+    public void leave() {
+      if (registeredOwner().equals(owner)) {
+        Object unused = api.cleanUp("agent/service/deregister/" + id, Map.of()).ok();
+      }
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.ashlar.coordination.consul;
+
+import io.ashlar.coordination.engine.Feed;
+import io.ashlar.coordination.engine.Store;
+import io.ashlar.coordination.engine.Versioned;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Consul's key-value store. The revision of a key is its {@code ModifyIndex}. */
+record KvStore(ConsulApi api) implements Store {
+  /** Returns the entries of a read. A 404 without an index does not come from Consul. */
+  static List<Json> entries(ConsulApi.Response response) {
+    long unused = response.index();
+    return response.status() == 404 ? List.of() : response.json().items();
+  }
+
+  private static List<Versioned> decode(ConsulApi.Response response) {
+    return entries(response).stream()
+        .map(entry ->
+            new Versioned(
+                entry.get("Key").text(),
+                Base64.getDecoder().decode(entry.get("Value").text()),
+                entry.get("ModifyIndex").number()))
+        .toList();
+  }
+
+  @Override
+  public @Nullable Versioned get(String key) {
+    return decode(api.get("kv/" + key + "?consistent")).stream().findFirst().orElse(null);
+  }
+
+  @Override
+  public List<Versioned> list(String prefix) {
+    return decode(api.get("kv/" + prefix + "?recurse&consistent"));
+  }
+
+  @Override
+  public List<String> keys(String prefix) {
+    return entries(api.get("kv/" + prefix + "?keys&consistent")).stream().map(Json::text).toList();
+  }
+
+  @Override
+  public long commit(
+      String key, long revision, byte[] value, Map<String, byte[]> puts, List<String> deletes) {
+    Base64.Encoder base64 = Base64.getEncoder();
+    List<Map<String, Object>> operations = new ArrayList<>();
+    operations.add(
+        Map.of(
+            "Verb", "cas", "Key", key, "Index", revision, "Value", base64.encodeToString(value)));
+    puts.forEach((other, bytes) ->
+        operations.add(Map.of("Verb", "set", "Key", other, "Value", base64.encodeToString(bytes))));
+    deletes.forEach(other -> operations.add(Map.of("Verb", "delete", "Key", other)));
+    return transact(operations);
+  }
+
+  /** Returns the revision of the first key, or 0 if a condition has failed. */
+  long transact(List<Map<String, Object>> operations) {
+    ConsulApi.Response response =
+        api.put("txn", operations.stream().map(each -> Map.of("KV", each)).toList());
+    if (response.status() != 409) {
+      return response.json().get("Results").items().get(0).get("KV").get("ModifyIndex").number();
+    } else if (response.text().contains("Permission denied")) {
+      throw new IllegalStateException(
+          api + " denies the write; check the ACL token: " + response.text());
+    }
+    return 0;
+  }
+
+  @Override
+  public Feed<Optional<Versioned>> watch(String key) {
+    return api.follow("kv/" + key).map(response -> decode(response).stream().findFirst());
+  }
+}

@@ -1,0 +1,147 @@
+package io.ashlar.coordination.consul;
+
+import io.ashlar.coordination.engine.Feed;
+import io.ashlar.coordination.engine.LockBackend;
+import io.ashlar.coordination.engine.Names;
+import io.ashlar.coordination.engine.RenewedGrant;
+import io.ashlar.coordination.engine.Scope;
+import io.ashlar.coordination.engine.Waits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key that is locked by a session of its own. An expiry of the session deletes the key. The token
+ * is the Raft index at which the key was locked.
+ */
+record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore queries)
+    implements LockBackend {
+  /** Each blocking query occupies one of the agent's connections. Further waiters poll. */
+  private static final int MAX_QUERIES = 32;
+
+  private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final long MAX_LOCK_DELAY_MILLIS = 60_000;
+
+  SessionLocks(Scope scope, ConsulApi api, KvStore store) {
+    this(scope, api, store, new Semaphore(MAX_QUERIES));
+  }
+
+  private static void pause(long waitNanos) {
+    Waits.sleep(Math.min(waitNanos, ThreadLocalRandom.current().nextLong(MAX_POLL_NANOS)));
+  }
+
+  private void awaitChange(String key, long index, long waitNanos) {
+    if (waitNanos == 0 || !queries.tryAcquire()) {
+      pause(waitNanos);
+      return;
+    }
+    try {
+      Object unused = api.await("kv/" + key, index, Math.min(waitNanos, Feed.MAX_WAIT.toNanos()));
+    } finally {
+      queries.release();
+    }
+  }
+
+  @Override
+  public @Nullable Grant acquire(String name, long waitNanos) {
+    String key = scope.key("locks", Names.escape(name));
+    ConsulApi.Response state = api.get("kv/" + key);
+    if (!holder(state).isEmpty()) {
+      awaitChange(key, state.index(), waitNanos);
+      return null;
+    }
+    long sentAt = System.nanoTime();
+    Session session = new Session(api, key, createSession(key));
+    long token;
+    try {
+      token = store.transact(List.of(Map.of("Verb", "lock", "Key", key, "Session", session.id)));
+    } catch (RuntimeException e) {
+      try {
+        session.release();
+      } catch (RuntimeException alsoFailed) {
+        // The session expires.
+      }
+      throw e;
+    }
+    if (token == 0) {
+      session.destroy();
+      pause(waitNanos); // another client was faster, or the lock delay is not over
+      return null;
+    }
+    return RenewedGrant.start(scope, name, token, sentAt, scope.options().timeToLive(), session);
+  }
+
+  private static String holder(ConsulApi.Response state) {
+    return KvStore.entries(state).stream()
+        .findFirst()
+        .map(entry -> entry.get("Session").text())
+        .orElse("");
+  }
+
+  /**
+   * Without node checks, normally only the lease ends a session, and the holder knows when. If an
+   * operator ends it, the lock delay gives the holder the time to notice that at its next renewal.
+   */
+  private String createSession(String key) {
+    Duration timeToLive = scope.options().timeToLive();
+    ConsulApi.Response response =
+        api.put(
+            "session/create",
+            Map.of(
+                "Name",
+                key,
+                "TTL",
+                timeToLive.toMillis() + "ms",
+                "Behavior",
+                "delete",
+                "LockDelay",
+                Math.min(MAX_LOCK_DELAY_MILLIS, timeToLive.toMillis() / 2) + "ms",
+                "Checks",
+                List.of(),
+                "NodeChecks",
+                List.of()));
+    if (response.status() != 200 && response.text().contains("Session TTL")) {
+      throw new IllegalArgumentException(
+          "timeToLive="
+              + timeToLive
+              + " is rejected by "
+              + api
+              + "; raise it, or lower session_ttl_min: "
+              + response.text());
+    }
+    return response.json().get("ID").text();
+  }
+
+  private record Session(ConsulApi api, String key, String id) implements RenewedGrant.Requests {
+    /** An operator may have deleted the key although the session lives. */
+    @Override
+    public boolean renew() {
+      ConsulApi.Response response = api.put("session/renew/" + id, Map.of());
+      return response.status() != 404
+          && !response.json().items().isEmpty()
+          && holder(api.get("kv/" + key + "?consistent")).equals(id);
+    }
+
+    /** Deletes the key first, because ending a session that has it starts the lock delay. */
+    @Override
+    public void release() {
+      Object delete =
+          List.of(
+              Map.of("KV", Map.of("Verb", "check-session", "Key", key, "Session", id)),
+              Map.of("KV", Map.of("Verb", "delete", "Key", key)));
+      ConsulApi.Response response = api.cleanUp("txn", delete);
+      if (response.status() != 200 && response.status() != 409) {
+        throw response.failure();
+      }
+      destroy();
+    }
+
+    void destroy() {
+      Object unused = api.cleanUp("session/destroy/" + id, Map.of()).ok();
+    }
+  }
+}

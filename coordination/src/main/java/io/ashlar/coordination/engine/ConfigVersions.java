@@ -1,0 +1,153 @@
+package io.ashlar.coordination.engine;
+
+import io.ashlar.coordination.ConfigOptions;
+import io.ashlar.coordination.ConfigSnapshot;
+import io.ashlar.coordination.InvalidConfigException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The versions of one configuration in a {@link Store}. Thread-safe.
+ *
+ * <p>The key {@code current} has all values as one document, so a change of several is atomic on
+ * any back end. The transaction that writes it also writes a copy below {@code history/}. Both get
+ * the same revision, which is the version. A document that was edited by hand has no such copy, so
+ * the transaction that replaces it saves it under its version.
+ */
+final class ConfigVersions {
+  /** Three copies in Base64 stay below the 512 KiB of a transaction in Consul. */
+  private static final int MAX_BYTES = 100 << 10;
+
+  /** Consul permits 64 operations in a transaction. */
+  private static final int MAX_DELETES = 32;
+
+  /** The suffix of a copy that was written together with its version, after the numbered one. */
+  private static final String NEXT = "-next";
+
+  private static final Pattern COPY = Pattern.compile("(\\d{19})(" + NEXT + ")?");
+
+  private final Store store;
+  private final String name;
+  private final String key;
+  private final String historyPrefix;
+  private final ConfigOptions options;
+
+  ConfigVersions(Scope scope, Store store, String name, ConfigOptions options) {
+    this.store = store;
+    this.name = name;
+    this.key = scope.key("config", name, "current");
+    this.historyPrefix = scope.key("config", name, "history/");
+    this.options = options;
+  }
+
+  String key() {
+    return key;
+  }
+
+  Feed<Optional<Versioned>> watch() {
+    return store.watch(key);
+  }
+
+  @Nullable Versioned read() {
+    return store.get(key);
+  }
+
+  ConfigSnapshot decode(Versioned entry) {
+    try {
+      return new ConfigSnapshot(entry.revision(), TextFormat.decode(entry.value()));
+    } catch (IllegalArgumentException e) {
+      throw new InvalidConfigException(
+          entry.key() + " is no properties file: " + e.getMessage(), e);
+    }
+  }
+
+  Optional<ConfigSnapshot> tryDecode(Versioned entry) {
+    try {
+      return Optional.of(decode(entry));
+    } catch (InvalidConfigException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the reason why a version is invalid, or null. */
+  @Nullable InvalidConfigException violation(ConfigSnapshot snapshot) {
+    try {
+      options.validator().accept(snapshot);
+      return null;
+    } catch (Throwable e) {
+      String reason = e instanceof InvalidConfigException ? e.getMessage() : e.toString();
+      return new InvalidConfigException(
+          "the configuration " + name + " rejects a version: " + reason, e);
+    }
+  }
+
+  List<ConfigSnapshot> history() {
+    return store.list(historyPrefix).stream()
+        .filter(copy -> isCopy(copy.key()))
+        .map(copy ->
+            copy.key().endsWith(NEXT)
+                ? copy
+                : new Versioned(copy.key(), copy.value(), number(copy.key())))
+        .sorted(Comparator.comparingLong(Versioned::revision).reversed())
+        .flatMap(copy -> tryDecode(copy).stream())
+        .toList();
+  }
+
+  private boolean isCopy(String copyKey) {
+    return COPY.matcher(copyKey.substring(historyPrefix.length())).matches();
+  }
+
+  private long number(String copyKey) {
+    return Long.parseLong(copyKey.substring(historyPrefix.length()).replace(NEXT, ""));
+  }
+
+  private String copyKey(long number) {
+    return historyPrefix + String.format(Locale.ROOT, "%019d", number);
+  }
+
+  /** Stores a valid version, and returns its entry; null if the old one is no longer current. */
+  @Nullable Versioned replace(@Nullable Versioned old, ConfigSnapshot next) {
+    byte[] value = TextFormat.encode(next.values());
+    if (value.length > MAX_BYTES) {
+      throw new InvalidConfigException(
+          "the configuration "
+              + name
+              + " would have "
+              + value.length
+              + " bytes, the maximum is "
+              + MAX_BYTES,
+          null);
+    }
+    long revision = old == null ? 0 : old.revision();
+    List<String> copies =
+        store.keys(historyPrefix).stream()
+            .filter(this::isCopy)
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    Map<String, byte[]> puts = new HashMap<>();
+    // The keys sort by age, also after an operator has deleted the current version.
+    puts.put(
+        copyKey(Math.max(revision, copies.isEmpty() ? 0 : number(copies.get(0)) + 1)) + NEXT,
+        value);
+    if (old != null && options.maxHistory() > 1 && isUnsavedEdit(old, copies)) {
+      puts.put(copyKey(revision), old.value());
+    }
+    List<String> expired =
+        copies.stream().skip((long) options.maxHistory() - puts.size()).limit(MAX_DELETES).toList();
+    long stored = store.commit(key, revision, value, puts, expired);
+    return stored == 0 ? null : new Versioned(key, value, stored);
+  }
+
+  private boolean isUnsavedEdit(Versioned old, List<String> copies) {
+    Versioned newest = copies.isEmpty() ? null : store.get(copies.get(0));
+    return (newest == null || newest.revision() != old.revision())
+        && old.value().length <= MAX_BYTES
+        && tryDecode(old).isPresent();
+  }
+}

@@ -1,0 +1,39 @@
+package io.ashlar.coordination.engine;
+
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The successive states of something in the back end. Used by one thread. */
+public interface Feed<T> extends AutoCloseable {
+  /** The longest wait for a change. The next request then proves that the back end responds. */
+  Duration MAX_WAIT = Duration.ofSeconds(5);
+
+  /**
+   * Returns the present state at the first call. Later calls first wait for a change, or for {@link
+   * #MAX_WAIT}.
+   *
+   * @return null if the back end has lost its history, so that a new feed is needed
+   */
+  @Nullable T next();
+
+  @Override
+  default void close() {}
+
+  /** Returns a view of this feed with other states. */
+  default <R> Feed<R> map(Function<T, R> conversion) {
+    Feed<T> source = this;
+    return new Feed<>() {
+      @Override
+      public @Nullable R next() {
+        T state = source.next();
+        return state == null ? null : conversion.apply(state);
+      }
+
+      @Override
+      public void close() {
+        source.close();
+      }
+    };
+  }
+}

@@ -1,0 +1,34 @@
+package io.ashlar.coordination.engine;
+
+import org.jspecify.annotations.Nullable;
+
+/** The back end of locks. Thread-safe. */
+public interface LockBackend {
+  /**
+   * Makes one attempt. An attempt that fails leaves nothing behind that outlives a lease.
+   *
+   * @param waitNanos the longest wait, from 0 to {@link Long#MAX_VALUE}
+   * @return null if the lock was not acquired; the wait need not be over
+   */
+  @Nullable Grant acquire(String name, long waitNanos);
+
+  /** Returns whether grants have fencing tokens. */
+  default boolean hasTokens() {
+    return true;
+  }
+
+  /** An acquired lock, whose lease is renewed in the background. */
+  interface Grant {
+    /** Returns the fencing token. */
+    long token();
+
+    /** Returns whether the lease has certainly not expired. */
+    boolean isValid();
+
+    /** Adds a listener for the end of the lease. It must not block. */
+    void onLost(Runnable listener);
+
+    /** Releases the lock if this grant still has it, regardless of the caller's deadline. */
+    void release();
+  }
+}

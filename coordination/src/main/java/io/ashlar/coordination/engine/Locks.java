@@ -1,0 +1,194 @@
+package io.ashlar.coordination.engine;
+
+import io.ashlar.coordination.CoordinationStats;
+import io.ashlar.coordination.DistributedLock;
+import io.ashlar.coordination.LockProvider;
+import io.ashlar.resilience.DeadlineExceededException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Locks on a {@link LockBackend}: their holds, the notice of loss, and closing. */
+public class Locks implements LockProvider {
+  private static final Logger LOG = LoggerFactory.getLogger(Locks.class);
+  private static final int MAX_NAME_LENGTH = 200;
+
+  final Scope scope;
+  private final LockBackend backend;
+
+  /** The latest hold of each lock, to detect a thread that would wait for itself. */
+  private final Map<String, LockHold> holds = new ConcurrentHashMap<>();
+
+  /** Creates locks that own their scope. */
+  public Locks(Scope scope, LockBackend backend) {
+    this.scope = scope;
+    this.backend = backend;
+  }
+
+  @Override
+  public DistributedLock lock(String name) {
+    if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
+      throw new IllegalArgumentException(
+          "the name of a lock has "
+              + name.length()
+              + " characters, must have 1 to "
+              + MAX_NAME_LENGTH);
+    }
+    return new NamedLock(name);
+  }
+
+  @Override
+  public String name() {
+    return scope.options().name();
+  }
+
+  @Override
+  public CoordinationStats stats() {
+    return scope.stats();
+  }
+
+  @Override
+  public String describe() {
+    return scope.describe();
+  }
+
+  @Override
+  public void onClose(Runnable action) {
+    scope.onClose(action);
+  }
+
+  @Override
+  public void close() {
+    scope.close();
+  }
+
+  @Override
+  public String toString() {
+    return scope.toString();
+  }
+
+  private final class NamedLock implements DistributedLock {
+    private final String name;
+
+    NamedLock(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public Hold acquire() {
+      LockHold own = holds.get(name);
+      if (own != null && own.acquirer.equals(Thread.currentThread()) && own.isHeld()) {
+        throw new IllegalStateException(
+            this
+                + " is not reentrant, and this thread has acquired it: pass the hold on, or use tryAcquire");
+      }
+      return await(Long.MAX_VALUE).orElseThrow(() -> new DeadlineExceededException(toString()));
+    }
+
+    @Override
+    public Optional<Hold> tryAcquire(Duration maxWait) {
+      return await(TimeUnit.NANOSECONDS.convert(maxWait));
+    }
+
+    private Optional<Hold> await(long nanos) {
+      scope.requireOpen();
+      LockBackend.Grant grant = new Acquisition(scope, backend, name).await(nanos);
+      if (grant == null) {
+        return Optional.empty();
+      }
+      LockHold hold = new LockHold(name, grant);
+      scope.locksAcquired.increment();
+      scope.locksHeld.increment();
+      holds.put(name, hold);
+      scope.add(hold, () -> hold.end(true));
+      grant.onLost(() -> scope.workers().run(() -> hold.end(true)));
+      return Optional.of(hold);
+    }
+
+    @Override
+    public boolean hasTokens() {
+      return backend.hasTokens();
+    }
+
+    @Override
+    public String toString() {
+      return "the lock " + name + " of " + scope;
+    }
+  }
+
+  private final class LockHold implements DistributedLock.Hold {
+    final Thread acquirer = Thread.currentThread();
+    private final String name;
+    private final LockBackend.Grant grant;
+    private final CompletableFuture<Boolean> wasLost = new CompletableFuture<>();
+
+    LockHold(String name, LockBackend.Grant grant) {
+      this.name = name;
+      this.grant = grant;
+    }
+
+    @Override
+    public long token() {
+      if (!backend.hasTokens()) {
+        throw new UnsupportedOperationException(
+            scope
+                + " has no fencing tokens, because a failover could repeat one: use raft, Consul or ZooKeeper");
+      }
+      return grant.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+      return !wasLost.isDone() && grant.isValid();
+    }
+
+    @Override
+    public DistributedLock.Hold onLost(Runnable listener) {
+      Objects.requireNonNull(listener, "listener");
+      Object unused =
+          wasLost.thenAccept(lost -> {
+            if (lost) {
+              scope.workers().announce(listener);
+            }
+          });
+      return this;
+    }
+
+    @Override
+    public void close() {
+      end(!grant.isValid());
+    }
+
+    void end(boolean isLost) {
+      if (!wasLost.complete(isLost)) {
+        return;
+      } else if (isLost) {
+        scope.locksLost.increment();
+        LOG.warn(
+            "{}: the lock {} is lost: {}",
+            scope,
+            name,
+            scope.isClosing() ? "it was still held at closing" : "its lease has ended");
+      }
+      scope.locksHeld.decrement();
+      holds.remove(name, this);
+      Acquisition.release(scope, name, grant);
+      scope.remove(this);
+    }
+
+    @Override
+    public String toString() {
+      return "the lock "
+          + name
+          + (isHeld() ? " is held by " : " was held by ")
+          + acquirer.getName()
+          + (backend.hasTokens() ? ", token " + grant.token() : "");
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.ashlar.coordination.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
+import java.util.regex.Pattern;
+
+/** The names that applications choose, as parts of keys. */
+public final class Names {
+  private static final Pattern SIMPLE = Pattern.compile("\\w[\\w.-]{0,199}");
+
+  private Names() {}
+
+  static String require(String what, String name) {
+    if (!SIMPLE.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          what
+              + "="
+              + name
+              + ", must be up to 200 letters, digits and . _ -, and begin with none of . -");
+    }
+    return name;
+  }
+
+  /** Returns any text as one segment that is valid in a URL and in a path of ZooKeeper. */
+  public static String escape(String text) {
+    String encoded = URLEncoder.encode(text, UTF_8).replace("+", "%20").replace("*", "%2A");
+    return (encoded.startsWith(".") ? "%2E" + encoded.substring(1) : encoded).replace('%', '~');
+  }
+}

@@ -1,0 +1,35 @@
+package io.ashlar.coordination.engine;
+
+import io.ashlar.loadbalancer.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Decides which instances a client uses. It trusts what an instance has reported, and distrusts
+ * mere absence in two cases: shortly after an outage, and if no instance is left. In both, a
+ * registry that has lost its data is more likely than dead instances. Not thread-safe.
+ */
+final class Roster {
+  /** Longer than three heartbeats. */
+  static final Duration GRACE = Duration.ofSeconds(10);
+
+  private List<Endpoint> endpoints = List.of();
+  private long gapAt;
+
+  /** Returns the list for a state of the back end, sorted by id. */
+  List<Endpoint> update(List<Directory.Instance> instances, boolean isAfterGap, long nowNanos) {
+    gapAt = isAfterGap ? nowNanos : gapAt;
+    SortedMap<String, Endpoint> next = new TreeMap<>();
+    if (instances.isEmpty() || nowNanos - gapAt < GRACE.toNanos()) {
+      endpoints.forEach(endpoint -> next.put(endpoint.id(), endpoint));
+      instances.forEach(instance -> next.remove(instance.endpoint().id()));
+    }
+    instances.stream()
+        .filter(Directory.Instance::isHealthy)
+        .forEach(instance -> next.put(instance.endpoint().id(), instance.endpoint()));
+    endpoints = List.copyOf(next.values());
+    return endpoints;
+  }
+}

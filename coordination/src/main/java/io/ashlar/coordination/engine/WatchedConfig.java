@@ -1,0 +1,292 @@
+package io.ashlar.coordination.engine;
+
+import io.ashlar.coordination.BackendUnavailableException;
+import io.ashlar.coordination.ConfigOptions;
+import io.ashlar.coordination.ConfigSnapshot;
+import io.ashlar.coordination.ConfigStore;
+import io.ashlar.coordination.InvalidConfigException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A configuration that follows its versions, and applies those that are valid. */
+final class WatchedConfig implements ConfigStore {
+  private static final Logger LOG = LoggerFactory.getLogger(WatchedConfig.class);
+  private static final ConfigSnapshot EMPTY = new ConfigSnapshot(0, Map.of());
+  private static final Duration WAIT_WITH_COPY = Duration.ofSeconds(2);
+
+  private final Scope scope;
+  private final ConfigVersions versions;
+  private final Optional<LocalCopy> copy;
+  private final Broadcast<ConfigSnapshot> applied;
+  private final Broadcast<InvalidConfigException> rejections;
+  private final Follower<Optional<Versioned>> follower;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /** Orders the versions from the watch and from updates. */
+  private final ReentrantLock order = new ReentrantLock();
+
+  /** The last entry that was applied or rejected. Guarded by {@link #order}. */
+  private @Nullable Versioned seen;
+
+  private WatchedConfig(Scope scope, ConfigVersions versions, ConfigOptions options) {
+    this.scope = scope;
+    this.versions = versions;
+    this.applied = new Broadcast<>(scope.workers());
+    this.rejections = new Broadcast<>(scope.workers());
+    this.copy = options.localCopy().map(file -> new LocalCopy(scope, file, versions.key()));
+    copy.map(LocalCopy::load).filter(this::isValid).ifPresent(applied::publish);
+    this.follower =
+        new Follower<>(scope, "the watch of " + versions.key(), versions::watch, this::received);
+  }
+
+  static WatchedConfig open(Scope scope, Store store, String name, ConfigOptions options) {
+    WatchedConfig config =
+        new WatchedConfig(scope, new ConfigVersions(scope, store, name, options), options);
+    scope.add(config, config::close);
+    try {
+      config.awaitValues();
+      return config;
+    } catch (RuntimeException e) {
+      config.close();
+      throw e;
+    }
+  }
+
+  private void awaitValues() {
+    Duration timeout = scope.options().timeout();
+    long begin = System.nanoTime();
+    follower.awaitAttempt(applied.latest() == null ? timeout : WAIT_WITH_COPY);
+    if (follower.awaitState(Duration.ZERO)) {
+      return;
+    } else if (applied.latest() != null) {
+      LOG.warn("{}: {} starts from its local copy", scope, versions.key());
+      return;
+    } else if (follower.failure() instanceof IllegalStateException permanent) {
+      throw new IllegalStateException(permanent.getMessage(), permanent);
+    } else if (follower.failure() instanceof InvalidConfigException invalid) {
+      throw new InvalidConfigException(
+          "there is no valid version to start from: " + invalid.getMessage(), invalid);
+    } else if (!follower.awaitState(timeout.minusNanos(System.nanoTime() - begin))) {
+      throw new BackendUnavailableException(
+          scope
+              + " cannot read "
+              + versions.key()
+              + ", and there is no local copy: "
+              + Objects.toString(follower.failure(), "no response"),
+          follower.failure());
+    }
+  }
+
+  private boolean isValid(ConfigSnapshot snapshot) {
+    return versions.violation(snapshot) == null;
+  }
+
+  private void received(Optional<Versioned> state, boolean isAfterGap) {
+    order.lock();
+    try {
+      // Either an update has overtaken the watch, or the back end has lost data.
+      boolean isOlder = state.map(Versioned::revision).orElse(0L) < seenRevision();
+      apply(isOlder ? versions.read() : state.orElse(null));
+    } finally {
+      order.unlock();
+    }
+    copy.ifPresent(file -> file.save(this::current));
+  }
+
+  private long seenRevision() {
+    return seen == null ? 0 : seen.revision();
+  }
+
+  private void apply(@Nullable Versioned entry) {
+    if (entry == null) {
+      applyAbsence();
+    } else if (seen == null
+        || seen.revision() != entry.revision()
+        || !Arrays.equals(seen.value(), entry.value())) {
+      applyNew(entry);
+    }
+    seen = entry;
+  }
+
+  private void applyAbsence() {
+    if (current().version() == 0) {
+      applied.publish(EMPTY);
+    } else if (seen != null || rejections.latest() == null) {
+      reject(
+          new InvalidConfigException(
+              versions.key() + " is missing; the next update stores it again", null));
+    }
+  }
+
+  private void applyNew(Versioned entry) {
+    InvalidConfigException violation;
+    try {
+      ConfigSnapshot snapshot = versions.decode(entry);
+      violation = versions.violation(snapshot);
+      if (violation == null) {
+        LOG.info(
+            "{}: version {} of {} has the keys {}",
+            scope,
+            snapshot.version(),
+            versions.key(),
+            snapshot.values().keySet());
+        applied.publish(snapshot);
+        rejections.publish(null);
+        return;
+      }
+    } catch (InvalidConfigException e) {
+      violation = e;
+    }
+    if (applied.latest() == null) {
+      InvalidConfigException reason = violation;
+      // A process that starts now gets the version that the running ones have kept.
+      applied.publish(
+          versions.history().stream().filter(this::isValid).findFirst().orElseThrow(() -> reason));
+    }
+    reject(violation);
+  }
+
+  private void reject(InvalidConfigException violation) {
+    LOG.warn(
+        "{}: version {} stays, because {}", scope, current().version(), violation.getMessage());
+    scope.configsRejected.increment();
+    rejections.publish(violation);
+  }
+
+  @Override
+  public ConfigSnapshot current() {
+    return Objects.requireNonNullElse(applied.latest(), EMPTY);
+  }
+
+  @Override
+  public ConfigSnapshot update(UnaryOperator<ConfigSnapshot> change) {
+    // A document that this release cannot read is not replaced, because its values would be lost.
+    return store(entry -> change.apply(entry.map(versions::decode).orElseGet(this::current)));
+  }
+
+  @Override
+  public ConfigSnapshot rollback(long version) {
+    List<ConfigSnapshot> history = history();
+    ConfigSnapshot earlier =
+        history.stream()
+            .filter(each -> each.version() == version)
+            .findFirst()
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "version="
+                        + version
+                        + ", must be one of "
+                        + history.stream().map(ConfigSnapshot::version).toList()));
+    return store(entry -> {
+      entry
+          .filter(stored -> TextFormat.isNewer(stored.value()))
+          .ifPresent(versions::decode); // throws
+      return earlier;
+    });
+  }
+
+  private ConfigSnapshot store(Function<Optional<Versioned>, ConfigSnapshot> change) {
+    long begin = System.nanoTime();
+    for (int conflicts = 0; ; conflicts++) {
+      requireOpen();
+      Versioned result = tryUpdate(change);
+      if (result != null) {
+        adopt(result);
+        return versions.decode(result);
+      } else if (System.nanoTime() - begin > scope.options().timeout().toNanos()) {
+        throw new BackendUnavailableException(
+            versions.key()
+                + " has changed concurrently in each of "
+                + (conflicts + 1)
+                + " attempts",
+            null);
+      }
+      Waits.sleep(Waits.backoff(conflicts) / 10);
+    }
+  }
+
+  private @Nullable Versioned tryUpdate(Function<Optional<Versioned>, ConfigSnapshot> change) {
+    Versioned entry = versions.read();
+    Optional<ConfigSnapshot> stored = Optional.ofNullable(entry).flatMap(versions::tryDecode);
+    ConfigSnapshot next =
+        Objects.requireNonNull(
+            change.apply(Optional.ofNullable(entry)), "the change has returned null");
+    InvalidConfigException violation = versions.violation(next);
+    if (violation != null) {
+      throw violation;
+    }
+    return stored.isPresent() && stored.get().values().equals(next.values())
+        ? entry
+        : versions.replace(entry, next);
+  }
+
+  private void adopt(Versioned entry) {
+    order.lock();
+    try {
+      if (entry.revision() > seenRevision()) {
+        apply(entry);
+      }
+    } finally {
+      order.unlock();
+    }
+  }
+
+  @Override
+  public List<ConfigSnapshot> history() {
+    requireOpen();
+    return versions.history();
+  }
+
+  @Override
+  public Subscription subscribe(Consumer<? super ConfigSnapshot> listener) {
+    requireOpen();
+    return applied.subscribe(listener)::run;
+  }
+
+  @Override
+  public Subscription onRejected(Consumer<? super InvalidConfigException> listener) {
+    requireOpen();
+    return rejections.subscribe(listener)::run;
+  }
+
+  private void requireOpen() {
+    if (isClosed.get()) {
+      throw new IllegalStateException("the configuration " + versions.key() + " is closed");
+    }
+  }
+
+  @Override
+  public void close() {
+    if (!isClosed.getAndSet(true)) {
+      applied.close();
+      rejections.close();
+      copy.ifPresent(LocalCopy::close);
+      follower.close();
+      if (applied.latest() != null) {
+        copy.ifPresent(file -> scope.cleanUp(() -> file.save(this::current)));
+      }
+      scope.remove(this);
+    }
+  }
+
+  @Override
+  public String toString() {
+    InvalidConfigException rejection = rejections.latest();
+    return versions.key()
+        + " has version "
+        + current().version()
+        + (rejection == null ? "" : ", because " + rejection.getMessage());
+  }
+}

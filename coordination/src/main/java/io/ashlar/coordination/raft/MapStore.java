@@ -1,0 +1,76 @@
+package io.ashlar.coordination.raft;
+
+import io.ashlar.coordination.BackendUnavailableException;
+import io.ashlar.coordination.UnknownUpdateOutcomeException;
+import io.ashlar.coordination.engine.Feed;
+import io.ashlar.coordination.engine.Store;
+import io.ashlar.coordination.engine.Versioned;
+import io.ashlar.raft.RaftException;
+import io.ashlar.raft.map.Condition;
+import io.ashlar.raft.map.KeyValue;
+import io.ashlar.raft.map.Operation;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Transaction;
+import io.ashlar.raft.map.TransactionResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The map as a store. */
+record MapStore(ReplicatedMap map) implements Store {
+  /** Makes a call whose outcome does not matter if it fails, and translates raft's exceptions. */
+  static <T extends @Nullable Object> T call(Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (RaftException e) {
+      throw new BackendUnavailableException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static Versioned convert(KeyValue entry) {
+    return new Versioned(entry.key(), entry.value(), entry.revision());
+  }
+
+  @Override
+  public @Nullable Versioned get(String key) {
+    return call(() -> Optional.ofNullable(map.entry(key))).map(MapStore::convert).orElse(null);
+  }
+
+  @Override
+  public List<Versioned> list(String prefix) {
+    return call(() -> map.list(prefix)).entries().stream().map(MapStore::convert).toList();
+  }
+
+  @Override
+  public long commit(
+      String key, long revision, byte[] value, Map<String, byte[]> puts, List<String> deletes) {
+    List<Operation> operations = new ArrayList<>(List.of(Operation.put(key, value)));
+    puts.forEach((other, bytes) -> operations.add(Operation.put(other, bytes)));
+    deletes.forEach(other -> operations.add(Operation.delete(other)));
+    try {
+      TransactionResult result =
+          map.transact(
+              Transaction.when(Condition.revisionIs(key, revision))
+                  .then(operations.toArray(Operation[]::new)));
+      return result.succeeded() ? result.revision() : 0;
+    } catch (RaftException e) {
+      String reason = String.valueOf(e.getMessage());
+      throw e.maybeExecuted()
+          ? new UnknownUpdateOutcomeException(reason, e)
+          : new BackendUnavailableException(reason, e);
+    }
+  }
+
+  @Override
+  public Feed<Optional<Versioned>> watch(String key) {
+    return new PrefixFeed<>(
+            map,
+            key,
+            entry -> Optional.of(convert(entry)).filter(any -> entry.key().equals(key)),
+            entry -> false)
+        .map(entries -> entries.stream().findFirst());
+  }
+}

@@ -1,0 +1,39 @@
+package io.ashlar.coordination.raft;
+
+import io.ashlar.coordination.CoordinationOptions;
+import io.ashlar.coordination.Coordinator;
+import io.ashlar.coordination.engine.Scope;
+import io.ashlar.coordination.engine.Services;
+import io.ashlar.raft.map.ReplicatedMap;
+
+/**
+ * Coordination on a {@link ReplicatedMap}, inside a member of the group or outside. Needs {@code
+ * ashlar-raft}.
+ *
+ * <p>Locks are granted in the order of the requests, and have fencing tokens. Leases stand still
+ * while the group has no leader, so an election expires none.
+ */
+public final class RaftCoordinator {
+  private RaftCoordinator() {}
+
+  /**
+   * {@return a coordinator with the default options}
+   *
+   * @param map stays open; close it after the coordinator
+   */
+  public static Coordinator of(ReplicatedMap map) {
+    return of(map, CoordinationOptions.ofDefaults());
+  }
+
+  /**
+   * {@return a coordinator}
+   *
+   * @param map stays open; close it after the coordinator
+   * @param options the options
+   */
+  public static Coordinator of(ReplicatedMap map, CoordinationOptions options) {
+    Scope scope = new Scope(options, map.toString());
+    return new Services(
+        scope, new MapLocks(scope, map), new MapStore(map), new MapDirectory(scope, map));
+  }
+}

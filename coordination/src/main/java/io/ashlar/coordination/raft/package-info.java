@@ -1,0 +1,5 @@
+/** Coordination without a server, on the replicated map of {@code ashlar-raft}. */
+@NullMarked
+package io.ashlar.coordination.raft;
+
+import org.jspecify.annotations.NullMarked;

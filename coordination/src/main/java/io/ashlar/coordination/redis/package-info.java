@@ -1,0 +1,5 @@
+/** Locks on Redis, without fencing tokens. */
+@NullMarked
+package io.ashlar.coordination.redis;
+
+import org.jspecify.annotations.NullMarked;

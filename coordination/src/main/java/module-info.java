@@ -1,0 +1,23 @@
+/**
+ * A service registry, configuration, locks and ids.
+ *
+ * <p>Begin with {@link io.ashlar.coordination.Coordinator}. The client of each back end is
+ * optional, and so is Micrometer. Curator and ZooKeeper stay on the class path.
+ */
+module io.ashlar.coordination {
+  requires transitive io.ashlar.loadbalancer;
+  requires transitive java.net.http;
+  requires org.slf4j;
+  requires static com.fasterxml.jackson.databind;
+  requires static io.ashlar.raft;
+  requires static lettuce.core;
+  requires static micrometer.core;
+  requires static org.jspecify;
+  requires static tools.jackson.databind;
+
+  exports io.ashlar.coordination;
+  exports io.ashlar.coordination.consul;
+  exports io.ashlar.coordination.raft;
+  exports io.ashlar.coordination.redis;
+  exports io.ashlar.coordination.zookeeper;
+}

@@ -1,0 +1,216 @@
+package io.ashlar.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.coordination.consul.ConsulCoordinator;
+import io.ashlar.coordination.raft.RaftCoordinator;
+import io.ashlar.coordination.redis.RedisLocks;
+import io.ashlar.coordination.zookeeper.ZooKeeperLocks;
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftClient;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.testkit.redis.RedisServer;
+import io.ashlar.testkit.server.ServerProcess;
+import io.lettuce.core.RedisClient;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.curator.test.InstanceSpec;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.Assumptions;
+
+/** Starts the real server of each back end, and connects to it. */
+enum Backend {
+  RAFT {
+    @Override
+    AutoCloseable start(int port) {
+      RaftNode node =
+          RaftNode.builder(Cluster.of("only", "only=127.0.0.1:" + port))
+              .inMemory()
+              .stateMachine(new MapStateMachine())
+              .serveClients()
+              .build();
+      node.awaitLeader();
+      return node;
+    }
+
+    @Override
+    LockProvider connect(int port, CoordinationOptions options) {
+      ReplicatedMap map =
+          ReplicatedMap.of(
+              closedWith(
+                  options,
+                  RaftClient.builder(Cluster.ofClient("only=127.0.0.1:" + port))
+                      .timeout(options.timeout())
+                      .build()));
+      return RaftCoordinator.of(map, options);
+    }
+
+    @Override
+    void overwrite(int port, String key, byte[] value) {
+      try (ReplicatedMap map = ReplicatedMap.connect(Cluster.ofClient("only=127.0.0.1:" + port))) {
+        map.put(key, value);
+      }
+    }
+  },
+
+  CONSUL {
+    @Override
+    AutoCloseable start(int port) throws IOException {
+      Assumptions.assumeTrue(
+          Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+              .anyMatch(folder -> Files.isExecutable(Path.of(folder, "consul"))),
+          "consul is not installed: put version 1.7 or newer on the PATH");
+      String settings =
+          "session_ttl_min=\"1s\" disable_update_check=true ports { http=%d server=%d serf_lan=%d serf_wan=-1 dns=-1 grpc=-1 }"
+              .formatted(port, FreePorts.next(), FreePorts.next());
+      return ServerProcess.start(
+          new ServerProcess.Launch(
+              List.of("consul", "agent", "-dev", "-log-level", "warn", "-hcl", settings),
+              Files.createTempDirectory("consul"),
+              () -> request(port, "GET", "catalog/nodes", new byte[0]).contains("Address"),
+              Duration.ofMinutes(1),
+              "KILL",
+              List.of()));
+    }
+
+    @Override
+    LockProvider connect(int port, CoordinationOptions options) {
+      return ConsulCoordinator.builder(URI.create("http://127.0.0.1:" + port))
+          .options(options)
+          .build();
+    }
+
+    @Override
+    void overwrite(int port, String key, byte[] value) {
+      assertThat(request(port, "PUT", "kv/" + key, value)).contains("true");
+    }
+  },
+
+  REDIS {
+    @Override
+    AutoCloseable start(int port) {
+      throw new UnsupportedOperationException("RedisServer chooses its port");
+    }
+
+    @Override
+    int startShared() {
+      return RedisServer.startOrSkip().port();
+    }
+
+    @Override
+    LockProvider connect(int port, CoordinationOptions options) {
+      return RedisLocks.of(
+          closedWith(
+                  options,
+                  Lettuce.CLIENT.connect(io.lettuce.core.RedisURI.create("127.0.0.1", port)))
+              .async(),
+          options);
+    }
+  },
+
+  ZOOKEEPER {
+    @Override
+    AutoCloseable start(int port) throws Exception {
+      System.setProperty("zookeeper.forceSync", "no");
+      Map<String, Object> settings = Map.of("maxSessionTimeout", "120000");
+      return new TestingServer(
+          new InstanceSpec(null, port, -1, -1, true, -1, 100, 0, settings), true);
+    }
+
+    @Override
+    LockProvider connect(int port, CoordinationOptions options) {
+      int sessionMillis = (int) options.timeToLive().toMillis();
+      CuratorFramework curator =
+          CuratorFrameworkFactory.builder()
+              .connectString("127.0.0.1:" + port)
+              .sessionTimeoutMs(sessionMillis)
+              .connectionTimeoutMs(Math.min(sessionMillis, (int) options.timeout().toMillis()))
+              .retryPolicy(new RetryNTimes(0, 0))
+              .build();
+      curator.start();
+      return ZooKeeperLocks.of(closedWith(options, curator), options);
+    }
+  };
+
+  /** The clients that a provider does not close, by its options. */
+  private static final Map<CoordinationOptions, AutoCloseable> CLIENTS = new ConcurrentHashMap<>();
+
+  private int sharedPort;
+
+  /** Starts an empty server. */
+  abstract AutoCloseable start(int port) throws Exception;
+
+  abstract LockProvider connect(int port, CoordinationOptions options);
+
+  /** Writes a key as an operator does. */
+  void overwrite(int port, String key, byte[] value) {
+    throw new UnsupportedOperationException();
+  }
+
+  /** Returns the port of a server that runs until this JVM ends. */
+  synchronized int port() {
+    sharedPort = sharedPort == 0 ? startShared() : sharedPort;
+    return sharedPort;
+  }
+
+  int startShared() {
+    int port = FreePorts.next();
+    Clients.unchecked(() -> start(port));
+    return port;
+  }
+
+  /** Connects, and closes the client of the back end together with the result. */
+  LockProvider open(int port, CoordinationOptions options) {
+    CoordinationOptions unique = options.withName(options.name());
+    LockProvider provider = connect(port, unique);
+    AutoCloseable client = CLIENTS.remove(unique);
+    if (client != null) {
+      provider.onClose(() -> Clients.close(client));
+    }
+    return provider;
+  }
+
+  private static <T extends AutoCloseable> T closedWith(CoordinationOptions options, T client) {
+    CLIENTS.put(options, client);
+    return client;
+  }
+
+  /** Returns the body of a response of Consul, or nothing. */
+  static String request(int port, String method, String path, byte[] body) {
+    try {
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/" + path))
+              .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
+              .build();
+      return Http.CLIENT.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    } catch (IOException | InterruptedException e) {
+      return "";
+    }
+  }
+
+  private static final class Http {
+    static final HttpClient CLIENT =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  }
+
+  private static final class Lettuce {
+    static final RedisClient CLIENT = RedisClient.create();
+  }
+}

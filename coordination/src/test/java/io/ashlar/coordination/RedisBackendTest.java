@@ -1,0 +1,80 @@
+package io.ashlar.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.coordination.redis.RedisLocks;
+import io.ashlar.testkit.redis.RedisServer;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.StatefulRedisConnection;
+import org.junit.jupiter.api.Test;
+
+class RedisBackendTest extends DistributedLockContract {
+  RedisBackendTest() {
+    super(Backend.REDIS);
+  }
+
+  @Test
+  void hasNoTokensAndSaysWhy() {
+    DistributedLock lock = clients.locks().lock("report");
+
+    assertThat(lock.hasTokens()).isFalse();
+    assertThatThrownBy(lock.acquire()::token)
+        .isInstanceOf(UnsupportedOperationException.class)
+        .hasMessageContaining("failover");
+  }
+
+  @Test
+  void failoverGivesTheLockToASecondHolder() {
+    RedisServer primary = clients.closing(RedisServer.startOrSkip());
+    Cable replication = clients.closing(new Cable(primary.port()));
+    RedisServer replica =
+        clients.closing(
+            RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(replication.port())));
+    StatefulRedisConnection<String, String> second =
+        clients.closing(RedisClient.create(replica.uri())).connect();
+    Clients.eventually()
+        .until(() -> second.sync().info("replication").contains("master_link_status:up"));
+
+    replication.cut(); // the replica lags
+    DistributedLock.Hold first =
+        clients.locks(primary.port(), clients.options).lock("report").acquire();
+    second.sync().replicaofNoOne();
+
+    assertThat(
+            clients
+                .closing(RedisLocks.of(second.async(), clients.options))
+                .lock("report")
+                .tryAcquire())
+        .isPresent();
+    assertThat(first.isHeld()).isTrue();
+  }
+
+  @Test
+  void keyWithoutAnExpiryIsNoHolder() {
+    clients
+        .closing(RedisClient.create("redis://127.0.0.1:" + Backend.REDIS.port()))
+        .connect()
+        .sync()
+        .hset(clients.name + "/locks/report", "a", "b");
+
+    assertThatThrownBy(clients.locks().lock("report")::acquire)
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("never expires");
+  }
+
+  @Test
+  void serverWithoutScriptsGrantsNoLock() {
+    RedisServer limited =
+        clients.closing(RedisServer.startOrSkip("--rename-command", "EVAL", "HIDDEN"));
+    LockProvider locks =
+        clients.closing(
+            RedisLocks.of(
+                clients.closing(RedisClient.create(limited.uri())).connect().async(),
+                clients.options));
+
+    assertThatThrownBy(locks.lock("report")::tryAcquire)
+        .isInstanceOf(BackendUnavailableException.class)
+        .hasMessageContaining("unknown command");
+  }
+}
