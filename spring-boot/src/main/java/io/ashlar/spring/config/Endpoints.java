@@ -16,24 +16,43 @@ public final class Endpoints implements AutoCloseable {
   private static final Duration DNS_INTERVAL = Duration.ofSeconds(10);
 
   private final ScheduledExecutorService scheduler;
+  private final @Nullable Discovery discovery;
 
-  /** Creates an object whose thread starts when it is first needed. */
-  public Endpoints() {
+  /**
+   * Creates an object whose thread starts when it is first needed.
+   *
+   * @param discovery the registry, or null if there is none
+   */
+  public Endpoints(@Nullable Discovery discovery) {
+    this.discovery = discovery;
     CustomizableThreadFactory threads = new CustomizableThreadFactory("ashlar-dns-");
     threads.setDaemon(true);
     scheduler = Executors.newSingleThreadScheduledExecutor(threads);
   }
 
+  /** {@return whether there is a registry} */
+  public boolean hasRegistry() {
+    return discovery != null;
+  }
+
   /**
-   * {@return the source that exactly one of two properties describes}
+   * {@return the source that one of two properties describes, or else that of the registry}
    *
+   * @param service the name in the registry
    * @param section where the properties are
    * @param addresses the property {@code addresses}: each as {@code host:port}
    * @param dns the property {@code dns}: a {@code host:port} whose addresses are the endpoints
    */
-  public EndpointSource source(Section section, List<String> addresses, @Nullable String dns) {
+  public EndpointSource source(
+      String service, Section section, List<String> addresses, @Nullable String dns) {
+    if (addresses.isEmpty() && dns == null && discovery != null) {
+      return section.build(() -> discovery.source(service));
+    }
     if (addresses.isEmpty() == (dns == null)) {
-      throw section.invalid("addresses", addresses, "set either addresses or dns");
+      throw section.invalid(
+          "addresses",
+          addresses,
+          "set either addresses or dns, or use the registry of ashlar-coordination");
     }
     if (dns != null) {
       InetSocketAddress name = parse(section, "dns", dns);

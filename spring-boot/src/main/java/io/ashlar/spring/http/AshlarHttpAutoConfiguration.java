@@ -2,6 +2,8 @@ package io.ashlar.spring.http;
 
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerMetrics;
+import io.ashlar.spring.config.Discovery;
+import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.MovedType;
 import io.ashlar.spring.guard.Guards;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -28,8 +30,15 @@ class AshlarHttpAutoConfiguration {
   @Bean
   @Lazy(false)
   BalancingInterceptor ashlarBalancingInterceptor(
-      HttpProperties properties, Guards guards, ObjectProvider<BalancerCustomizer> customizers) {
-    return new BalancingInterceptor(properties, guards, customizers.orderedStream().toList());
+      HttpProperties properties,
+      Guards guards,
+      ObjectProvider<BalancerCustomizer> customizers,
+      ObjectProvider<Discovery> discovery) {
+    return new BalancingInterceptor(
+        properties,
+        guards,
+        customizers.orderedStream().toList(),
+        new Endpoints(discovery.getIfAvailable()));
   }
 
   record Registrar(BeanFactory beans) implements ImportBeanDefinitionRegistrar {
@@ -47,7 +56,7 @@ class AshlarHttpAutoConfiguration {
     /** An interceptor makes Spring buffer all request bodies, so none is added without need. */
     private RestClient.Builder customize(RestClient.Builder builder) {
       BalancingInterceptor interceptor = beans.getBean(BalancingInterceptor.class);
-      return interceptor.balancers().isEmpty() ? builder : builder.requestInterceptor(interceptor);
+      return interceptor.hasServices() ? builder.requestInterceptor(interceptor) : builder;
     }
   }
 
@@ -57,9 +66,7 @@ class AshlarHttpAutoConfiguration {
     @Bean
     MeterBinder ashlarBalancerMetrics(BalancingInterceptor interceptor) {
       return registry ->
-          interceptor
-              .balancers()
-              .forEach(balancer -> new LoadBalancerMetrics(balancer).bindTo(registry));
+          interceptor.follow(balancer -> new LoadBalancerMetrics(balancer).bindTo(registry));
     }
   }
 }

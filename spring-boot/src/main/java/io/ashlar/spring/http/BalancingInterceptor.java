@@ -9,10 +9,15 @@ import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.Section;
 import io.ashlar.spring.guard.Guards;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -20,9 +25,9 @@ import org.springframework.http.client.ClientHttpResponse;
 
 /**
  * Sends requests for {@code lb://NAME} to the endpoints of {@code ashlar.http.services.NAME},
- * inside the guard of that service. Other requests pass unchanged. Spring Boot's {@code
- * RestClient.Builder} has this bean already; add it to other builders and to a {@code RestTemplate}
- * yourself.
+ * inside the guard of that service. With a registry, a service needs no properties. Other requests
+ * pass unchanged. Spring Boot's {@code RestClient.Builder} has this bean already; add it to other
+ * builders and to a {@code RestTemplate} yourself.
  *
  * <p>A 4xx is a response and no failure. A 5xx counts against the service, and the caller gets it
  * as a response, too. Only idempotent methods are retried: after an I/O error, a time-out, 502, 503
@@ -36,11 +41,33 @@ public final class BalancingInterceptor
   private record Route(
       HttpProperties.Service service, Guard guard, Guard withoutRetry, LoadBalancer balancer) {}
 
-  private final Map<String, Route> routes = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private final Endpoints endpoints = new Endpoints();
+  /** Each one watches the registry, and names may come from outside. */
+  private static final int MAX_DISCOVERED = 256;
+
+  private static final HttpProperties.Service DISCOVERED =
+      new HttpProperties.Service(List.of(), null, "http", null, null);
+
+  private final Map<String, Route> routes =
+      new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Endpoints endpoints;
+  private final Function<String, Route> discovery;
+  private final int maxRoutes;
+
+  /** Orders the additions of routes and listeners, and closing. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Guarded by the lock.
+  private final List<Consumer<LoadBalancer>> listeners = new ArrayList<>();
+  private boolean isClosed;
 
   BalancingInterceptor(
-      HttpProperties properties, Guards guards, List<BalancerCustomizer> customizers) {
+      HttpProperties properties,
+      Guards guards,
+      List<BalancerCustomizer> customizers,
+      Endpoints endpoints) {
+    this.endpoints = endpoints;
+    this.discovery = name -> route(name, DISCOVERED, guards, customizers);
+    this.maxRoutes = properties.services().size() + (endpoints.hasRegistry() ? MAX_DISCOVERED : 0);
     try {
       properties
           .services()
@@ -75,7 +102,7 @@ public final class BalancingInterceptor
     LoadBalancerBuilder builder =
         LoadBalancer.builder()
             .name(name)
-            .source(endpoints.source(section, service.addresses(), service.dns()));
+            .source(endpoints.source(name, section, service.addresses(), service.dns()));
     section.set("policy", service.policy(), policy -> builder.policy(Policies.named(policy)));
     customizers.forEach(customizer -> customizer.customize(name, builder));
     return new Route(service, guard, withoutRetry, section.build(builder::build));
@@ -85,24 +112,57 @@ public final class BalancingInterceptor
   public ClientHttpResponse intercept(
       HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
     // Without services, lb:// is left to others, such as Spring Cloud.
-    if (routes.isEmpty() || !"lb".equals(request.getURI().getScheme())) {
+    if (!hasServices() || !"lb".equals(request.getURI().getScheme())) {
       return execution.execute(request, body);
     }
     String name = String.valueOf(request.getURI().getAuthority());
     Route route = routes.get(name);
     if (route == null) {
-      throw new IllegalArgumentException(
-          "ashlar.http.services."
-              + name
-              + " is not configured; the services are "
-              + routes.keySet());
+      route = discover(name);
     }
     Guard guard =
         IDEMPOTENT.contains(request.getMethod().name()) ? route.guard : route.withoutRetry;
     return new Exchange(request, body, execution, route.service).run(guard, route.balancer);
   }
 
-  List<LoadBalancer> balancers() {
+  private Route discover(String name) {
+    lock.lock();
+    try {
+      Route route = routes.get(name);
+      if (route != null) {
+        return route;
+      } else if (isClosed || routes.size() >= maxRoutes) {
+        throw new IllegalArgumentException(
+            "ashlar.http.services."
+                + name
+                + " is not configured; the services are "
+                + routes.keySet());
+      }
+      Route added = discovery.apply(name);
+      routes.put(name, added);
+      listeners.forEach(listener -> listener.accept(added.balancer));
+      return added;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean hasServices() {
+    return maxRoutes > 0;
+  }
+
+  /** Passes the present balancers and each later one to a listener. */
+  void follow(Consumer<LoadBalancer> listener) {
+    lock.lock();
+    try {
+      listeners.add(listener);
+      balancers().forEach(listener);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private List<LoadBalancer> balancers() {
     return routes.values().stream().map(Route::balancer).toList();
   }
 
@@ -127,6 +187,12 @@ public final class BalancingInterceptor
   /** Closes the balancers. */
   @Override
   public void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+    } finally {
+      lock.unlock();
+    }
     balancers().forEach(LoadBalancer::close);
     endpoints.close();
   }

@@ -16,7 +16,7 @@ record HttpProperties(@DefaultValue Map<String, Service> services) {
   /**
    * The properties of one service.
    *
-   * @param addresses Endpoints, each as host:port.
+   * @param addresses Endpoints, each as host:port. Default: those in the registry.
    * @param dns A host:port whose addresses are the endpoints. It is resolved every ten seconds.
    * @param scheme Scheme of the requests, http or https.
    * @param policy Name of the balancing policy. Default: peak-ewma.

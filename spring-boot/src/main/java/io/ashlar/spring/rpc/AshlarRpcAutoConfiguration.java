@@ -3,6 +3,8 @@ package io.ashlar.spring.rpc;
 import io.ashlar.rpc.RpcMetrics;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.spring.config.Bundles;
+import io.ashlar.spring.config.Discovery;
+import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.Section;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.BeanFactory;
@@ -41,8 +43,15 @@ class AshlarRpcAutoConfiguration {
   @Bean(CLIENTS)
   @Lazy(false)
   RpcClients ashlarRpcClients(
-      RpcProperties properties, ObjectProvider<RpcCustomizer> customizers, BeanFactory beans) {
-    return new RpcClients(properties, customizers.orderedStream().toList(), new Bundles(beans));
+      RpcProperties properties,
+      ObjectProvider<RpcCustomizer> customizers,
+      ObjectProvider<Discovery> discovery,
+      BeanFactory beans) {
+    return new RpcClients(
+        properties,
+        customizers.orderedStream().toList(),
+        new Bundles(beans),
+        new Endpoints(discovery.getIfAvailable()));
   }
 
   record Registrar(Environment environment, BeanFactory beans)

@@ -18,9 +18,14 @@ import java.util.TreeMap;
 public final class RpcClients implements HealthCheck, AutoCloseable {
   private final Map<String, RpcClient> clients = new TreeMap<>();
   private final Bundles bundles;
-  private final Endpoints endpoints = new Endpoints();
+  private final Endpoints endpoints;
 
-  RpcClients(RpcProperties properties, List<RpcCustomizer> customizers, Bundles bundles) {
+  RpcClients(
+      RpcProperties properties,
+      List<RpcCustomizer> customizers,
+      Bundles bundles,
+      Endpoints endpoints) {
+    this.endpoints = endpoints;
     this.bundles = bundles;
     try {
       properties
@@ -38,7 +43,7 @@ public final class RpcClients implements HealthCheck, AutoCloseable {
     RpcClientBuilder builder =
         RpcClient.builder()
             .name(name)
-            .source(endpoints.source(section, client.addresses(), client.dns()));
+            .source(endpoints.source(name, section, client.addresses(), client.dns()));
     section.set("timeout", client.timeout(), builder::timeout);
     section.set(
         "max-message-size",

@@ -44,7 +44,8 @@ record RpcProperties(@DefaultValue Server server, @DefaultValue Map<String, Clie
    * The properties of one client.
    *
    * @param services Interfaces that can be injected. The name of the client is their qualifier.
-   * @param addresses Servers, each as host:port.
+   * @param addresses Servers, each as host:port. Default: those in the registry under the name of
+   *     the client.
    * @param dns A host:port whose addresses are the servers. It is resolved every ten seconds.
    * @param policy Name of the balancing policy.
    * @param timeout Time for a call, unless the caller's deadline is shorter. Default: 10 seconds.
