@@ -609,6 +609,17 @@ rpc:
     p50:
       - {kind: ratio, peer: grpc, floor: 1.43, target: 2.0}
 
+coordination:
+  lock:
+    rate:
+      - {kind: ratio, peer: curator, floor: 1.5, target: 4.0}
+  lock-64:
+    rate:
+      - {kind: ratio, peer: curator, floor: 2.0, target: 6.0}
+  registration:
+    p99:
+      - {kind: ratio, peer: consul, floor: 1.0, target: 5.0}
+
 messaging:
   transactions:
     rate:

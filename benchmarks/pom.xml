@@ -64,6 +64,11 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-coordination</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-distributed-kv</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -321,6 +326,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>${jetcd.version}</version>
@@ -485,6 +495,7 @@
             <exclude>io/ashlar/benchmarks/suites/raft/ServingMember*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/raft/RatisCluster*.class</exclude>
             <!-- Runs only on the servers that ./bench starts; each workload checks its own work. -->
+            <exclude>io/ashlar/benchmarks/suites/coordination/*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/messaging/*.class</exclude>
             <exclude>io/ashlar/benchmarks/harness/servers/*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/sharding/*.class</exclude>

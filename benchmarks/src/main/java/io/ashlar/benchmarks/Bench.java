@@ -16,6 +16,7 @@ import io.ashlar.benchmarks.suites.btreestore.BTreeStoreSuite;
 import io.ashlar.benchmarks.suites.cache.CacheSuite;
 import io.ashlar.benchmarks.suites.cache.PolicySuite;
 import io.ashlar.benchmarks.suites.cache.SelfTest;
+import io.ashlar.benchmarks.suites.coordination.CoordinationSuite;
 import io.ashlar.benchmarks.suites.echo.EchoSuite;
 import io.ashlar.benchmarks.suites.kv.KvSuite;
 import io.ashlar.benchmarks.suites.loadbalancer.LoadBalancerSuite;
@@ -84,6 +85,7 @@ public final class Bench {
         KvSuite.suite(versions),
         EchoSuite.suite(versions),
         // Last, because its servers stay until the run ends.
+        CoordinationSuite.suite(versions),
         MessagingSuite.suite(versions),
         ShardingSuite.suite(versions));
   }

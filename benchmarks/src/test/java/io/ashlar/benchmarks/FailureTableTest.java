@@ -19,6 +19,10 @@ import io.ashlar.cache.update.UnwrittenChangesException;
 import io.ashlar.capacity.InputFileException;
 import io.ashlar.capacity.expression.ExpressionException;
 import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.coordination.BackendUnavailableException;
+import io.ashlar.coordination.IdUnavailableException;
+import io.ashlar.coordination.InvalidConfigException;
+import io.ashlar.coordination.UnknownUpdateOutcomeException;
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
@@ -85,6 +89,7 @@ import org.slf4j.LoggerFactory;
 class FailureTableTest {
   private static final List<Class<? extends RuntimeException>> TYPES =
       List.of(
+          BackendUnavailableException.class,
           BulkheadFullException.class,
           CacheLoadException.class,
           CallAbandonedException.class,
@@ -98,7 +103,9 @@ class FailureTableTest {
           DeadlineExceededException.class,
           DirtyLimitException.class,
           ExpressionException.class,
+          IdUnavailableException.class,
           InputFileException.class,
+          InvalidConfigException.class,
           InvalidMessageException.class,
           MessagingException.class,
           VersionConflictException.class,
@@ -123,6 +130,7 @@ class FailureTableTest {
           StoreWriteException.class,
           TimeLimitExceededException.class,
           UnknownOutcomeException.class,
+          UnknownUpdateOutcomeException.class,
           UnknownWriteOutcomeException.class,
           UnwrittenChangesException.class,
           WatchLaggedException.class,
