@@ -1,13 +1,12 @@
 package io.ashlar.coordination.raft;
 
-import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.engine.LockBackend;
 import io.ashlar.coordination.engine.Scope;
-import io.ashlar.raft.RaftException;
 import io.ashlar.raft.map.FencedLock;
 import io.ashlar.raft.map.LeaseExpiredException;
 import io.ashlar.raft.map.ReplicatedMap;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The locks of the map, which renews their lease itself. */
@@ -15,13 +14,14 @@ record MapLocks(Scope scope, ReplicatedMap map) implements LockBackend {
   @Override
   public @Nullable Grant acquire(String name, long waitNanos) {
     FencedLock lock = map.lock(scope.key("locks", name), scope.options().timeToLive());
+    return MapStore.call(() -> await(lock, waitNanos)).map(MapGrant::new).orElse(null);
+  }
+
+  private static Optional<FencedLock.Hold> await(FencedLock lock, long waitNanos) {
     try {
-      return lock.tryAcquire(Duration.ofNanos(waitNanos)).map(MapGrant::new).orElse(null);
-    } catch (RaftException e) {
-      if (e instanceof LeaseExpiredException) {
-        return null;
-      }
-      throw new BackendUnavailableException(String.valueOf(e.getMessage()), e);
+      return lock.tryAcquire(Duration.ofNanos(waitNanos));
+    } catch (LeaseExpiredException e) {
+      return Optional.empty(); // the caller queues again, with a new lease
     }
   }
 

@@ -12,6 +12,8 @@ import io.ashlar.raft.map.Operation;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.map.Transaction;
 import io.ashlar.raft.map.TransactionResult;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,11 @@ record MapStore(ReplicatedMap map) implements Store {
       return request.get();
     } catch (RaftException e) {
       throw new BackendUnavailableException(String.valueOf(e.getMessage()), e);
+    } catch (DeadlineExceededException e) {
+      // Without a deadline of the caller, a slow grant of a lease has used up the client's timeout.
+      throw Deadline.current() != null
+          ? e
+          : new BackendUnavailableException("no lease was granted in time", e);
     }
   }
 

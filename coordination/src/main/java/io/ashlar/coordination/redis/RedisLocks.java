@@ -77,7 +77,7 @@ public final class RedisLocks {
     public @Nullable Grant acquire(String name, long waitNanos) {
       Key key = new Key(this, scope.key("locks", name), UUID.randomUUID().toString());
       if (!runsScripts.get()) {
-        key.release(); // no effect, but fails if the lock could never be renewed or released
+        key.requireScripts();
         runsScripts.set(true);
       }
       long sentAt = System.nanoTime();
@@ -109,6 +109,11 @@ public final class RedisLocks {
         Object unused = run(RELEASE);
         throw e;
       }
+    }
+
+    /** Without scripts, a lock could be neither renewed nor released. */
+    void requireScripts() {
+      Object unused = await(run("return 0"), options().timeout().toNanos());
     }
 
     void requireExpiry() {
