@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.coordination.zookeeper.ZooKeeperLocks;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +48,41 @@ class ZooKeeperBackendTest {
       assertThat(locks.lock(clients.name).acquire().token()).isGreaterThan(token);
       assertThat(locks.stats().locksAcquired()).isEqualTo(2);
       assertThat(locks.toString()).contains(locks.name(), "ZooKeeper at 127.0.0.1");
+    }
+
+    @Test
+    void nodeThatVanishesBeforeItsTokenIsReadIsNoHold() {
+      CuratorFramework curator = curator();
+      curator.start();
+      AtomicInteger writes = new AtomicInteger();
+      InvocationHandler sabotage =
+          (proxy, method, arguments) -> {
+            if (method.getName().equals("setData") && writes.incrementAndGet() == 1) {
+              curator.delete().deletingChildrenIfNeeded().forPath("/" + clients.name);
+            }
+            return method.invoke(curator, arguments);
+          };
+      CuratorFramework sabotaged =
+          (CuratorFramework)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(), new Class<?>[] {CuratorFramework.class}, sabotage);
+
+      DistributedLock.Hold hold =
+          clients.closing(ZooKeeperLocks.of(sabotaged, clients.options)).lock("report").acquire();
+
+      assertThat(hold.token()).isPositive();
+      assertThat(writes).hasValueGreaterThan(1);
+    }
+
+    @Test
+    void deniedAccessFailsImmediately() throws Exception {
+      CuratorFramework curator = curator();
+      curator.start();
+      curator.create().withACL(ZooDefs.Ids.READ_ACL_UNSAFE).forPath("/" + clients.name);
+
+      assertThatThrownBy(clients.locks().lock("report")::acquire)
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContaining("check the ACL");
     }
 
     @Test

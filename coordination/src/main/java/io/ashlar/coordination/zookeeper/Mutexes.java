@@ -100,7 +100,7 @@ record Mutexes(Scope scope, CuratorFramework curator) implements LockBackend {
                   .guaranteed()
                   .inBackground((client, event) -> {
                     KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
-                    if (code == KeeperException.Code.OK || code == KeeperException.Code.NONODE) {
+                    if (code == KeeperException.Code.OK) {
                       isDone.complete(true);
                     } else {
                       isDone.completeExceptionally(KeeperException.create(code, path));

@@ -20,7 +20,7 @@ public interface Backend {
   default Mutex mutex(int client, String name) {
     LockProvider locks = connect(client);
     DistributedLock lock = locks.lock(name);
-    return new Mutex(() -> lock.acquire()::close, locks::close);
+    return new Mutex(lock::acquire, locks::close);
   }
 
   /**
