@@ -58,8 +58,9 @@ class DiscoveryUnderLoadTest {
   }
 
   private static Coordinator connect(Backend backend, int port) {
+    // A stall must not expire the living servers before the killed one.
     return (Coordinator)
-        backend.open(port, CoordinationOptions.ofDefaults().withTimeToLive(Duration.ofSeconds(2)));
+        backend.open(port, CoordinationOptions.ofDefaults().withTimeToLive(Duration.ofSeconds(8)));
   }
 
   private ChildJvm startServer(String name, Backend backend, int port) {

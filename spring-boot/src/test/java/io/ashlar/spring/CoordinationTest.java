@@ -33,8 +33,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -210,6 +212,34 @@ class CoordinationTest {
     member
         .withPropertyValues("ashlar.coordination.config.name=shop")
         .run(app -> assertThat(app.getBean(Greeter.class).greeting()).isEqualTo("hello"));
+  }
+
+  @Test
+  @Tag("ci")
+  void coordinatorOfTheApplicationIsUsed() {
+    operator.config("shop", ConfigOptions.of()).update(values -> values.with("greeting", "hello"));
+    ApplicationContextInitializer<GenericApplicationContext> own =
+        app -> {
+          app.registerBean(
+              Coordinator.class, () -> RaftCoordinator.of(ReplicatedMap.of(node.client())));
+          app.getEnvironment().getPropertySources().remove("systemEnvironment");
+        };
+
+    try (ConfigurableApplicationContext app =
+        Applications.builder("ashlar.coordination.config.name: shop", Greeter.class)
+            .initializers(own)
+            .run()) {
+      assertThat(app.getBean(Greeter.class).greeting()).isEqualTo("hello");
+    }
+    try (ConfigurableApplicationContext app = Applications.builder("{}").initializers(own).run()) {
+      assertThat(app.containsBean("ashlarDiscovery")).isTrue();
+    }
+    try (ConfigurableApplicationContext app =
+        Applications.builder(
+                "ashlar.coordination: {enabled: false, consul.token: x, config.name: shop}")
+            .run()) {
+      assertThat(app.getBeansOfType(Coordinator.class)).isEmpty();
+    }
   }
 
   @Test
