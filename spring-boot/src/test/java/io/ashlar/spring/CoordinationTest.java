@@ -1,6 +1,7 @@
 package io.ashlar.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +16,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.spring.http.BalancingInterceptor;
 import io.ashlar.spring.rpc.RpcClients;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -240,6 +242,26 @@ class CoordinationTest {
             .run()) {
       assertThat(app.getBeansOfType(Coordinator.class)).isEmpty();
     }
+  }
+
+  @Test
+  @Tag("ci")
+  void lbIsLeftToOthersWithoutServicesAndAClosedInterceptorWatchesNoFurtherName() {
+    try (ConfigurableApplicationContext app = Applications.builder("{}").run()) {
+      app.getBean(RestClient.Builder.class).requestInterceptors(all -> assertThat(all).isEmpty());
+      RestClient plain =
+          RestClient.builder().requestInterceptor(app.getBean(BalancingInterceptor.class)).build();
+      assertThatThrownBy(() -> plain.get().uri("lb://prices").retrieve().toBodilessEntity())
+          .hasMessageNotContaining("ashlar");
+    }
+    RestClient client;
+    try (ConfigurableApplicationContext app =
+        Applications.builder("ashlar.coordination.raft.members: " + members).run()) {
+      client = app.getBean(RestClient.Builder.class).build();
+    }
+
+    assertThatThrownBy(() -> client.get().uri("lb://prices").retrieve().toBodilessEntity())
+        .hasMessageContaining("is not configured");
   }
 
   @Test
