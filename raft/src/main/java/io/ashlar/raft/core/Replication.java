@@ -87,6 +87,9 @@ final class Replication {
   }
 
   long append(Membership next) {
+    // A removed member that returns may have lost the entries that it had confirmed.
+    peers.removeIf(
+        peer -> state.membership().find(peer.member) == null && next.find(peer.member) != null);
     long index = append(Entry.Type.MEMBERSHIP, next.encode());
     membershipChangedAt = state.now();
     addPeers();

@@ -83,6 +83,20 @@ class MembershipTest {
     assertThat(leader.commitIndex()).isLessThan(index);
   }
 
+  /** Its directory may be an old copy, with less log than the leader remembers. */
+  @Test
+  void memberThatIsAddedAgainHasConfirmedNothing() {
+    RaftCore leader = leader("VVV");
+    leader.changeMembership(Cores.membership("VVVL"));
+    acknowledge(leader, 2, 4);
+    leader.changeMembership(Cores.membership("VVV"));
+    acknowledge(leader, 2);
+
+    leader.changeMembership(Cores.membership("VVVL"));
+
+    assertThat(leader.status().peers().get(2).matchIndex()).isZero();
+  }
+
   @Test
   void removedLeaderDoesNotCountItselfAndHandsOver() {
     RaftCore leader = leader("VVV");
