@@ -49,7 +49,7 @@ abstract class Locking extends Workload {
       boolean isCompared = backend instanceof Backend.Raft || backend instanceof CuratorMutex;
       long begin =
           System.nanoTime()
-              + Servers.warmUp(kind(backend), Duration.ofSeconds(isCompared ? 15 : 3)).toNanos();
+              + Servers.warmUp(kind(backend), Duration.ofSeconds(isCompared ? 30 : 3)).toNanos();
       List<Long> nanos = new ArrayList<>();
       for (Future<List<Long>> client :
           mutexes.stream().map(mutex -> threads.submit(() -> loop(mutex, begin))).toList()) {
