@@ -65,7 +65,7 @@ final class Cable implements AutoCloseable {
     sockets.clear();
   }
 
-  synchronized void mend() {
+  synchronized void heal() {
     isCut = false;
   }
 

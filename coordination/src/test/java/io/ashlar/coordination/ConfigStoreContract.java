@@ -205,7 +205,7 @@ abstract class ConfigStoreContract {
     cable.cut();
     writer.update(values -> values.with(MAX, 1));
     writer.update(values -> values.with(MAX, 2));
-    cable.mend();
+    cable.heal();
 
     eventually().until(() -> max.get() == 2);
   }
@@ -228,7 +228,7 @@ abstract class ConfigStoreContract {
     assertThatThrownBy(() -> cutOff.config("shop", KEYS))
         .isInstanceOf(BackendUnavailableException.class)
         .hasMessageContaining("no local copy");
-    cable.mend();
+    cable.heal();
     eventually().until(() -> config.get(MAX) == 6);
     config.close();
   }

@@ -125,7 +125,7 @@ class ConsulBackendTest {
 
       cable.cut();
       hold.close();
-      cable.mend();
+      cable.heal();
 
       assertThat(clients.locks().lock("report").tryAcquire(Clients.LONG.dividedBy(2))).isPresent();
     }

@@ -160,7 +160,7 @@ abstract class DistributedLockContract {
             DeadlineExceededException.class,
             CallAbandonedException.class,
             BackendUnavailableException.class);
-    cable.mend();
+    cable.heal();
   }
 
   @Test
@@ -239,7 +239,7 @@ abstract class DistributedLockContract {
     assertThatThrownBy(lock::acquire)
         .isInstanceOf(BackendUnavailableException.class)
         .hasMessageContaining("report");
-    cable.mend();
+    cable.heal();
     eventually()
         .ignoreException(BackendUnavailableException.class)
         .until(() -> cutOff.lock("invoice").tryAcquire(SHORT).isPresent());

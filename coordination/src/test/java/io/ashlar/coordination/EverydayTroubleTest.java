@@ -304,7 +304,7 @@ class EverydayTroubleTest {
         .until(() ->
             catchThrowable(ids::next) instanceof BackendUnavailableException
                 && coordinator.stats().outages() > 0);
-    cable.mend();
+    cable.heal();
 
     eventually()
         .until(() -> catchThrowable(ids::next) == null && coordinator.stats().outages() == 0);

@@ -135,7 +135,7 @@ abstract class ServiceRegistryContract {
 
     cable.cut();
     eventually().until(() -> registry.lookup(service).isEmpty() && !registration.isRegistered());
-    cable.mend();
+    cable.heal();
 
     eventually().until(() -> registry.lookup(service).contains(A) && registration.isRegistered());
   }
@@ -150,7 +150,7 @@ abstract class ServiceRegistryContract {
 
     cable.cut();
     registry.register(service, B);
-    cable.mend();
+    cable.heal();
 
     awaitList(A, B);
   }
@@ -176,7 +176,7 @@ abstract class ServiceRegistryContract {
     eventually()
         .ignoreException(BackendUnavailableException.class)
         .until(() -> client.registry().lookup(service).isEmpty());
-    cable.mend();
+    cable.heal();
     eventually().until(() -> client.registry().lookup(service).size() == 2);
     client.registry().register(service, C);
 

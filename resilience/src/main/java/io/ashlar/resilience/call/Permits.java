@@ -129,7 +129,7 @@ public final class Permits {
     }
   }
 
-  /** Takes the lock, because a caller may see its admission before its permit is counted. */
+  /** Reads under the lock, because a caller may see its admission before its permit is counted. */
   private void checkInFlight() {
     lock.lock();
     try {
