@@ -27,6 +27,12 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- The members, the partition table and the definitions of buckets. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-raft</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <!-- The cells of buckets on disk. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm</artifactId>
@@ -68,13 +74,6 @@
       <!-- Certificates for tests. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- The example in which both modules share a port. -->
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-raft</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -6,7 +6,9 @@
     </encoder>
   </appender>
   <!-- Simulated nodes lose connections and power all the time. -->
-  <logger name="io.ashlar.kv.node.Node" level="ERROR"/>
+  <logger name="io.ashlar.kv" level="ERROR"/>
+  <logger name="io.ashlar.raft" level="ERROR"/>
+  <logger name="io.ashlar.storage.log" level="ERROR"/>
   <logger name="io.ashlar.storage.lsm" level="ERROR"/>
   <logger name="io.ashlar.network.peer" level="ERROR"/>
   <root level="WARN">

@@ -1,20 +1,25 @@
 package io.ashlar.kv;
 
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated map in which the last write of a key wins.
+ * A replicated map with one value for each key.
  *
- * <p>Of two writes that take place at the same time, both succeed and one is lost. If that matters,
- * use a {@link SiblingBucket}. A write that begins after another one has succeeded always wins over
- * it, provided that more than half of the replicas acknowledge each write. That holds even if the
- * second writer has the slower clock.
+ * <p>By default each key is linearizable: a read returns the last write that has succeeded, or one in
+ * progress. {@link Consistency} describes that and the alternative. There is no compare-and-set, so
+ * two callers that read, change and write a key can overwrite each other. A {@link SiblingBucket}
+ * keeps both results.
  *
  * <p>Keys are compared by their encoded bytes, not by {@code equals}. A key must not contain a set
  * or a map, whose order can vary.
  *
- * <p>The blocking methods wait for at most the node's {@linkplain KvNodeBuilder#timeout timeout},
+ * <p>The blocking methods wait for at most the node's {@linkplain KvStoreBuilder#timeout timeout},
  * or until the caller's {@link io.ashlar.resilience.Deadline}. The asynchronous ones fail their
  * future with the same exceptions. Thread-safe.
  *
@@ -28,11 +33,11 @@ public interface Bucket<K, V> {
    * Returns the same bucket with other quorums for the calls made through it.
    *
    * <pre>{@code
-   * prices.withQuorums(1, 2).get("tea"); // fast, but perhaps an old value
+   * prices.withQuorums(1, 2).get("tea"); // fast, but perhaps an old value, if the last write wins
    * }</pre>
    *
-   * <p>If fewer replicas acknowledge a write than the bucket demands, reads can miss it after a
-   * node has lost its data.
+   * <p>A linearizable bucket rejects quorums below a majority. Elsewhere, a write that less than a
+   * majority has acknowledged can be lost when a node loses its data or leaves.
    *
    * @param read how many replicas a read compares, from 1 to the number of replicas
    * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
@@ -63,15 +68,27 @@ public interface Bucket<K, V> {
   }
 
   /**
+   * Returns the values of several keys, which are read concurrently and not as a snapshot.
+   *
+   * @param keys any number of keys
+   * @return the keys that have a value, in the given order
+   */
+  default Map<K, V> getAll(Iterable<? extends K> keys) {
+    Map<K, V> found = new LinkedHashMap<>();
+    keys.forEach(key -> found.computeIfAbsent(key, this::get));
+    return found;
+  }
+
+  /**
    * Sets the value of a key.
    *
    * @param key the key
    * @param value the value
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
    * @throws UnknownWriteOutcomeException if too few replicas acknowledge; the write may exist
-   * @throws OverloadedException if the node has too many calls, or no replica can write to its
-   *     disk; nothing was written
-   * @throws ClockSkewException if the node's clock is wrong; nothing was written
+   * @throws OverloadedException if there are too many calls, or a memory budget is exhausted;
+   *     nothing was written
+   * @throws ClockSkewException if the last write wins and the clock is wrong; nothing was written
    */
   void put(K key, V value);
 
@@ -87,10 +104,47 @@ public interface Bucket<K, V> {
   }
 
   /**
-   * Deletes a key. The replicas keep a tombstone, so that no late copy revives the value.
+   * Sets the value of a key for a limited time, by the clock of this process. Afterwards reads do not
+   * return it, and the replicas free its space.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive at least a millisecond
+   * @throws KvException as {@link #put(Object, Object)} does
+   */
+  default void put(K key, V value, Duration timeToLive) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no expiry");
+  }
+
+  /**
+   * Sets the value of a key for a limited time, without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive at least a millisecond
+   * @return a future that is completed when the write has succeeded
+   */
+  default CompletableFuture<@Nullable Void> putAsync(K key, V value, Duration timeToLive) {
+    return CompletableFuture.runAsync(() -> put(key, value, timeToLive), Runnable::run);
+  }
+
+  /**
+   * Sets the values of several keys, with back-pressure: a bounded number of writes is in progress,
+   * and an overload slows them down. Each write has its own timeout. This is not atomic: after an
+   * exception, any of the entries may have been written.
+   *
+   * @param entries any number of entries
+   * @throws KvException as {@link #put(Object, Object)} does
+   */
+  default void putAll(Map<? extends K, ? extends V> entries) {
+    entries.forEach(this::put);
+  }
+
+  /**
+   * Deletes a key. The replicas keep a tombstone until all of them have it.
    *
    * @param key the key; need not exist
-   * @throws KvException as {@link #put} does
+   * @throws KvException as {@link #put(Object, Object)} does
    */
   void delete(K key);
 
@@ -102,6 +156,38 @@ public interface Bucket<K, V> {
    */
   default CompletableFuture<@Nullable Void> deleteAsync(K key) {
     return CompletableFuture.runAsync(() -> delete(key), Runnable::run);
+  }
+
+  /**
+   * Returns a page of the entries. A scan returns each key at most once, and every key that exists
+   * from its start to its end. It is not a snapshot.
+   *
+   * @param cursor empty for the first page, then {@link Page#next}
+   * @return some hundred entries, or fewer if they are large
+   * @throws IllegalArgumentException if the cursor is malformed
+   */
+  default Page<K, V> scan(String cursor) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no scans");
+  }
+
+  /** {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream needs them} */
+  default Stream<Map.Entry<K, V>> scan() {
+    return Page.all(this::scan);
+  }
+
+  /** {@return the number of keys with a value} It asks a majority of each partition, and rarely reads values. */
+  default long size() {
+    return scan().count();
+  }
+
+  /**
+   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened before
+   * fail from now on. Opening the name again creates an empty bucket. Idempotent.
+   *
+   * @throws NotEnoughReplicasException if the metadata group has no majority
+   */
+  default void drop() {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot be dropped");
   }
 
   /**

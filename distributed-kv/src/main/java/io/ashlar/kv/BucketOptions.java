@@ -1,6 +1,9 @@
 package io.ashlar.kv;
 
-import io.ashlar.kv.protocol.BucketSpec;
+import io.ashlar.kv.bucket.QuorumBucket;
+import io.ashlar.kv.bucket.Quorums;
+import io.ashlar.kv.topology.Draft;
+import io.ashlar.kv.topology.Model;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,31 +12,28 @@ import org.jspecify.annotations.Nullable;
  * The options of a bucket. Immutable: each method returns changed options.
  *
  * <pre>{@code
- * BucketOptions.ofDefaults().withReplicas(5).withReadQuorum(3).withWriteQuorum(3).withStorage(BucketStorage.SYNC)
+ * BucketOptions.ofDefaults().withReplicas(5).withStorage(BucketStorage.SYNC)
  * }</pre>
  *
- * <p>All nodes must use the same options for a bucket, except for the read quorum and the time to
- * live. A node rejects calls of another node that defines the bucket differently.
+ * <p>Consistency, replicas and storage are fixed when the bucket is created. Opening it with others
+ * fails; replicas and storage that are not set are those of the existing bucket. The quorums and the
+ * time to live apply to the calls of one {@link Bucket} object, and may change with each release.
  */
 public final class BucketOptions {
-  private static final BucketOptions DEFAULTS = new BucketOptions(0, 0, 0, null, null);
-  private static final int MAX_REPLICAS = 16;
-  private static final Duration MAX_DURATION = Duration.ofMillis(Long.MAX_VALUE);
+  private static final BucketOptions DEFAULTS = new BucketOptions(null, 0, 0, 0, null, null);
 
-  /** Zero for the default, in the next two fields as well. */
-  private final int replicas;
+  /** Null or zero for the default, in all fields. */
+  final @Nullable Consistency consistency;
 
-  private final int readQuorum;
-  private final int writeQuorum;
-  private final @Nullable BucketStorage storage;
-  private final @Nullable Duration timeToLive;
+  final int replicas;
+  final int readQuorum;
+  final int writeQuorum;
+  final @Nullable BucketStorage storage;
+  final @Nullable Duration timeToLive;
 
-  private BucketOptions(
-      int replicas,
-      int readQuorum,
-      int writeQuorum,
-      @Nullable BucketStorage storage,
-      @Nullable Duration timeToLive) {
+  private BucketOptions(@Nullable Consistency consistency, int replicas, int readQuorum, int writeQuorum,
+      @Nullable BucketStorage storage, @Nullable Duration timeToLive) {
+    this.consistency = consistency;
     this.replicas = replicas;
     this.readQuorum = readQuorum;
     this.writeQuorum = writeQuorum;
@@ -42,133 +42,109 @@ public final class BucketOptions {
   }
 
   /**
-   * Returns the default options: three replicas, of which two take part in each read and each
-   * write; on disk if the node has a directory, otherwise in memory; values do not expire.
-   *
-   * @return the options
+   * {@return the default options} A bucket is linearizable, has three replicas, and uses majorities. It
+   * is on disk if the nodes have directories, otherwise in memory. Its values do not expire.
    */
   public static BucketOptions ofDefaults() {
     return DEFAULTS;
   }
 
   /**
-   * Sets how many nodes hold each key, known as N. Default: 3, or all nodes if there are fewer.
+   * Sets the consistency. Default: {@link Consistency#LINEARIZABLE}.
    *
-   * @param count from 1 to 16
+   * @param model the same wherever the bucket is opened
+   * @return changed options
+   */
+  public BucketOptions withConsistency(Consistency model) {
+    Objects.requireNonNull(model, "model");
+    return new BucketOptions(model, replicas, readQuorum, writeQuorum, storage, timeToLive);
+  }
+
+  /**
+   * Sets the replication factor, known as N. Default: 3. A smaller cluster keeps such a bucket on all
+   * its nodes, and adds replicas as it grows.
+   *
+   * @param count from 1 to 16, and at most the number of nodes
    * @return changed options
    */
   public BucketOptions withReplicas(int count) {
     requireCount("replicas", count);
-    return new BucketOptions(count, readQuorum, writeQuorum, storage, timeToLive);
+    return new BucketOptions(consistency, count, readQuorum, writeQuorum, storage, timeToLive);
   }
 
   /**
-   * Sets how many replicas each read compares, known as R. Default: a majority of the replicas.
+   * Sets how many replicas each read compares, known as R. Default: a majority.
    *
-   * @param count from 1 to the number of replicas
+   * @param count from 1 to the number of replicas; at least a majority in a linearizable bucket
    * @return changed options
    */
   public BucketOptions withReadQuorum(int count) {
     requireCount("readQuorum", count);
-    return new BucketOptions(replicas, count, writeQuorum, storage, timeToLive);
+    return new BucketOptions(consistency, replicas, count, writeQuorum, storage, timeToLive);
   }
 
   /**
-   * Sets how many replicas must acknowledge each write, known as W. Default: a majority of the
-   * replicas.
+   * Sets how many replicas must acknowledge each write, known as W. Default: a majority. A write that
+   * fewer have acknowledged can be lost when a node loses its data or leaves.
    *
-   * @param count from 1 to the number of replicas
+   * @param count from 1 to the number of replicas; at least a majority in a linearizable bucket
    * @return changed options
    */
   public BucketOptions withWriteQuorum(int count) {
     requireCount("writeQuorum", count);
-    return new BucketOptions(replicas, readQuorum, count, storage, timeToLive);
+    return new BucketOptions(consistency, replicas, readQuorum, count, storage, timeToLive);
   }
 
   private static void requireCount(String name, int count) {
-    if (count < 1 || count > MAX_REPLICAS) {
-      throw new IllegalArgumentException(
-          name + "=" + count + ", must be from 1 to " + MAX_REPLICAS);
+    if (count < 1 || count > Draft.MAX_REPLICAS) {
+      throw new IllegalArgumentException(name + "=" + count + ", must be from 1 to " + Draft.MAX_REPLICAS);
     }
   }
 
   /**
    * Sets where the replicas are kept.
    *
-   * @param where on disk only if the nodes have a directory
+   * @param where on disk only if the nodes have directories
    * @return changed options
    */
   public BucketOptions withStorage(BucketStorage where) {
     Objects.requireNonNull(where, "where");
-    return new BucketOptions(replicas, readQuorum, writeQuorum, where, timeToLive);
+    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, where, timeToLive);
   }
 
   /**
-   * Sets the time to live of values that are written from now on. Default: unlimited. Only for
-   * buckets in which the last write wins. Expired values are not returned, but keep their space.
+   * Sets the time to live of values that are put without one. Default: unlimited. Not for siblings.
    *
    * @param duration at least a millisecond
    * @return changed options
    */
   public BucketOptions withTimeToLive(Duration duration) {
-    if (duration.compareTo(Duration.ofMillis(1)) < 0) {
-      throw new IllegalArgumentException("timeToLive=" + duration + ", must be >= PT0.001S");
-    }
-    return new BucketOptions(replicas, readQuorum, writeQuorum, storage, duration);
+    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, storage, QuorumBucket.checked(duration));
   }
 
-  /** Returns what all nodes must agree on. */
-  BucketSpec spec(String name, boolean siblings, int nodes, boolean hasDirectory) {
-    int actualReplicas = replicas == 0 ? Math.min(3, nodes) : replicas;
-    if (actualReplicas > nodes) {
-      throw new IllegalArgumentException(
-          "replicas=" + replicas + " of bucket " + name + ", but there are " + nodes + " nodes");
-    }
-    BucketStorage actual =
-        storage != null ? storage : hasDirectory ? BucketStorage.OS_BUFFERED : BucketStorage.MEMORY;
-    if (actual != BucketStorage.MEMORY && !hasDirectory) {
-      throw new IllegalArgumentException(
-          "storage=" + actual + " of bucket " + name + " needs a node with a directory");
-    }
-    if (siblings && timeToLive != null) {
-      throw new IllegalArgumentException(
-          "timeToLive=" + timeToLive + " of bucket " + name + ", but siblings do not expire");
-    }
-    int unused = readQuorumOf(actualReplicas); // throws before the bucket exists
-    return new BucketSpec(
-        name, siblings, actual, actualReplicas, quorum("writeQuorum", writeQuorum, actualReplicas));
+  Model model() {
+    return consistency == Consistency.LAST_WRITE_WINS ? Model.LAST_WRITE_WINS : Model.LINEARIZABLE;
   }
 
-  int readQuorumOf(int actualReplicas) {
-    return quorum("readQuorum", readQuorum, actualReplicas);
-  }
-
-  private static int quorum(String name, int quorum, int replicas) {
-    if (quorum > replicas) {
-      throw new IllegalArgumentException(
-          name + "=" + quorum + ", but there are " + replicas + " replicas");
+  /** Checks the quorums before a bucket is created. */
+  void requireQuorums(int actualReplicas, Model model) {
+    if (readQuorum != 0) {
+      Quorums.require("readQuorum", readQuorum, actualReplicas, model);
     }
-    return quorum == 0 ? replicas / 2 + 1 : quorum;
-  }
-
-  long timeToLiveMillis() {
-    return timeToLive == null || timeToLive.compareTo(MAX_DURATION) > 0
-        ? Long.MAX_VALUE
-        : timeToLive.toMillis();
+    if (writeQuorum != 0) {
+      Quorums.require("writeQuorum", writeQuorum, actualReplicas, model);
+    }
   }
 
   @Override
   public String toString() {
-    return "BucketOptions[replicas="
-        + (replicas == 0 ? "default" : replicas)
-        + ", readQuorum="
-        + (readQuorum == 0 ? "majority" : readQuorum)
-        + ", writeQuorum="
-        + (writeQuorum == 0 ? "majority" : writeQuorum)
-        + ", storage="
-        + (storage == null ? "default" : storage)
-        + ", timeToLive="
-        + (timeToLive == null ? "unlimited" : timeToLive)
-        + "]";
+    return "BucketOptions[consistency=%s, replicas=%s, readQuorum=%s, writeQuorum=%s, storage=%s, timeToLive=%s]"
+        .formatted(
+            Objects.toString(consistency, "default"),
+            replicas == 0 ? "default" : replicas,
+            readQuorum == 0 ? "majority" : readQuorum,
+            writeQuorum == 0 ? "majority" : writeQuorum,
+            Objects.toString(storage, "default"),
+            Objects.toString(timeToLive, "unlimited"));
   }
 }

@@ -1,7 +1,27 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.coordinator.KeyContext;
+
 /**
- * The versions that the reader of a key has seen. A write with this context replaces exactly these.
- * Opaque, immutable, and valid for one key only.
+ * The siblings that the reader of a key has seen. A write with this context replaces exactly these.
+ * Immutable, and valid for one key only.
  */
-public interface Context {}
+public interface Context {
+  /**
+   * {@return this context as a URL-safe string} It can travel to a browser and back, for example as
+   * an ETag. It has a checksum, but no signature.
+   */
+  default String token() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no token");
+  }
+
+  /**
+   * {@return the context of a token}
+   *
+   * @param token from {@link #token}, in any process
+   * @throws IllegalArgumentException if the string is no token
+   */
+  static Context parse(String token) {
+    return KeyContext.parse(token);
+  }
+}

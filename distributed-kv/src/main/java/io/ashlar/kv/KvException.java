@@ -23,6 +23,16 @@ public class KvException extends ResilienceException {
     super(message, null, true);
   }
 
+  /**
+   * Creates an exception with a cause.
+   *
+   * @param message says what happened and what to do
+   * @param cause the failure of a codec or of the disk
+   */
+  public KvException(String message, Throwable cause) {
+    super(message, cause, true);
+  }
+
   @Override
   public Outcome outcome() {
     return Outcome.NONE;

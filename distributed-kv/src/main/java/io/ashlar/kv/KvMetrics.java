@@ -1,8 +1,11 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.node.KvRuntime;
+import io.ashlar.network.Cluster;
+import java.util.function.ToDoubleFunction;
+
 import io.ashlar.kv.coordinator.KvStats;
 import io.ashlar.kv.coordinator.OperationKind;
-import io.ashlar.kv.node.NodeRuntime;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -21,23 +24,8 @@ import java.util.concurrent.TimeUnit;
  * new KvMetrics(node).bindTo(registry);
  * }</pre>
  *
- * <table>
- *   <caption>Meters; the names begin with {@code ashlar.kv.}, and all have the tags {@code name}, the
- *   node, and {@code cluster}. They are removed when the node is closed</caption>
- *   <tr><th>name</th><th>tags</th><th>what it is</th></tr>
- *   <tr><td>{@code calls}</td><td>{@code call}: {@code read} or {@code write}; {@code
- *   outcome}</td><td>calls that have ended; the outcome is {@code success} or the name of the
- *   exception</td></tr>
- *   <tr><td>{@code duration}</td><td>{@code call}</td><td>number and total duration</td></tr>
- *   <tr><td>{@code duration.bucket}</td><td>{@code call}, {@code le}</td><td>calls that took less
- *   than {@code le} seconds, for quantiles</td></tr>
- *   <tr><td>{@code inflight}</td><td></td><td>calls in progress</td></tr>
- *   <tr><td>{@code connected}</td><td></td><td>other nodes with a connection</td></tr>
- *   <tr><td>{@code readable}</td><td></td><td>1, or 0 while the node copies what it has
- *   missed</td></tr>
- *   <tr><td>{@code repairs}</td><td></td><td>cells that reads have sent to replicas without
- *   them</td></tr>
- * </table>
+ * <p>The names begin with {@code ashlar.kv.}, and {@code docs/metrics.md} lists them. All have the tags
+ * {@code name} and {@code cluster}. They are removed when the node or the client is closed.
  *
  * <p>All meters read at the time of the scrape what is counted anyway. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
@@ -46,41 +34,46 @@ public final class KvMetrics implements MeterBinder {
   private static final double SECOND = 1e9;
   private static final String PREFIX = "ashlar.kv.";
 
-  private final KvNode node;
+  private final KvRuntime runtime;
 
   /**
-   * Creates the meters of a node.
+   * Creates the meters of a node or a client.
    *
-   * @param node the node
+   * @param store the node or the client
    */
-  public KvMetrics(KvNode node) {
-    this.node = Objects.requireNonNull(node, "node");
+  public KvMetrics(KvStore store) {
+    this.runtime = store.runtime;
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    NodeRuntime runtime = node.runtime();
-    Tags tags = Tags.of("name", node.name(), "cluster", runtime.settings().cluster().name());
+    Cluster cluster = runtime.settings.cluster();
+    Tags tags = Tags.of("name", cluster.isClient() ? "client" : cluster.self(), "cluster", cluster.name());
     runtime.onClose(() -> remove(registry, tags));
     for (OperationKind kind : OperationKind.values()) {
       bindCalls(registry, tags.and("call", lowerCase(kind)), kind);
     }
-    Gauge.builder(PREFIX + "inflight", runtime, NodeRuntime::inFlight)
-        .tags(tags)
-        .description("Calls in progress")
-        .register(registry);
-    Gauge.builder(PREFIX + "connected", runtime, n -> n.status().connected())
-        .tags(tags)
-        .description("Other nodes with a connection")
-        .register(registry);
-    Gauge.builder(PREFIX + "readable", node, n -> n.isReadable() ? 1 : 0)
-        .tags(tags)
-        .description("Whether the node has all its data")
-        .register(registry);
-    FunctionCounter.builder(PREFIX + "repairs", runtime, n -> n.status().repairs())
-        .tags(tags)
-        .description("Cells that reads have sent to replicas without them")
-        .register(registry);
+    gauge(registry, tags, "inflight", "Calls in progress", r -> r.coordinator().admission.inFlight());
+    gauge(registry, tags, "connected", "Other nodes with a connection", KvRuntime::connected);
+    gauge(registry, tags, "members", "Nodes of the cluster", r -> r.topology().members().size());
+    gauge(registry, tags, "moving", "Whether partitions are moving", r -> r.topology().isMoving() ? 1 : 0);
+    gauge(registry, tags, "memory.used", "Bytes of the memory budget in use", r -> r.budget.used());
+    gauge(registry, tags, "memory.limit", "Bytes of the memory budget", r -> r.budget.limit());
+    counter(registry, tags, "repairs", "Repairs by reads", r -> r.coordinator().stats.repairs());
+    if (!cluster.isClient()) {
+      gauge(registry, tags, "readable", "Whether the node serves", r -> r.state() == NodeState.SERVING ? 1 : 0);
+      gauge(registry, tags, "tombstones", "Tombstones that are not purged yet", r -> r.server().tombstones());
+      counter(registry, tags, "antientropy.bytes", "Bytes exchanged to compare and copy", r -> r.server().stats.repairBytes.sum());
+      counter(registry, tags, "antientropy.cells", "Cells taken from other replicas", r -> r.server().stats.repairedCells.sum());
+    }
+  }
+
+  private void gauge(MeterRegistry registry, Tags tags, String name, String description, ToDoubleFunction<KvRuntime> value) {
+    Gauge.builder(PREFIX + name, runtime, value).tags(tags).description(description).register(registry);
+  }
+
+  private void counter(MeterRegistry registry, Tags tags, String name, String description, ToDoubleFunction<KvRuntime> value) {
+    FunctionCounter.builder(PREFIX + name, runtime, value).tags(tags).description(description).register(registry);
   }
 
   /** A registry ignores a second meter of the same name, such as that of a restarted node. */
@@ -97,7 +90,7 @@ public final class KvMetrics implements MeterBinder {
   }
 
   private void bindCalls(MeterRegistry registry, Tags tags, OperationKind kind) {
-    KvStats stats = node.runtime().stats();
+    KvStats stats = runtime.coordinator().stats;
     for (KvStats.Outcome outcome : KvStats.Outcome.values()) {
       FunctionCounter.builder(PREFIX + "calls", stats, s -> s.count(kind, outcome))
           .tags(tags.and("outcome", lowerCase(outcome)))

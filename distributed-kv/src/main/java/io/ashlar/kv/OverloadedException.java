@@ -4,8 +4,8 @@ import io.ashlar.resilience.CallRejectedException;
 import java.time.Duration;
 
 /**
- * The node has reached its limit of concurrent calls, or no replica can write to its disk now. The
- * call had no effect.
+ * This process has reached its limit of concurrent calls, or it or a replica has reached its memory
+ * budget. The call had no effect.
  */
 public final class OverloadedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;

@@ -1,5 +1,8 @@
 package io.ashlar.kv;
 
+import java.util.Map;
+import java.util.stream.Stream;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each write names what its author has read, as a {@link Context}, and replaces exactly that.
- * The blocking methods wait for at most the node's {@linkplain KvNodeBuilder#timeout timeout}, or
+ * The blocking methods wait for at most the node's {@linkplain KvStoreBuilder#timeout timeout}, or
  * until the caller's {@link io.ashlar.resilience.Deadline}. Thread-safe.
  *
  * <p>Keys are compared by their encoded bytes, as in a {@link Bucket}.
@@ -28,8 +31,8 @@ public interface SiblingBucket<K, V> {
   /**
    * Returns the same bucket with other quorums for the calls made through it.
    *
-   * <p>If fewer replicas acknowledge a write than the bucket demands, reads can miss it after a
-   * node has lost its data.
+   * <p>A write that less than a majority has acknowledged can be lost when a node loses its data or
+   * leaves.
    *
    * @param read how many replicas a read compares, from 1 to the number of replicas
    * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
@@ -128,6 +131,38 @@ public interface SiblingBucket<K, V> {
     V merged = merger.apply(present.values());
     put(key, merged, present.context());
     return merged;
+  }
+
+  /**
+   * Returns a page of the entries. A scan returns each key at most once, and every key that exists
+   * from its start to its end. It is not a snapshot.
+   *
+   * @param cursor empty for the first page, then {@link Page#next}
+   * @return some hundred entries, or fewer if they are large
+   * @throws IllegalArgumentException if the cursor is malformed
+   */
+  default Page<K, Versions<V>> scan(String cursor) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no scans");
+  }
+
+  /** {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream needs them} */
+  default Stream<Map.Entry<K, Versions<V>>> scan() {
+    return Page.all(this::scan);
+  }
+
+  /** {@return the number of keys with a value} It asks a majority of each partition, and rarely reads values. */
+  default long size() {
+    return scan().count();
+  }
+
+  /**
+   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened before
+   * fail from now on. Opening the name again creates an empty bucket. Idempotent.
+   *
+   * @throws NotEnoughReplicasException if the metadata group has no majority
+   */
+  default void drop() {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot be dropped");
   }
 
   /**

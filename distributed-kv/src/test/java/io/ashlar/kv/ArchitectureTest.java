@@ -12,6 +12,8 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.micrometer.core..",
         "io.netty..",
         "io.ashlar.network..",
+        "io.ashlar.raft..",
+        "io.ashlar.storage.log..",
         "io.ashlar.storage.lsm..",
         "io.ashlar.loadbalancer..",
         "io.ashlar.resilience..");
@@ -20,7 +22,7 @@ class ArchitectureTest extends ModuleArchitecture {
   /** The engine uses the API's values and exceptions. */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("node", "coordinator", "replica", "protocol");
+    return Set.of("bucket", "node", "control", "coordinator", "replica", "storage", "topology", "protocol");
   }
 
   @Test

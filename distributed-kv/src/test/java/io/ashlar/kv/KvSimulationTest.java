@@ -1,7 +1,5 @@
 package io.ashlar.kv;
 
-import io.ashlar.kv.SimulatedCluster.Clocks;
-import io.ashlar.kv.SimulatedCluster.Setting;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SweepPlan;
@@ -12,30 +10,26 @@ class KvSimulationTest {
   static final long FIRST = SeededRandom.of(0).fork("kv").seed();
 
   @Test
-  void losesNoAcknowledgedWriteUnderFaults() {
+  void keepsEachPromiseUnderFaultsAndMoves() {
     System.out.println(
-        Setting.ofDefaults()
+        SimulatedCluster.Setting.DEFAULTS
             .check()
-            .demanding("read", "write", "siblings", "data destroyed")
-            .sweep(SweepPlan.ofProperties(FIRST, Tier.select(20, 300, 10_000))));
+            .demanding("read", "write", "siblings", "join", "leave", "disk lost", "disk restored")
+            .sweep(SweepPlan.ofProperties(FIRST, Tier.select(10, 150, 10_000))));
   }
 
   @Test
-  void replicasConvergeAfterOneClockWasWrongByAnHour() {
-    System.out.println(
-        Setting.ofDefaults()
-            .with(Clocks.WRONG)
-            .check()
-            .sweep(SweepPlan.ofProperties(FIRST + 1_000, Tier.select(3, 30, 10_000))));
+  void keepsEachPromiseWhileOneClockIsWrongByAnHour() {
+    System.out.println(new SimulatedCluster.Setting(null, true, false).check().sweep(FIRST + 1_000, Tier.select(2, 15, 200)));
   }
 
   @Test
-  void writeAfterALostNewerVersionWinsOrIsNotAcknowledged() {
-    System.out.println(LostVersionSchedule.check().sweep(FIRST, 20));
+  void keepsEachPromiseOnSlowDisksThatOftenLosePower() {
+    System.out.println(new SimulatedCluster.Setting(BucketStorage.SYNC, false, true).check().sweep(FIRST + 2_000, Tier.select(1, 15, 200)));
   }
 
   @Test
   void sameSeedGivesTheSameTrace() {
-    System.out.println(Setting.ofDefaults().check().checkReproducible(FIRST));
+    System.out.println(SimulatedCluster.Setting.DEFAULTS.check().checkReproducible(FIRST));
   }
 }

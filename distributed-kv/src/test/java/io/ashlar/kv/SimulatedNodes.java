@@ -1,104 +1,186 @@
 package io.ashlar.kv;
 
 import io.ashlar.kv.node.Machine;
-import io.ashlar.kv.node.Node;
-import io.ashlar.kv.node.NodeDisk;
+import io.ashlar.kv.node.Server;
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.NodeProgram;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import static org.assertj.core.api.Assertions.assertThat;
 
-/** The nodes of a simulated cluster, n0 to n4, with a bucket of each kind. */
+/**
+ * The processes of a simulated cluster: nodes named n0, n1 and so on, and a client. They run the code
+ * that ships, including the metadata group and the store on disk.
+ */
 final class SimulatedNodes implements NodeProgram {
+  static final String CLIENT = "client";
   static final Duration MAX_SKEW = Duration.ofSeconds(5);
-  private static final int PARTITIONS = 8;
 
-  /** A node in its present incarnation. */
-  record Incarnation(KvNode node, Bucket<String, String> last, SiblingBucket<String, String> all) {}
+  private static final int PARTITIONS = 4;
 
-  final List<String> names = new ArrayList<>();
+  /** One start of a process, with a bucket of each kind. */
+  record Incarnation(KvStore store, Bucket<String, String> linear, Bucket<String, String> last, SiblingBucket<String, String> all) {}
+
+  final List<String> founders;
+
   private final Simulation simulation;
-  private final BucketOptions options;
   private final BucketStorage storage;
-  private final Map<String, Incarnation> incarnations = new HashMap<>();
-
-  /** Learns the name of each node that starts. */
-  Consumer<String> onStart = name -> {};
-
+  private final Map<String, Incarnation> incarnations = new TreeMap<>();
+  private final Map<String, List<String>> configurations = new HashMap<>();
+  private final Map<String, CrashFileSystem> backups = new HashMap<>();
+  private final Set<String> restoring = new HashSet<>();
   private final Map<String, Integer> boots = new HashMap<>();
 
-  /**
-   * Of all incarnations: a dead process closes nothing, but this JVM must let go of its
-   * directories.
-   */
+  /** A dead process closes nothing, but this JVM must let go of its directories. */
   private final List<LsmStore> stores = new ArrayList<>();
 
-  SimulatedNodes(Simulation simulation, int size, BucketOptions options, BucketStorage storage) {
+  /** Changes the options of the processes that start from now on. */
+  Consumer<KvStoreBuilder<?>> options = builder -> {};
+
+  SimulatedNodes(Simulation simulation, int size, BucketStorage storage) {
     this.simulation = simulation;
-    this.options = options.withStorage(storage);
     this.storage = storage;
-    for (int i = 0; i < size; i++) {
-      names.add("n" + i);
+    this.founders = IntStream.range(0, size).mapToObj(i -> "n" + i).toList();
+  }
+
+  /** Returns a simulation in which nodes have disks. */
+  static Simulation simulation(long seed) {
+    return Simulation.builder(seed).disk(node -> CrashFileSystem.create()).build();
+  }
+
+  /** Starts the founders, and waits until they serve. */
+  SimulatedNodes form() {
+    founders.forEach(name -> add(name, founders));
+    awaitHealthy();
+    return this;
+  }
+
+  /** Starts a node or the client, which is configured with some members. */
+  void add(String name, List<String> members) {
+    configurations.put(name, members);
+    simulation.addNode(name, this);
+  }
+
+  static String member(String name) {
+    return name + "=" + name + ":7000";
+  }
+
+  /** Sets the members with which all processes start from now on. */
+  void configureAll(List<String> members) {
+    configurations.replaceAll((name, earlier) -> List.copyOf(members));
+  }
+
+  /** Returns whether there is a copy of a node's directory from before its present start. */
+  boolean hasBackup(String name) {
+    return backups.containsKey(name);
+  }
+
+  /** Stops a node, whose next start has that copy. */
+  void restoreBackup(String name) {
+    restoring.add(name);
+    simulation.node(name).crash(CrashKind.DISK_LOSS);
+  }
+
+  private void backUpOrRestore(SimulatedNode node) {
+    Path directory = node.fileSystem().getPath("/data");
+    if (restoring.remove(node.name())) {
+      copy(backups.get(node.name()).getPath("/data"), directory);
+      ((CrashFileSystem) node.fileSystem()).sync();
+    } else if (Files.exists(directory) && !hasBackup(node.name())) {
+      backups.put(node.name(), ((CrashFileSystem) node.fileSystem()).crash(CrashPolicy.PROCESS_KILL, node.random()));
     }
-    names.forEach(name -> simulation.addNode(name, this));
+  }
+
+  static void copy(Path from, Path to) {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Path target = to.resolve(from.relativize(file).toString());
+        if (Files.isDirectory(file)) {
+          Files.createDirectories(target);
+        } else {
+          Files.write(target, Files.readAllBytes(file));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
   public void start(SimulatedNode node) {
-    Cluster cluster =
-        Cluster.of(
-            node.name(),
-            names.stream().map(name -> name + "=" + name + ":7000").toArray(String[]::new));
-    KvNodeBuilder builder =
-        KvNode.builder(
-            storage == BucketStorage.MEMORY
-                ? cluster
-                : cluster.withDirectory(node.fileSystem().getPath("/data")));
-    builder
-        .partitions(PARTITIONS)
-        .maxCalls(64)
-        .maxClockSkew(MAX_SKEW)
-        .transport(SimulatedTransport.of(node))
-        .clock(node.clock())
-        .ticker(node.clock().ticker())
-        .random(node.random());
-    builder
-        .storeMemoryBytes(8 << 20)
-        .startupWait(Duration.ofSeconds(node.random().nextBoolean() ? 3 : 0));
-    builder.machine(
-        new Machine(
-            node.executor("disk"),
-            () -> "boot " + boots.getOrDefault(node.name(), 0),
-            store ->
-                store
-                    .executor(Runnable::run)
-                    .ticker(node.clock().ticker())
-                    .random(node.random())
-                    .memTableBytes(1 << 16)));
-    KvNode started = builder.build();
-    NodeDisk disk = started.runtime().loop().disk;
-    if (disk != null) {
-      stores.add(disk.store);
-    }
+    backUpOrRestore(node);
+    String[] members = configurations.get(node.name()).stream().map(SimulatedNodes::member).toArray(String[]::new);
+    KvStore store =
+        node.name().equals(CLIENT)
+            ? configure(KvClient.builder(Cluster.ofClient(members)), node).build()
+            : configure(KvNode.builder(Cluster.of(node.name(), members).withDirectory(node.fileSystem().getPath("/data"))), node)
+                .partitions(PARTITIONS)
+                .storeMemoryBytes(8 << 20)
+                .serveClients()
+                .build();
+    BucketOptions usual = BucketOptions.ofDefaults().withStorage(storage);
     incarnations.put(
         node.name(),
         new Incarnation(
-            started,
-            started.bucket("last", String.class, String.class, options),
-            started.siblingBucket("all", String.class, String.class, options)));
-    onStart.accept(node.name());
+            store,
+            store.bucket("linear", String.class, String.class, usual),
+            store.bucket("last", String.class, String.class, usual.withConsistency(Consistency.LAST_WRITE_WINS)),
+            store.siblingBucket("all", String.class, String.class, usual)));
+  }
+
+  private <B extends KvStoreBuilder<B>> B configure(B builder, SimulatedNode node) {
+    builder
+        .maxClockSkew(MAX_SKEW)
+        .startupWait(Duration.ofSeconds(node.random().nextBoolean() ? 3 : 0))
+        .transport(SimulatedTransport.of(node))
+        .clock(node.clock())
+        .ticker(node.clock().ticker())
+        .random(node.random())
+        .machine(
+            new Machine(
+                node::executor,
+                () -> "boot " + boots.getOrDefault(node.name(), 0),
+                (path, lsm) -> open(path, lsm, node),
+                group -> group.executors(node::executor)));
+    options.accept(builder);
+    return builder;
+  }
+
+  private LsmStore open(Path path, LsmOptionsBuilder lsm, SimulatedNode node) {
+    lsm.executor(Runnable::run).ticker(node.clock().ticker()).random(node.random()).memTableBytes(1 << 18).reserveBytes(0);
+    LsmStore store = LsmStore.open(path, lsm.build());
+    stores.add(store);
+    return store;
   }
 
   @Override
@@ -120,57 +202,106 @@ final class SimulatedNodes implements NodeProgram {
     }
   }
 
-  /** Returns the present incarnation of a node, or null if it is down or paused. */
+  /** Returns the present incarnation of a process, or null if it is down or paused. */
   @Nullable Incarnation incarnation(String name) {
-    return simulation.node(name).isPaused() ? null : incarnations.get(name);
+    return incarnations.containsKey(name) && !simulation.node(name).isPaused() ? incarnations.get(name) : null;
   }
 
-  /** Runs a task in the thread of a node. */
+  /** Runs a task in the event loop of a process. */
   void execute(String name, Runnable task) {
     simulation.node(name).executor().execute(task);
   }
 
-  /** Returns whether all nodes run and have all data that they have acknowledged. */
-  boolean areHealthy() {
-    return incarnations.size() == names.size()
-        && incarnations.values().stream()
-            .allMatch(incarnation -> incarnation.node.runtime().loop().node.catchUp.isReadable());
+  /** Makes a call in a process, and runs the simulation until it has ended. */
+  <T> CompletableFuture<T> call(String name, Function<Incarnation, CompletableFuture<T>> call) {
+    CompletableFuture<T> result = begin(name, call);
+    assertThat(simulation.runUntil(result::isDone, Duration.ofSeconds(30))).as("the call has ended").isTrue();
+    return result;
   }
 
-  /** Returns whether any two nodes have the same cells in the partitions that both hold. */
-  boolean haveConverged() {
-    if (!areHealthy()) {
-      return false;
+  /** Begins a call in a process. */
+  <T> CompletableFuture<T> begin(String name, Function<Incarnation, CompletableFuture<T>> call) {
+    return CompletableFuture.supplyAsync(() -> incarnations.get(name), task -> execute(name, task)).thenCompose(call);
+  }
+
+  /** Asks a node for a change of the members. */
+  void request(String name, ClusterChange change) {
+    begin(name, at -> at.store.runtime.requestAsync(change.request));
+  }
+
+  /** Returns the newest topology that a running process has. */
+  Topology topology() {
+    Topology newest = Topology.NONE;
+    for (Incarnation incarnation : incarnations.values()) {
+      Topology topology = incarnation.store.runtime.topology();
+      newest = topology.isNewerThan(newest) ? topology : newest;
     }
-    for (int one = 0; one < names.size(); one++) {
-      for (int other = 0; other < one; other++) {
-        if (!Arrays.equals(sums(one, other), sums(other, one))) {
-          return false;
-        }
+    return newest;
+  }
+
+  List<String> members() {
+    return topology().members().stream().map(Member::name).toList();
+  }
+
+  NodeState state(String name) {
+    Incarnation incarnation = incarnations.get(name);
+    return incarnation == null ? NodeState.UNREACHABLE : incarnation.store.runtime.state();
+  }
+
+  Server server(String name) {
+    return incarnations.get(name).store.runtime.server();
+  }
+
+  /** Returns whether all members serve, and so have everything that they have acknowledged. */
+  boolean areHealthy() {
+    for (Member member : topology().members()) {
+      if (state(member.name()) != NodeState.SERVING) {
+        return false;
       }
     }
-    return true;
+    return topology().exists();
   }
 
-  private long[] sums(int of, int with) {
-    return node(of).replica.sumsWith(with, PARTITIONS);
+  /** Runs the simulation until a condition holds, which is checked ten times a second. */
+  void await(String what, BooleanSupplier condition) {
+    for (int i = 0; i < 900 && !condition.getAsBoolean(); i++) {
+      simulation.runFor(Duration.ofMillis(100));
+    }
+    assertThat(condition.getAsBoolean()).as(() -> what + ": " + this).isTrue();
   }
 
-  /** Returns the state machine of a node that is up. */
-  Node node(int index) {
-    return incarnations.get(names.get(index)).node.runtime().loop().node;
+  void awaitHealthy() {
+    await("all members serve", () -> areHealthy() && !topology().isMoving());
+  }
+
+  /** Returns whether each shard is on exactly its replicas, with the same root. */
+  boolean haveConverged() {
+    Topology topology = topology();
+    if (!areHealthy() || topology.isMoving()) {
+      return false;
+    }
+    Map<ByteBuffer, List<Long>> roots = new HashMap<>();
+    for (String name : members()) {
+      for (Shard shard : server(name).shards()) {
+        roots.computeIfAbsent(ByteBuffer.wrap(shard.prefix), unused -> new ArrayList<>()).add(shard.tree.root());
+      }
+    }
+    int replicas = Math.min(3, topology.members().size());
+    return roots.values().stream().allMatch(each -> each.size() == replicas && Set.copyOf(each).size() == 1);
+  }
+
+  long tombstones() {
+    return members().stream()
+        .filter(incarnations::containsKey)
+        .flatMap(name -> server(name).shards().stream())
+        .mapToLong(Shard::tombstones)
+        .sum();
   }
 
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder(storage + ":");
-    incarnations.forEach((name, incarnation) -> {
-      Node node = incarnation.node.runtime().loop().node;
-      text.append("\n  ").append(name).append(node.catchUp.isReadable() ? " readable" : " copying");
-      for (int i = 0; i < names.size(); i++) {
-        text.append(", ").append(node.neighbours.describe(i));
-      }
-    });
+    StringBuilder text = new StringBuilder(storage + " " + topology().members());
+    incarnations.values().forEach(incarnation -> text.append('\n').append(incarnation.store.describe()));
     return text.toString();
   }
 }

@@ -28,10 +28,11 @@ public final class RaftNodeBuilder {
   private static final int MAX_MEMBERS = RaftSettings.MAX_MEMBERS;
   private static final long DEFAULT_LOG_BYTES = 64L << 20;
 
-  private final Cluster cluster;
+  private Cluster cluster;
   private final @Nullable Peers peers;
   private StateMachine stateMachine = new NoState();
   private @Nullable List<String> founders;
+  private String group = "";
   private boolean isInMemory;
   private boolean servesClients;
   private List<String> administrators = List.of();
@@ -116,15 +117,33 @@ public final class RaftNodeBuilder {
    *
    * @param names the same on all founders; none if this member must never found a group
    * @return this builder
-   * @throws IllegalArgumentException if the cluster has no such member
+   * @throws IllegalArgumentException if the cluster has no such member. Shared connections may
+   *     gain members later, so their names are not checked
    */
   public RaftNodeBuilder founders(String... names) {
     List<String> sorted = Stream.of(names).distinct().sorted().toList();
-    if (!cluster.members().keySet().containsAll(sorted)) {
+    if (peers == null && !cluster.members().keySet().containsAll(sorted)) {
       throw new IllegalArgumentException(
           "founders=" + sorted + ", must be among " + cluster.members().keySet());
     }
     this.founders = sorted;
+    return this;
+  }
+
+  /**
+   * Names the group, so that several groups can share connections and a directory. The member's files
+   * are then in a subdirectory of this name. Clients outside the group reach only the unnamed group.
+   *
+   * @param name the same on all members; as for {@link Cluster#requireName}
+   * @return this builder
+   * @throws IllegalStateException if the member has connections of its own, or a name already
+   */
+  public RaftNodeBuilder group(String name) {
+    if (peers == null || !group.isEmpty()) {
+      throw new IllegalStateException("a group can be named once, and only on shared Peers");
+    }
+    this.group = Cluster.requireName("name", name);
+    this.cluster = cluster.directory().map(parent -> cluster.withDirectory(parent.resolve(name))).orElse(cluster);
     return this;
   }
 
@@ -239,6 +258,8 @@ public final class RaftNodeBuilder {
     if (cluster.isClient() || (cluster.directory().isEmpty() && !isInMemory)) {
       throw new IllegalArgumentException(
           cluster + " must describe a member with a directory: Cluster.of(...).withDirectory(...)");
+    } else if (servesClients && !group.isEmpty()) {
+      throw new IllegalArgumentException("the named group " + group + " cannot serve clients");
     } else if (cluster.members().size() > MAX_MEMBERS) {
       throw new IllegalArgumentException(
           "members=" + cluster.members().size() + ", must be from 1 to " + MAX_MEMBERS);
@@ -247,6 +268,7 @@ public final class RaftNodeBuilder {
         new RaftSettings(
             cluster,
             founders != null ? founders : List.copyOf(cluster.members().keySet()),
+            group,
             isInMemory,
             servesClients,
             administrators,

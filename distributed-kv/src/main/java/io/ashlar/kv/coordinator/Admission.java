@@ -1,46 +1,49 @@
 package io.ashlar.kv.coordinator;
 
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.memory.Budget;
 import io.ashlar.resilience.shedding.LoadShedder;
-import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The calls of this process that a node carries out at a time. Their number is limited, and so is
- * the size of the values that they write. Thread-safe.
- */
+/** Limits the number and the memory of the calls in progress. Thread-safe. */
 public final class Admission {
-  /** Each value in progress is copied several times, once for each replica at least. */
-  private static final long MAX_BYTES = 1 << 25;
+  private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
+  private final String name;
   private final LoadShedder calls;
-  private final AtomicLong bytes = new AtomicLong();
+  private final Budget budget;
 
-  public Admission(int maxCalls, LongSupplier ticker) {
-    calls = LoadShedder.builder(maxCalls).ticker(ticker).build();
+  public Admission(String name, int maxCalls, Budget budget, LongSupplier ticker) {
+    this.name = name;
+    this.calls = LoadShedder.builder(maxCalls).ticker(ticker).build();
+    this.budget = budget;
   }
 
-  /**
-   * Accepts a call, which must be released once, or returns why it is rejected.
-   *
-   * @param size the bytes that it writes
-   */
-  public @Nullable String rejection(int size) {
+  /** Accepts a call, which must be released once, or returns why it is rejected. */
+  @Nullable OverloadedException tryAcquire(long bytes) {
     if (!calls.tryAcquire()) {
-      return " has " + calls.limit() + " calls, more are not accepted now";
+      return overloaded(calls.limit() + " calls in progress (maxCalls)");
     }
-    long sum = size == 0 ? 0 : bytes.addAndGet(size);
-    if (sum > MAX_BYTES) {
-      release(size);
-      return " has calls that write " + (sum - size) + " bytes, more are not accepted now";
+    OverloadedException rejection = tryGrow(0, bytes);
+    if (rejection != null) {
+      calls.release();
     }
-    return null;
+    return rejection;
   }
 
-  void release(int size) {
-    if (size > 0) {
-      bytes.getAndAdd(-size);
-    }
+  /** Reserves more memory for a call that holds some. */
+  @Nullable OverloadedException tryGrow(long held, long bytes) {
+    return budget.tryReserve(held, bytes) ? null : overloaded("reached its memory budget (memoryBytes): " + budget);
+  }
+
+  private OverloadedException overloaded(String state) {
+    return new OverloadedException(name, RETRY_AFTER, name + " has " + state + ". The call had no effect: retry later");
+  }
+
+  void release(long bytes) {
+    budget.release(bytes);
     calls.release();
   }
 

@@ -1,329 +1,356 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
-import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.clock.HybridLogicalClock;
-import io.ashlar.kv.protocol.KeyLayout;
-import io.ashlar.kv.protocol.Messages;
-import io.ashlar.kv.protocol.Rejection;
-import io.ashlar.kv.protocol.WriteRequest;
-import io.ashlar.kv.replica.Keyspace;
-import io.ashlar.kv.replica.Neighbours;
-import io.ashlar.kv.replica.Replica;
-import io.ashlar.resilience.ResilienceException;
+import io.ashlar.kv.link.Links;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.ReplicaSet;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.bytes.ByteInput;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * The calls that this node has accepted and that wait for replicas. Confined to the node's thread.
- *
- * <p>Calls are kept in a ring, at the place of their number. So a response finds its call without a
- * hash table, and the calls are in the order in which they began.
- */
+/** Carries out the calls of a node or a client. Confined to the event loop. */
 public final class Coordinator {
-  private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+  private static final int SLOT_BITS = 20;
+  private static final long SLOT_MASK = (1 << SLOT_BITS) - 1;
+  private static final int NANOS_PER_MILLI = 1_000_000;
 
-  /** After so long, a read asks a further replica. */
-  private static final long HURRY_NANOS = Duration.ofMillis(20).toNanos();
+  /** The surroundings of a coordinator. */
+  public interface Environment {
+    /** Asks the cluster to define a bucket. The future completes in the event loop. */
+    CompletableFuture<?> define(Request.Define request);
 
-  private static final double NANOS_PER_SECOND = 1e9;
+    /** Completes the future of a call, in a thread that may run the application's code. */
+    void deliver(Operation<?> operation);
 
-  final Neighbours neighbours;
-  final Replica replica;
-  public final HybridLogicalClock clock;
-  final Messages out;
-  final InstantSource wallClock;
-  private final LongSupplier ticker;
-  private final KvStats stats;
-  private final @Nullable Operation[] ring;
-  private long oldest = 1;
-  private long next = 1;
-  private int size;
-
-  /** How many cells reads have sent to replicas that lacked them. */
-  public long repairs;
+    /** Explains why the cluster's metadata is not available. */
+    String situation();
+  }
 
   /**
-   * The node most recently asked by a read in this turn, or -1. Further reads prefer it, because
-   * one batch costs fewer system calls than several.
-   */
-  int lastAsked = -1;
-
-  /**
-   * Creates a coordinator without calls.
+   * The options of a coordinator.
    *
-   * @param capacity the greatest number of calls at a time, a power of two
+   * @param run identifies this start of the process
+   * @param startupEndNanos until then, calls wait for replicas that are not connected
    */
-  public Coordinator(
-      Neighbours neighbours,
-      Replica replica,
-      HybridLogicalClock clock,
-      Messages out,
-      InstantSource wallClock,
-      LongSupplier ticker,
-      KvStats stats,
-      int capacity) {
-    this.neighbours = neighbours;
-    this.replica = replica;
-    this.clock = clock;
-    this.out = out;
-    this.wallClock = wallClock;
-    this.ticker = ticker;
-    this.stats = stats;
-    this.ring = new Operation[2 * capacity];
+  public record Settings(
+      String name, long run, long startupEndNanos, Duration maxClockSkew, InstantSource clock, LongSupplier ticker) {}
+
+  public final KvStats stats = new KvStats();
+  public final Admission admission;
+
+  final String name;
+  final Links links;
+
+  /** The time at the start of the turn. */
+  long now;
+
+  private final Settings settings;
+  private final Environment environment;
+  private final HybridLogicalClock clock;
+  private final Message response = new Message();
+
+  /** The calls in progress. A message names its call by the slot and a round number. */
+  private final List<@Nullable Operation<?>> slots = new ArrayList<>();
+
+  private int[] freeSlots = new int[16];
+  private int free;
+
+  /** Starts at random, so that a response to an earlier start of the process matches no call. */
+  private long rounds;
+
+  private Topology topology = Topology.NONE;
+
+  /** By member id. */
+  private @Nullable Neighbour[] neighbours = {};
+
+  private final BitSet serving = new BitSet();
+  private long writer;
+  private long lastCounter;
+  private @Nullable Boolean isSkewed;
+
+  /** Read by any thread. */
+  private volatile boolean isStarting = true;
+
+  public Coordinator(Settings settings, Links links, Admission admission, Environment environment) {
+    this.settings = settings;
+    this.name = settings.name();
+    this.links = links;
+    this.admission = admission;
+    this.environment = environment;
+    this.clock = new HybridLogicalClock(settings.clock(), settings.maxClockSkew());
+    this.rounds = settings.run() >>> 44;
   }
 
-  /** Returns the operation that carries out a write. */
-  public Operation writing(Keyspace space, WriteRequest request) {
-    boolean here = space.isReplica(KeyLayout.partition(request.key), neighbours.self);
-    return here
-        ? new WriteOperation(this, space, request)
-        : new ForwardedWrite(this, space, request);
+  /** Reads the clocks. */
+  public void beginTurn() {
+    now = settings.ticker().getAsLong();
+    isSkewed = null;
   }
 
-  /** Begins an operation, which may end before this method returns. */
-  public void begin(Operation operation, long timeoutNanos) {
-    long now = ticker.getAsLong();
-    operation.startNanos = now;
-    operation.deadlineNanos = now + timeoutNanos;
-    operation.hurryNanos = now + HURRY_NANOS;
-    if (2 * size >= ring.length) {
-      OverloadedException failure =
-          new OverloadedException(
-              neighbours.ownName(),
-              Duration.ofMillis(10),
-              describe(operation) + ": the node has " + size + " calls, more are not accepted now");
-      stats.add(operation.kind(), failure, 0);
-      operation.release();
-      operation.result.completeExceptionally(failure);
-      return;
-    }
-    add(operation);
-    try {
-      operation.start();
-    } catch (RuntimeException e) {
-      LOG.error("{} failed", describe(operation), e);
-      operation.fail(operation.expired()); // It may have sent messages.
-    }
-  }
-
-  private void add(Operation operation) {
-    while (ring[index(next)] != null) {
-      next++;
-    }
-    operation.number = next;
-    ring[index(next)] = operation;
-    next++;
-    size++;
-  }
-
-  private int index(long number) {
-    return (int) number & (ring.length - 1);
-  }
-
-  /** Gives an operation a new number, so that answers to its earlier messages are ignored. */
-  void renumber(Operation operation) {
-    remove(operation);
-    add(operation);
-  }
-
-  private void remove(Operation operation) {
-    ring[index(operation.number)] = null;
-    size--;
-  }
-
-  /** Removes an operation; returns false if it has ended before. */
-  @SuppressWarnings("ReferenceEquality") // an operation is equal to itself only
-  boolean end(Operation operation, @Nullable ResilienceException failure) {
-    if (find(operation.number) != operation) {
-      return false;
-    }
-    remove(operation);
-    operation.release();
-    stats.add(operation.kind(), failure, ticker.getAsLong() - operation.startNanos);
-    return true;
-  }
-
-  private @Nullable Operation find(long number) {
-    Operation operation = ring[index(number)];
-    return operation != null && operation.number == number ? operation : null;
-  }
-
-  /** Returns whether any operation waits. */
   public boolean isBusy() {
-    return size > 0;
+    return free < slots.size();
   }
 
-  int size() {
-    return size;
+  /** Returns whether no quorum has formed yet, and calls still wait for one. For any thread. */
+  public boolean isStarting() {
+    return isStarting && settings.ticker().getAsLong() - settings.startupEndNanos() < 0;
   }
 
-  /** Returns how many cells reads have sent to replicas that lacked them. */
-  public long repairs() {
-    return repairs;
-  }
-
-  /** Returns the operation that carries out a write which another node has forwarded. */
-  public Operation writingHere(Keyspace space, WriteRequest request) {
-    return new WriteOperation(this, space, request);
-  }
-
-  // Answers
-
-  public void stored(int node, long call, long newer) {
-    Operation operation = find(call);
-    int copy = operation == null ? -1 : operation.space.copyOf(operation.partition, node);
-    if (operation != null && copy >= 0) {
-      operation.stored(copy, newer);
+  void endStartup() {
+    if (isStarting) {
+      isStarting = false;
     }
   }
 
-  public void fetched(int node, long call, boolean same, byte @Nullable [] cell) {
-    Operation operation = find(call);
-    int copy = operation == null ? -1 : operation.space.copyOf(operation.partition, node);
-    if (operation != null && copy >= 0) {
-      operation.fetched(copy, same, cell);
+  /** Begins an admitted call. */
+  public void begin(Operation<?> operation) {
+    if (free == 0) {
+      slots.add(null);
+      release(slots.size() - 1);
     }
+    int slot = freeSlots[--free];
+    slots.set(slot, operation);
+    operation.number = slot;
+    bind(operation);
   }
 
-  public void rejected(int node, long call, Rejection reason) {
-    Operation operation = find(call);
-    int copy = operation == null ? -1 : operation.space.copyOf(operation.partition, node);
-    if (operation != null && copy >= 0) {
-      operation.rejecter = node;
-      operation.rejection = reason;
-      operation.rejected(copy, reason);
+  private void release(int slot) {
+    if (free == freeSlots.length) {
+      freeSlots = Arrays.copyOf(freeSlots, 2 * free);
     }
+    freeSlots[free++] = slot;
+    slots.set(slot, null);
   }
 
-  public void written(long call, @Nullable ResilienceException failure) {
-    Operation operation = find(call);
-    if (operation instanceof ForwardedWrite && failure == null) {
-      operation.succeed(null);
-    } else if (operation instanceof ForwardedWrite forwarded && failure != null) {
-      forwarded.failed(failure);
-    }
-  }
-
-  // Events
-
-  public void connected(int node, boolean restarted) {
-    forEach(operation -> {
-      int copy = operation.space.copyOf(operation.partition, node);
-      if (copy >= 0) {
-        operation.connected(copy, restarted);
+  private void bind(Operation<?> operation) {
+    try {
+      Binding.Bound bound = operation.binding.resolve(topology);
+      if (bound != null) {
+        operation.begin(bound);
+      } else if (operation.hasBegun()) {
+        operation.abort(" before the cluster was replaced by a new one");
+      } else {
+        define(operation.binding);
       }
-    });
+    } catch (RuntimeException e) {
+      operation.fail(e);
+    }
   }
 
-  public void disconnected(int node) {
-    forEach(operation -> {
-      int copy = operation.space.copyOf(operation.partition, node);
-      if (copy >= 0) {
-        operation.disconnected(copy);
-      }
-    });
+  private void define(Binding binding) {
+    if (binding.definition == null || binding.definition.isDone()) {
+      binding.definition =
+          environment.define(binding.request).whenComplete((done, failure) -> {
+            if (failure != null && !(failure instanceof NotEnoughReplicasException)) {
+              forEach(operation -> {
+                if (operation.binding.equals(binding) && !operation.hasBegun()) {
+                  operation.fail(failure);
+                }
+              });
+            }
+          });
+    }
   }
 
-  /**
-   * Passes all operations to an action, in the order in which they began. If one waits for seconds,
-   * millions of numbers may follow it, but there are never more operations than places.
-   */
-  private void forEach(Consumer<Operation> action) {
-    List<Operation> present = new ArrayList<>(size);
-    long end = Math.min(next, oldest + ring.length);
-    for (long number = oldest; number < end; number++) {
-      Operation operation = ring[index(number)];
+  private void forEach(Consumer<Operation<?>> action) {
+    for (int slot = 0; slot < slots.size(); slot++) {
+      Operation<?> operation = slots.get(slot);
       if (operation != null) {
-        present.add(operation);
+        action.accept(operation);
       }
     }
-    present.sort(Comparator.comparingLong(operation -> operation.number));
-    present.forEach(action);
   }
 
-  /** Ends operations whose time is up, and hurries those that take long. */
-  public void tick() {
-    while (oldest < next && find(oldest) == null) {
-      oldest++;
+  /** Gives a call the number of a new round, so that responses to earlier ones are ignored. */
+  void renumber(Operation<?> operation) {
+    operation.number = ++rounds << SLOT_BITS | (operation.number & SLOT_MASK);
+  }
+
+  void ended(Operation<?> operation, @Nullable Throwable failure) {
+    release((int) (operation.number & SLOT_MASK));
+    stats.add(operation.kind(), failure, now - operation.startNanos);
+    environment.deliver(operation);
+  }
+
+  /** Handles a batch of responses. */
+  public void receive(Neighbour from, ByteInput batch) {
+    while (response.read(batch)) {
+      int slot = (int) (response.call & SLOT_MASK);
+      Operation<?> operation = slot < slots.size() ? slots.get(slot) : null;
+      if (operation != null && operation.number == response.call && operation.hasBegun()) {
+        operation.onResponse(from, response);
+      }
     }
-    long now = ticker.getAsLong();
+  }
+
+  /** Continues with a newer topology. In a new epoch, each call collects its quorum again. */
+  public void adopt(Topology next) {
+    boolean hasNewEpoch = next.epoch() != topology.epoch();
+    topology = next;
+    Member self = next.member(name);
+    long id = self == null ? 0 : self.id();
+    writer = id << Cell.MEMBER_SHIFT | settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
+    serving.clear();
+    next.members().forEach(member -> serving.set(member.id(), member.isServing()));
+    findNeighbours();
     forEach(operation -> {
-      if (operation.deadlineNanos - now <= 0) {
-        operation.fail(operation.expired());
-      } else if (operation.hurryNanos - now <= 0) {
-        operation.hurryNanos = now + HURRY_NANOS;
-        operation.hurry();
+      if (hasNewEpoch || !operation.hasBegun() || next.bucket(operation.binding.request.name()) == null) {
+        bind(operation);
+      } else {
+        operation.tick(now);
       }
     });
   }
 
-  /** The messages so far have been sent, so the next read may choose any replica. */
-  public void endTurn() {
-    lastAsked = -1;
+  private void findNeighbours() {
+    neighbours = new Neighbour[topology.members().stream().mapToInt(Member::id).max().orElse(0) + 1];
+    topology.members().forEach(member -> neighbours[member.id()] = links.find(member.name()));
   }
 
-  /** Fails all operations. */
-  public void close() {
-    forEach(operation -> operation.fail(operation.expired()));
+  public void connected() {
+    findNeighbours();
   }
 
-  /** Returns whether this node's time of day contradicts that of the others. */
-  boolean isSkewed() {
-    return isSkewed(ticker.getAsLong());
+  public void disconnected(Neighbour neighbour) {
+    forEach(operation -> {
+      if (operation.hasBegun()) {
+        operation.onDisconnected(neighbour);
+      }
+    });
+    findNeighbours();
+    tick();
   }
 
-  /** The same for a caller that has just read the ticker. */
-  boolean isSkewed(long now) {
-    return neighbours.isSkewed(wallClock.millis(), now);
+  /** Retries and times out calls. */
+  public void tick() {
+    forEach(operation -> {
+      if (now - operation.deadlineNanos >= 0) {
+        expire(operation);
+      } else if (operation.hasBegun()) {
+        operation.tick(now);
+      } else {
+        bind(operation);
+      }
+    });
   }
 
-  // Messages of exceptions
-
-  String describe(Operation operation) {
-    return (operation.kind() == OperationKind.READ ? "reading from " : "writing to ")
-        + operation.space.spec.name();
-  }
-
-  String seconds(Operation operation) {
-    return String.valueOf((ticker.getAsLong() - operation.startNanos) / NANOS_PER_SECOND);
-  }
-
-  KvException notEnough(Operation operation, int available) {
-    List<String> replicas = new ArrayList<>();
-    for (int copy = 0; copy < operation.replicas(); copy++) {
-      replicas.add(neighbours.describe(operation.node(copy)));
+  private void expire(Operation<?> operation) {
+    String time = String.format(Locale.ROOT, " within %.1f s", (now - operation.startNanos) / 1e9);
+    if (operation.hasBegun()) {
+      operation.abort(time);
+    } else {
+      operation.fail(new NotEnoughReplicasException(1, 0,
+          "the bucket %s could not be opened%s. The call had no effect: retry later. %s"
+              .formatted(operation.binding.request.name(), time, environment.situation())));
     }
-    boolean isRead = operation.kind() == OperationKind.READ;
-    Rejection rejection = operation.rejection;
-    String reason =
-        rejection == null
-            ? ""
-            : neighbours.names.get(operation.rejecter) + " " + rejection.text + ". ";
-    return new NotEnoughReplicasException(
-        operation.quorum,
-        available,
-        describe(operation)
-            + ": "
-            + available
-            + " of "
-            + operation.quorum
-            + " required replicas "
-            + (isRead
-                ? "have answered or can be reached. "
-                : "can be reached. Nothing was written. ")
-            + reason
-            + "The replicas are "
-            + String.join(", ", replicas)
-            + ". Repeat the call when more of them are back");
+  }
+
+  /** Fails all calls. */
+  public void close(RuntimeException closed) {
+    forEach(operation -> {
+      if (operation instanceof QuorumOperation<?> write && write.effects > 0) {
+        write.abort(" before " + name + " was closed");
+      } else {
+        operation.fail(closed);
+      }
+    });
+  }
+
+  @Nullable Neighbour neighbour(int member) {
+    return member < neighbours.length ? neighbours[member] : null;
+  }
+
+  boolean isServing(int member) {
+    return serving.get(member);
+  }
+
+  private boolean isReachable(int member) {
+    Neighbour neighbour = neighbour(member);
+    return neighbour != null && neighbour.isReachable();
+  }
+
+  int available(ReplicaSet replicas) {
+    return (int) replicas.current().stream().filter(id -> isReachable(id) && isServing(id)).count();
+  }
+
+  /** Returns each replica with its state, for messages. */
+  String describe(ReplicaSet replicas) {
+    StringJoiner text = new StringJoiner(", ");
+    for (int position = 0; position < replicas.size(); position++) {
+      int member = replicas.member(position);
+      text.add(topology.nameOf(member) + (replicas.isAdded(member) ? " (new replica) " : " ") + stateOf(member));
+    }
+    return text.toString();
+  }
+
+  private String stateOf(int member) {
+    Neighbour neighbour = neighbour(member);
+    if (neighbour == null || !neighbour.isReachable()) {
+      return "is not connected";
+    } else if (!isServing(member)) {
+      return "is catching up";
+    } else if (neighbour.isSuspected()) {
+      return "is silent";
+    }
+    return links.isCongested(neighbour) ? "reads too slowly" : "is serving";
+  }
+
+  long writer() {
+    return writer;
+  }
+
+  long millis() {
+    return settings.clock().millis();
+  }
+
+  /** Returns a counter above the given one that this writer has not used before. */
+  long nextCounter(long high) {
+    lastCounter = Math.max(lastCounter, high) + 1;
+    return lastCounter;
+  }
+
+  /** Returns whether the other nodes contradict this process's time of day. */
+  public boolean isSkewed() {
+    if (isSkewed == null) {
+      isSkewed = links.isSkewed(millis(), settings.ticker().getAsLong(), settings.maxClockSkew().toMillis());
+    }
+    return isSkewed;
+  }
+
+  /** The counter begins at the fraction of the millisecond, which orders writers that share a clock. */
+  long nextTimestamp() {
+    Instant time = settings.clock().instant();
+    int fraction = (int) (((long) (time.getNano() % NANOS_PER_MILLI) << Short.SIZE) / NANOS_PER_MILLI);
+    clock.restore(HybridLogicalClock.timestamp(time.toEpochMilli(), fraction));
+    return clock.next();
+  }
+
+  void skipTimestampsUpTo(long timestamp) {
+    clock.restore(timestamp);
+  }
+
+  /** Orders this writer's later writes after a cell that it has read. */
+  void observe(Binding.Bound bound, Cell cell) {
+    if (bound.bucket().model() == Model.LAST_WRITE_WINS) {
+      boolean unused = clock.observe(cell.counter());
+    }
   }
 }

@@ -1,152 +1,143 @@
 package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.Explanation;
-import io.ashlar.kv.KvException;
 import io.ashlar.kv.clock.HybridLogicalClock;
-import io.ashlar.kv.protocol.Rejection;
-import io.ashlar.kv.replica.Keyspace;
-import io.ashlar.kv.version.LastWriteWins;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.ReplicaSet;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.Merge;
 import io.ashlar.kv.version.SiblingSet;
+import io.ashlar.network.bytes.ByteOutput;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the cells of all replicas of a key, without comparing or repairing them. */
-public final class InspectOperation extends Operation {
-  private static final int MAX_HURRIES = 25;
-  private static final int NODE_SHIFT = 48;
+/** Asks all current replicas of a key for their cells, and explains them. It changes nothing. */
+public final class InspectOperation extends Operation<Explanation> {
+  private final byte[] encodedKey;
+  private final String keyText;
+  private final int readQuorum;
 
-  private final byte[] @Nullable [] cells;
-  private final String[] states;
-  private int waiting;
-  private int hurries;
+  private final Set<String> awaited = new HashSet<>();
+  private final Map<String, @Nullable Cell> cells = new HashMap<>();
+  private final Map<String, String> problems = new HashMap<>();
+  private Binding.@Nullable Bound bound;
+  private int partition;
 
-  /** The time of day by which values have expired. */
-  private long startMillis;
-
-  public InspectOperation(Coordinator coordinator, Keyspace space, byte[] key, int quorum) {
-    super(coordinator, space, key, quorum);
-    cells = new byte[replicas()] @Nullable [];
-    states = new String[replicas()];
-  }
-
-  @Override
-  void start() {
-    startMillis = coordinator.wallClock.millis();
-    for (int copy = 0; copy < replicas(); copy++) {
-      boolean connected = coordinator.neighbours.isConnected(node(copy));
-      states[copy] = connected ? "does not answer" : "is not connected";
-      waiting |= connected ? bit(copy) : 0;
-    }
-    checkDone();
-    for (int copy = 0; copy < replicas(); copy++) {
-      if ((waiting & bit(copy)) != 0) {
-        coordinator.out.fetch(node(copy), number, key, 0);
-      }
-    }
-  }
-
-  private void checkDone() {
-    if (waiting == 0) {
-      succeed(null);
-    }
-  }
-
-  private void answered(int copy, String state) {
-    waiting &= ~bit(copy);
-    states[copy] = state;
-    checkDone();
-  }
-
-  @Override
-  void fetched(int copy, boolean same, byte @Nullable [] cell) {
-    cells[copy] = cell;
-    answered(copy, "");
-  }
-
-  @Override
-  void rejected(int copy, Rejection reason) {
-    answered(copy, reason.text);
-  }
-
-  @Override
-  void disconnected(int copy) {
-    answered(copy, "is not connected");
-  }
-
-  @Override
-  public void hurry() {
-    if (++hurries == MAX_HURRIES) {
-      succeed(null);
-    }
-  }
-
-  /** Returns what was found; called when the result is there. */
-  @SuppressWarnings("ReferenceEquality") // merging returns the same object if nothing is added
-  public Explanation explanation(String keyText) {
-    byte[] newest = null;
-    for (byte[] cell : cells) {
-      newest =
-          newest == null || cell == null ? (cell == null ? newest : cell) : merge(newest, cell);
-    }
-    List<Explanation.ReplicaState> replicas = new ArrayList<>();
-    for (int copy = 0; copy < states.length; copy++) {
-      byte[] cell = cells[copy];
-      String state = states[copy];
-      if (state.isEmpty()) {
-        boolean current = newest == null || (cell != null && merge(cell, newest) == cell);
-        state = current ? "is current" : "is behind";
-      }
-      replicas.add(
-          new Explanation.ReplicaState(
-              coordinator.neighbours.names.get(node(copy)),
-              state,
-              cell == null ? "no version" : describe(cell)));
-    }
-    return new Explanation(
-        space.spec.name(),
-        keyText,
-        partition,
-        quorum,
-        replicas,
-        newest == null ? "" : reason(newest));
-  }
-
-  private byte[] merge(byte[] one, byte[] other) {
-    return space.rules.merge(one, other);
-  }
-
-  private String describe(byte[] cell) {
-    if (space.spec.siblings()) {
-      SiblingSet set = SiblingSet.decode(cell);
-      return set.values().size() + " values, " + set;
-    }
-    int author = (int) (LastWriteWins.actorOf(cell) >>> NODE_SHIFT);
-    return HybridLogicalClock.toString(space.rules.timestamp(cell))
-        + " by "
-        + coordinator.neighbours.names.get(author)
-        + (LastWriteWins.isTombstone(cell) ? ", deleted" : hasValue(cell) ? "" : ", expired");
-  }
-
-  private boolean hasValue(byte[] cell) {
-    return LastWriteWins.valueOf(cell, startMillis) != null;
-  }
-
-  private String reason(byte[] newest) {
-    if (space.spec.siblings()) {
-      return "the values that no writer has replaced: " + describe(newest);
-    }
-    String what = hasValue(newest) ? "its value, because" : "no value, because";
-    return what + " the last version is that of " + describe(newest);
-  }
-
-  @Override
-  public KvException expired() {
-    return coordinator.notEnough(this, 0);
+  public InspectOperation(Coordinator coordinator, Binding binding, byte[] encodedKey, String keyText, int readQuorum) {
+    super(coordinator, binding);
+    this.encodedKey = encodedKey;
+    this.keyText = keyText;
+    this.readQuorum = readQuorum;
   }
 
   @Override
   public OperationKind kind() {
     return OperationKind.READ;
+  }
+
+  @Override
+  int size() {
+    return encodedKey.length;
+  }
+
+  @Override
+  void begin(Binding.Bound next) {
+    bound = next;
+    byte[] key = KeyLayout.of(next.bucket().id(), next.topology().partitions(), encodedKey);
+    partition = KeyLayout.partition(key);
+    awaited.clear();
+    cells.clear();
+    problems.clear();
+    coordinator.renumber(this);
+    for (int member : next.table().get(partition).current()) {
+      Neighbour replica = coordinator.neighbour(member);
+      if (replica != null) {
+        awaited.add(replica.name);
+        ByteOutput batch = coordinator.links.to(replica, Lane.of(next.bucket().storage()), key.length);
+        Message.write(batch, MessageType.FETCH, number, key, 1);
+      }
+    }
+    tick(0);
+  }
+
+  @Override
+  boolean hasBegun() {
+    return bound != null;
+  }
+
+  @Override
+  void onResponse(Neighbour from, Message response) {
+    awaited.remove(from.name);
+    if (response.type == MessageType.REJECTED) {
+      problems.put(from.name, response.rejection().text);
+    } else {
+      cells.put(from.name, response.hasBody() ? response.cell().copy() : null);
+    }
+    tick(0);
+  }
+
+  @Override
+  void onDisconnected(Neighbour neighbour) {
+    awaited.remove(neighbour.name);
+  }
+
+  @Override
+  void tick(long now) {
+    if (awaited.isEmpty()) {
+      abort("");
+    }
+  }
+
+  @Override
+  void abort(String circumstance) {
+    Binding.Bound present = Objects.requireNonNull(bound);
+    Cell newest = null;
+    for (Cell cell : cells.values()) {
+      newest = Merge.of(newest, 0, cell, 0);
+    }
+    ReplicaSet replicas = present.table().get(partition);
+    List<Explanation.ReplicaState> states = new ArrayList<>();
+    for (int member : replicas.current()) {
+      String name = present.topology().nameOf(member);
+      Cell cell = cells.get(name);
+      String state =
+          cells.containsKey(name)
+              ? Merge.changes(cell, Merge.of(cell, 0, newest, 0)) ? "is behind" : "is current"
+              : problems.getOrDefault(name, awaited.contains(name) ? "has not responded" : "is not connected");
+      String version = cell != null ? version(present, cell) : cells.containsKey(name) ? "nothing" : "unknown";
+      states.add(new Explanation.ReplicaState(name, state, version));
+    }
+    succeed(new Explanation(binding.request.name(), keyText, partition, replicas.required(readQuorum), states,
+        newest == null ? "" : reason(present, newest)));
+  }
+
+  private static String version(Binding.Bound bound, Cell cell) {
+    if (cell.hasSiblings()) {
+      return SiblingSet.of(cell).toString();
+    }
+    String counter =
+        bound.bucket().model() == Model.LINEARIZABLE ? "version " + cell.counter() : HybridLogicalClock.toString(cell.counter());
+    String writer = bound.topology().nameOf((int) (cell.writer() >>> Cell.MEMBER_SHIFT));
+    return counter + " by " + writer + (cell.isTombstone() ? ", a tombstone" : "");
+  }
+
+  private String reason(Binding.Bound present, Cell newest) {
+    if (newest.hasSiblings()) {
+      return SiblingSet.of(newest).values().size() + " siblings, which no writer has replaced";
+    }
+    return (newest.isLive(coordinator.millis()) ? "the value of " : "no value, because of ")
+        + version(present, newest)
+        + (newest.isTombstone() || newest.isLive(coordinator.millis()) ? "" : ", which has expired");
   }
 }

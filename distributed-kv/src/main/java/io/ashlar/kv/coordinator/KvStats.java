@@ -1,5 +1,7 @@
 package io.ashlar.kv.coordinator;
 
+import java.util.concurrent.atomic.LongAdder;
+
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
@@ -29,7 +31,7 @@ public final class KvStats {
       this.index = index;
     }
 
-    static Outcome of(@Nullable ResilienceException failure) {
+    static Outcome of(@Nullable Throwable failure) {
       if (failure == null) {
         return SUCCESS;
       } else if (failure instanceof NotEnoughReplicasException) {
@@ -57,12 +59,23 @@ public final class KvStats {
   /** The calls of each kind that were rejected before they reached the node's thread. */
   private final AtomicLongArray rejected = new AtomicLongArray(OperationKind.values().length);
 
+  private final LongAdder repairs = new LongAdder();
+
+  void addRepair() {
+    repairs.increment();
+  }
+
+  /** Returns how often reads have sent a cell to replicas without it. */
+  public long repairs() {
+    return repairs.sum();
+  }
+
   /** Counts a call as overloaded, without a duration. May be called by any thread. */
   public void addRejected(OperationKind kind) {
     rejected.incrementAndGet(kind.index);
   }
 
-  void add(OperationKind kind, @Nullable ResilienceException failure, long nanos) {
+  void add(OperationKind kind, @Nullable Throwable failure, long nanos) {
     int first = kind.index * SIZE;
     int bits = Long.SIZE - Long.numberOfLeadingZeros(Math.max(nanos, 0));
     int bucket = Math.min(Math.max(bits - FIRST_BITS, 0), BUCKETS - 1);

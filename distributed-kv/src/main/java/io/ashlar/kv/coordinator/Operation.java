@@ -1,134 +1,123 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.KvException;
-import io.ashlar.kv.protocol.KeyLayout;
-import io.ashlar.kv.protocol.Rejection;
-import io.ashlar.kv.replica.Keyspace;
-import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.ResilienceException;
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that waits for replicas. Confined to the node's thread; the future may be used by any.
+ * One call. It is created by the caller's thread, and then confined to the event loop.
  *
- * <p>Replicas are numbered as the replicas of the key's partition, so that a set of them is a
- * number with one bit for each.
+ * @param <T> the type of its result
  */
-public abstract class Operation {
+public abstract class Operation<T extends @Nullable Object> implements Runnable {
+  /** About the memory of a call apart from its key and value. */
+  private static final int OVERHEAD = 400;
+
+  public final CompletableFuture<T> future = new CompletableFuture<>();
+  public final Binding binding;
+
+  /** Whether a thread waits for the future, so that completing it runs no code of the application. */
+  public boolean isAwaited;
+
   final Coordinator coordinator;
-  final Keyspace space;
-  public final byte[] key;
-  final int partition;
-  final int quorum;
-  public final CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
-
-  /** The number by which responses find this operation. */
-  public long number;
-
-  /** How long the operation may take once it has begun. */
-  private long timeoutNanos;
-
-  /** Also limits the wait for the start of the node. */
-  private @Nullable Deadline callerDeadline;
-
-  /** Learns of the end, if a caller on this node has begun the call. */
-  private @Nullable Admission admission;
 
   long startNanos;
   long deadlineNanos;
 
-  /** When the operation looks for further replicas; moves on each time. */
-  long hurryNanos;
+  /** Identifies the present round in messages. Its low bits are a slot of the coordinator. */
+  long number;
 
-  /** The last rejection, and the node that it came from, for the message of a failure. */
-  @Nullable Rejection rejection;
+  private long reservedBytes;
+  private boolean isDone;
+  private @Nullable T result;
+  private @Nullable Throwable failure;
 
-  int rejecter;
-
-  Operation(Coordinator coordinator, Keyspace space, byte[] key, int quorum) {
+  Operation(Coordinator coordinator, Binding binding) {
     this.coordinator = coordinator;
-    this.space = space;
-    this.key = key;
-    this.partition = KeyLayout.partition(key);
-    this.quorum = quorum;
+    this.binding = binding;
   }
 
-  /** Notes that a caller on this node has begun the call, and holds a permit for it. */
-  public final void admit(Admission permits, long timeout, @Nullable Deadline deadline) {
-    admission = permits;
-    timeoutNanos = timeout;
-    callerDeadline = deadline;
-  }
-
-  public final long timeoutNanos() {
-    return timeoutNanos;
-  }
-
-  public final @Nullable Deadline callerDeadline() {
-    return callerDeadline;
-  }
-
-  int node(int copy) {
-    return space.table.hostIndex(partition, copy);
-  }
-
-  int replicas() {
-    return space.table.replicas();
-  }
-
-  /** Sends the first messages. */
-  abstract void start();
-
-  /** A replica has the cell that it was sent, or a newer one. */
-  void stored(int copy, long newer) {}
-
-  /** A replica has answered with its cell. */
-  void fetched(int copy, boolean same, byte @Nullable [] cell) {}
-
-  /** A replica does not do what it was asked for. */
-  void rejected(int copy, Rejection reason) {}
-
-  /** A connection with a replica has begun; messages before it may be lost. */
-  void connected(int copy, boolean restarted) {}
-
-  /** The connection with a replica has ended. */
-  void disconnected(int copy) {}
-
-  /** The replicas take long. */
-  public void hurry() {}
-
-  /** Returns the failure of an operation whose time is up. */
-  public abstract KvException expired();
-
-  /** Returns the kind of operation, for metrics and messages. */
   public abstract OperationKind kind();
 
-  /** Returns the size of the value that is written. */
-  public int size() {
-    return 0;
+  /** Returns the size of the key and value that it holds from the start. */
+  abstract int size();
+
+  /** Begins the call, or resumes it in a new epoch. */
+  abstract void begin(Binding.Bound bound);
+
+  /** Returns whether {@link #begin} was called. */
+  abstract boolean hasBegun();
+
+  abstract void onResponse(Neighbour from, Message response);
+
+  abstract void onDisconnected(Neighbour neighbour);
+
+  /** Sends what is due. */
+  abstract void tick(long now);
+
+  /** Ends the call before it has a result. */
+  abstract void abort(String circumstance);
+
+  /** Takes the call's share of the limits, or returns why it cannot. */
+  public final @Nullable OverloadedException admit(long start, long deadline) {
+    startNanos = start;
+    deadlineNanos = deadline;
+    reservedBytes = OVERHEAD + size();
+    return coordinator.admission.tryAcquire(reservedBytes);
   }
 
-  /** Makes room for another call. Called once, before the result is known. */
-  public final void release() {
-    if (admission != null) {
-      admission.release(size());
+  /** Reserves memory for a response, or fails the call. */
+  final boolean reserve(int bytes) {
+    if (bytes < OVERHEAD) {
+      return true;
+    }
+    OverloadedException rejection = coordinator.admission.tryGrow(reservedBytes, bytes);
+    if (rejection != null) {
+      fail(rejection);
+      return false;
+    }
+    reservedBytes += bytes;
+    return true;
+  }
+
+  final boolean isDone() {
+    return isDone;
+  }
+
+  final void succeed(T value) {
+    result = value;
+    end();
+  }
+
+  final void fail(Throwable cause) {
+    failure = cause;
+    end();
+  }
+
+  private void end() {
+    if (!isDone) {
+      isDone = true;
+      coordinator.ended(this, failure);
     }
   }
 
-  final void succeed(byte @Nullable [] cell) {
-    if (coordinator.end(this, null)) {
-      result.complete(cell);
-    }
+  /** Fails an admitted call that has not reached the coordinator. */
+  public final void reject(Throwable cause) {
+    failure = cause;
+    run();
   }
 
-  final void fail(ResilienceException failure) {
-    if (coordinator.end(this, failure)) {
-      result.completeExceptionally(failure);
+  /** Frees the call's share of the limits, and completes its future. */
+  @Override
+  @SuppressWarnings("NullAway") // the result is null only if T allows that
+  public final void run() {
+    coordinator.admission.release(reservedBytes);
+    if (failure == null) {
+      future.complete(result);
+    } else {
+      future.completeExceptionally(failure);
     }
-  }
-
-  static int bit(int copy) {
-    return 1 << copy;
   }
 }

@@ -3,7 +3,8 @@ package io.ashlar.kv.coordinator;
 /** The kinds of calls, as metrics show them. */
 public enum OperationKind {
   READ(0),
-  WRITE(1);
+  WRITE(1),
+  SCAN(2);
 
   /** The place among the constants. */
   final int index;

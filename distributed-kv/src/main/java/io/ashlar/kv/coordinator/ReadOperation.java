@@ -1,210 +1,162 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.KvException;
-import io.ashlar.kv.protocol.Rejection;
-import io.ashlar.kv.replica.Keyspace;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.Merge;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A read of a quorum.
+ * Reads a key from a quorum, and repairs the replicas that are behind.
  *
- * <p><b>One message of a few bytes for each other replica.</b> This node usually is a replica. It
- * sends the digest of its own cell, and a replica with the same cell answers without it.
- *
- * <p><b>Repair before the response.</b> If the cells differ, the merged one is sent to the replicas
- * that lack something, and the read waits until a quorum has it. Otherwise the next read could ask
- * other replicas and return an older value: a client would see time run backwards. (Blocking read
- * repair; the second phase of reads in H. Attiya, A. Bar-Noy and D. Dolev, <i>Sharing Memory
- * Robustly in Message-Passing Systems</i>, 1995, has the same purpose.)
- *
- * <p><b>Slow replicas.</b> A replica that rejects, is disconnected or takes long is replaced by
- * another one.
+ * <p>In a linearizable bucket the result may stem from a write in progress. If it were returned
+ * while only a minority has it, the next read could miss it. So the read first writes it back, unless
+ * a quorum has it already (H. Attiya, A. Bar-Noy and D. Dolev, <i>Sharing Memory Robustly in
+ * Message-Passing Systems</i>, JACM 1995).
  */
-public final class ReadOperation extends Operation {
-  private static final Logger LOG = LoggerFactory.getLogger(ReadOperation.class);
+public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
+  private final byte[] encodedKey;
+  private final int readQuorum;
 
-  private final byte[] @Nullable [] cells;
-  private byte @Nullable [] own;
-  private long digest;
+  /** Otherwise only one replica sends a large cell, and the others send its digest. */
+  private boolean wantsAllCells;
 
-  /** The replicas that were asked, that answered, that rejected, and that have the merged cell. */
-  private int asked;
+  private boolean hasRequestedCell;
+  private boolean isStale;
+  private @Nullable Cell merged;
+  private long floor;
 
-  private int answered;
-  private int rejected;
-  private int acknowledged;
+  /** The digest of each replica's cell, or 0. */
+  private long[] digests = {};
 
-  private byte @Nullable [] merged;
-  private boolean repairing;
+  /** The replicas that have sent only a digest. */
+  private int digestOnly;
 
-  public ReadOperation(Coordinator coordinator, Keyspace space, byte[] key, int quorum) {
-    super(coordinator, space, key, quorum);
-    cells = new byte[replicas()] @Nullable [];
-  }
-
-  @Override
-  void start() {
-    int reachable = 0;
-    int self = -1;
-    for (int copy = 0; copy < replicas(); copy++) {
-      reachable += coordinator.neighbours.isReachable(node(copy)) ? 1 : 0;
-      self = node(copy) == coordinator.neighbours.self ? copy : self;
-    }
-    if (reachable < quorum) {
-      fail(coordinator.notEnough(this, reachable));
-      return;
-    }
-    boolean readsItself = self >= 0 && space.isReadable() && readOwn();
-    if (readsItself) {
-      asked |= bit(self);
-    }
-    for (int i = readsItself ? 1 : 0; i < quorum; i++) {
-      boolean unused = askAnother();
-    }
-    if (readsItself && coordinator.replica.isKept(space, key)) {
-      fetched(self, true, null);
-    } else if (readsItself) {
-      // The replica answers once the cell is written.
-      coordinator.out.fetch(coordinator.neighbours.self, number, key, digest);
-    }
-  }
-
-  /** Reads this node's cell; returns false if its disk is corrupt. */
-  private boolean readOwn() {
-    try {
-      own = coordinator.replica.newest(space, key);
-      digest = own == null ? 0 : space.rules.digest(own);
-      return true;
-    } catch (RuntimeException e) {
-      LOG.error("this node cannot read its copy, and asks others", e);
-      return false;
-    }
-  }
-
-  /**
-   * Asks the next replica that can be expected to answer, or else any that is connected. Returns
-   * whether one was left.
-   */
-  private boolean askAnother() {
-    int next = -1;
-    for (int copy = 0; copy < replicas(); copy++) {
-      boolean available =
-          (asked & bit(copy)) == 0 && coordinator.neighbours.isConnected(node(copy));
-      if (available && (next < 0 || preference(node(copy)) > preference(node(next)))) {
-        next = copy;
-      }
-    }
-    if (next >= 0) {
-      asked |= bit(next);
-      coordinator.lastAsked = node(next);
-      coordinator.out.fetch(node(next), number, key, digest);
-    }
-    return next >= 0;
-  }
-
-  private int preference(int node) {
-    if (!coordinator.neighbours.isReadable(node)) {
-      return 0;
-    }
-    return node == coordinator.lastAsked ? 2 : 1;
-  }
-
-  @Override
-  void fetched(int copy, boolean same, byte @Nullable [] cell) {
-    answered |= bit(copy);
-    rejected &= ~bit(copy);
-    cells[copy] = same ? own : cell;
-    if (repairing) {
-      acknowledgeOrRepair(copy);
-      checkAcknowledged();
-    } else if (Integer.bitCount(answered) >= quorum) {
-      settle();
-    }
-  }
-
-  private void settle() {
-    for (int copy = 0; copy < replicas(); copy++) {
-      byte[] cell = cells[copy];
-      if ((answered & bit(copy)) != 0 && cell != null) {
-        merged = merged == null ? cell : space.rules.merge(merged, cell);
-      }
-    }
-    repairing = true;
-    for (int copy = 0; copy < replicas(); copy++) {
-      if ((answered & bit(copy)) != 0) {
-        acknowledgeOrRepair(copy);
-      }
-    }
-    checkAcknowledged();
-  }
-
-  @SuppressWarnings("ReferenceEquality") // merging returns the same object if nothing is added
-  private void acknowledgeOrRepair(int copy) {
-    byte[] cell = cells[copy];
-    byte[] newest = merged;
-    if (newest == null || (cell != null && space.rules.merge(cell, newest) == cell)) {
-      acknowledged |= bit(copy);
-    } else {
-      coordinator.repairs++;
-      coordinator.out.store(node(copy), number, key, newest);
-    }
-  }
-
-  private void checkAcknowledged() {
-    if (Integer.bitCount(acknowledged) >= quorum) {
-      succeed(merged);
-    }
-  }
-
-  @Override
-  void stored(int copy, long newer) {
-    if (repairing) {
-      acknowledged |= bit(copy);
-      checkAcknowledged();
-    }
-  }
-
-  @Override
-  void rejected(int copy, Rejection reason) {
-    rejected |= bit(copy);
-    boolean unused = askAnother();
-  }
-
-  @Override
-  void disconnected(int copy) {
-    if ((asked & bit(copy)) != 0 && (acknowledged & bit(copy)) == 0) {
-      boolean unused = askAnother();
-    }
-  }
-
-  /** A replica whose answer or repair was lost with its connection can be asked again. */
-  @Override
-  void connected(int copy, boolean restarted) {
-    if ((acknowledged & bit(copy)) == 0) {
-      asked &= ~bit(copy);
-      boolean unused = askAnother();
-    }
-  }
-
-  /** Asks a further replica. If none is left, those that have rejected may have become ready. */
-  @Override
-  public void hurry() {
-    if (!askAnother() && rejected != 0) {
-      asked &= ~rejected;
-      rejected = 0;
-      boolean unused = askAnother();
-    }
-  }
-
-  @Override
-  public KvException expired() {
-    return coordinator.notEnough(this, Integer.bitCount(repairing ? acknowledged : answered));
+  /** Creates a read; a quorum of 0 is a majority. */
+  public ReadOperation(Coordinator coordinator, Binding binding, byte[] encodedKey, int readQuorum) {
+    super(coordinator, binding);
+    this.encodedKey = encodedKey;
+    this.readQuorum = readQuorum;
   }
 
   @Override
   public OperationKind kind() {
     return OperationKind.READ;
+  }
+
+  @Override
+  int size() {
+    return encodedKey.length;
+  }
+
+  @Override
+  byte[] keyIn(Binding.Bound definition) {
+    return KeyLayout.of(definition.bucket().id(), definition.topology().partitions(), encodedKey);
+  }
+
+  @Override
+  void resume() {
+    merged = null;
+    floor = 0;
+    digests = new long[replicas.size()];
+    digestOnly = 0;
+    hasRequestedCell = false;
+    startRound(Round.QUERY, atLeastMajority(readQuorum), 0);
+  }
+
+  @Override
+  void send(Neighbour replica) {
+    if (round == Round.UPDATE) {
+      store(replica, number);
+    } else {
+      Message.write(to(replica, 0), MessageType.FETCH, number, key, wantsAllCells || !hasRequestedCell ? 1 : 0);
+      hasRequestedCell = true;
+    }
+  }
+
+  private void store(Neighbour replica, long call) {
+    Cell cell = Objects.requireNonNull(merged);
+    Message.write(to(replica, cell.length), MessageType.STORE, call, key, 1, cell);
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // the view of the message must not be kept
+  void accept(int position, Message response) {
+    if (round == Round.UPDATE) {
+      return;
+    } else if (response.type == MessageType.DIGEST) {
+      digests[position] = response.body().readLong();
+      digestOnly |= 1 << position;
+      return;
+    }
+    Cell cell = response.hasBody() ? response.cell() : null;
+    digests[position] = cell == null ? 0 : cell.digest();
+    Cell next = Merge.of(merged, floor, cell, response.number);
+    floor = Math.max(floor, response.number);
+    if (next != merged && (next == null || reserve(next.length))) {
+      merged = next != null && next == cell ? next.copy() : next;
+    }
+  }
+
+  @Override
+  void onQuorum() {
+    Cell cell = merged;
+    if (round == Round.UPDATE) {
+      succeed(cell);
+      return;
+    }
+    long digest = cell == null ? 0 : cell.digest();
+    int holders = 0;
+    for (int position = 0; position < digests.length; position++) {
+      holders |= digests[position] == digest ? answered & 1 << position : 0;
+    }
+    if ((digestOnly & ~holders) != 0) {
+      wantsAllCells = true;
+      resume();
+    } else if (cell == null || cell.counter() <= floor) {
+      succeed(cell); // All replicas have everything up to the purge floor.
+    } else if (bound.bucket().model() == Model.LINEARIZABLE && !replicas.isWriteQuorum(holders, 0)) {
+      coordinator.stats.addRepair();
+      startRound(Round.UPDATE, 0, holders);
+    } else {
+      repair(answered & ~holders);
+      coordinator.observe(bound, cell);
+      succeed(cell);
+    }
+  }
+
+  private void repair(int behind) {
+    for (int left = behind; left != 0; left &= left - 1) {
+      Neighbour replica = coordinator.neighbour(replicas.member(Integer.numberOfTrailingZeros(left)));
+      if (replica != null && !coordinator.links.isCongested(replica)) {
+        coordinator.stats.addRepair();
+        store(replica, 0);
+      }
+    }
+  }
+
+  /** The replica takes this cell from anti-entropy only, or the key was deleted meanwhile. */
+  @Override
+  void onBelowFloor(long sealed) {
+    isStale = true;
+  }
+
+  @Override
+  void tick(long now) {
+    if (isStale) {
+      isStale = false;
+      resume();
+    } else {
+      super.tick(now);
+    }
+  }
+
+  @Override
+  boolean canRecover() {
+    return isStale;
   }
 }

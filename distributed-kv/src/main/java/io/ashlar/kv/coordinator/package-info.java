@@ -1,4 +1,4 @@
-/** Quorum reads and writes: the calls that wait for replicas. */
+/** The calls of an application, each as rounds of messages to the replicas of its key. */
 @NullMarked
 package io.ashlar.kv.coordinator;
 

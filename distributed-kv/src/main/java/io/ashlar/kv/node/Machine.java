@@ -1,28 +1,35 @@
 package io.ashlar.kv.node;
 
+import io.ashlar.raft.RaftNodeBuilder;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
+import io.ashlar.storage.lsm.LsmStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resources that a node with a directory takes from its machine.
+ * The resources that a node takes from its machine, apart from the network and the clocks. A
+ * simulation replaces them.
  *
- * @param writer the thread that waits for the disk; null for one of the node's own
+ * @param threads returns the thread for a purpose; null for threads of the node's own
  * @param bootId identifies the time since the machine was started; empty if unknown
- * @param storeOptions gives the store its threads and its time
+ * @param stores opens the store of a directory
+ * @param groupOptions changes the options of the metadata group
  */
 public record Machine(
-    @Nullable Executor writer,
+    @Nullable Function<String, Executor> threads,
     Supplier<String> bootId,
-    UnaryOperator<LsmOptionsBuilder> storeOptions) {
+    BiFunction<Path, LsmOptionsBuilder, LsmStore> stores,
+    UnaryOperator<RaftNodeBuilder> groupOptions) {
   /** The machine on which this process runs. */
   public static final Machine LOCAL =
-      new Machine(null, Machine::readBootId, UnaryOperator.identity());
+      new Machine(null, Machine::readBootId, (path, options) -> LsmStore.open(path, options.build()), UnaryOperator.identity());
 
   private static String readBootId() {
     try {
@@ -30,5 +37,12 @@ public record Machine(
     } catch (IOException e) {
       return "";
     }
+  }
+
+  /** Returns a daemon thread that inherits no thread-locals. */
+  static Thread daemon(Runnable work, String name) {
+    Thread thread = new Thread(null, work, name, 0, false);
+    thread.setDaemon(true);
+    return thread;
   }
 }

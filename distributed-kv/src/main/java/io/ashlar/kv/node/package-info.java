@@ -1,8 +1,4 @@
-/**
- * A running node: its event loop, its directory, its channel to the other nodes, and its buckets.
- * It drives the packages {@code coordinator}, {@code replica} and {@code protocol}, each of which
- * knows only those after it.
- */
+/** A running node or client: its event loop, its threads and its directory. */
 @NullMarked
 package io.ashlar.kv.node;
 

@@ -1,5 +1,7 @@
 package io.ashlar.kv.placement;
 
+import java.util.Set;
+
 import io.ashlar.loadbalancer.hash.KeyOwner;
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.hash.Placement;
@@ -78,6 +80,20 @@ public final class PartitionTable implements Placement<Host> {
     allocation.fill();
     allocation.orderRows();
     return new PartitionTable(sorted, replicas, slots);
+  }
+
+  /**
+   * {@return the table with given hosts for each partition} It restores one that was stored.
+   *
+   * @param rows the {@link #hosts} of each partition; all have the same length
+   */
+  public static PartitionTable ofRows(List<List<Host>> rows) {
+    int replicas = rows.isEmpty() ? 0 : rows.get(0).size();
+    List<Host> sorted = checked(rows.stream().flatMap(List::stream).distinct().toList(), replicas);
+    if (rows.stream().anyMatch(row -> row.size() != replicas || Set.copyOf(row).size() != replicas)) {
+      throw new IllegalArgumentException("each row must have " + replicas + " different hosts");
+    }
+    return new PartitionTable(sorted, replicas, rows.stream().flatMap(List::stream).mapToInt(sorted::indexOf).toArray());
   }
 
   private static List<Host> checked(Collection<Host> hosts, int replicas) {

@@ -1,46 +1,43 @@
 package io.ashlar.kv.protocol;
 
 import io.ashlar.network.bytes.ByteInput;
-import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.network.bytes.CodecException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The payload that a node adds to the handshake of its channel.
+ * The data by which two peers admit each other.
  *
- * @param fingerprint equal on nodes that place keys alike
- * @param incarnation changes whenever the node starts, also on connections that outlive it
- * @param directory the identity of the node's directory; 0 if it has none
- * @param placement the partitions and the members, for the message of a rejection
+ * @param clusterId 0 for a client, and for a node that has no topology yet
+ * @param placement the configured partitions and hosts, on which founders must agree
  */
-public record Handshake(long fingerprint, long incarnation, long directory, String placement) {
-  private static final byte VERSION = 3;
-  private static final int MAX_PLACEMENT = 400;
+public record Handshake(long clusterId, boolean hasDirectory, String placement) {
+  private static final int VERSION = 3;
 
-  /** Returns this handshake for a node with a directory. */
-  public Handshake withDirectory(long identity) {
-    return new Handshake(fingerprint, incarnation, identity, placement);
-  }
-
-  /** Returns the bytes. */
   public byte[] encode() {
-    ByteOutput out = new ByteOutput(64);
-    out.writeByte(VERSION);
-    out.writeLong(fingerprint);
-    out.writeLong(incarnation);
-    out.writeLong(directory);
-    out.writeText(placement.substring(0, Math.min(placement.length(), MAX_PLACEMENT)));
-    return out.toByteArray();
+    return Fields.encode(out -> {
+      out.writeByte(VERSION);
+      out.writeLong(clusterId);
+      Fields.writeBoolean(out, hasDirectory);
+      out.writeText(placement);
+    });
   }
 
-  /** Decodes the bytes, or throws a {@link CodecException}. */
   public static Handshake decode(byte[] bytes) {
-    ByteInput in = new ByteInput(bytes, 0, bytes.length);
-    byte version = in.readByte();
-    if (version != VERSION) {
-      throw new CodecException(
-          "version " + version + " of the kv protocol was offered, " + VERSION + " is supported");
+    ByteInput in = Fields.input(bytes);
+    Fields.requireVersion(in, VERSION, "the kv protocol of the peer");
+    return new Handshake(in.readLong(), Fields.readBoolean(in), Fields.readText(in));
+  }
+
+  /** Returns why two nodes cannot work together, or null. */
+  public @Nullable String conflict(String name, Handshake other, String otherName) {
+    if (clusterId != 0 && other.clusterId != 0 && clusterId != other.clusterId) {
+      return "%s has the store id %016x, %s has %016x. One of them has the data of another or an earlier cluster: restart it with an empty directory"
+          .formatted(name, clusterId, otherName, other.clusterId);
+    } else if (hasDirectory != other.hasDirectory) {
+      return "%s has a directory and %s has none: give one to all nodes or to none"
+          .formatted(hasDirectory ? name : otherName, hasDirectory ? otherName : name);
+    } else if (clusterId == 0 && other.clusterId == 0 && !placement.equals(other.placement)) {
+      return "%s has %s, %s has %s".formatted(name, placement, otherName, other.placement);
     }
-    return new Handshake(
-        in.readLong(), in.readLong(), in.readLong(), String.valueOf(in.readText()));
+    return null;
   }
 }

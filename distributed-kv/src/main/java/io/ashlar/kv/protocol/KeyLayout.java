@@ -1,48 +1,77 @@
 package io.ashlar.kv.protocol;
 
 import io.ashlar.loadbalancer.hash.Murmur3;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
- * The layout of a key as it is stored and sent. All keys of a partition lie next to each other.
+ * The layout of a key as it is stored and sent. It begins with bits of its hash, so that a shard and
+ * a leaf of its Merkle tree are ranges of keys.
  *
  * <pre>
  * offset  size  field
- *      0     2  partition; 65,535 for what the node keeps about itself
- *      2     4  bucket
- *      6        the key as its codec has written it
+ *      0     4  bucket id; 0 for the node's own records
+ *      4     2  partition, from the high half of the hash
+ *      6     4  low half of the hash, whose first byte is the leaf
+ *     10        the key as its codec has written it
  * </pre>
  */
 public final class KeyLayout {
-  public static final int HEADER_SIZE = 6;
+  /** The size of bucket id and partition, which identify a shard. */
+  public static final int PREFIX_SIZE = 6;
+
+  public static final int HEADER_SIZE = 10;
   public static final int MAX_PARTITIONS = 65_535;
+
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
   private KeyLayout() {}
 
-  /** Returns a key without its partition, which depends on the hash of the rest. */
-  public static byte[] withoutPartition(int bucket, byte[] encoded) {
+  /** Returns the stored key for an encoded one. */
+  public static byte[] of(int bucket, int partitions, byte[] encoded) {
+    long hash = Murmur3.hash64(encoded);
     byte[] key = new byte[HEADER_SIZE + encoded.length];
-    for (int i = 0; i < Integer.BYTES; i++) {
-      key[2 + i] = (byte) (bucket >>> (24 - 8 * i));
-    }
+    setPrefix(key, bucket, (int) (((hash >>> 32) * partitions) >>> 32));
+    INTS.set(key, PREFIX_SIZE, (int) hash);
     System.arraycopy(encoded, 0, key, HEADER_SIZE, encoded.length);
     return key;
   }
 
-  public static void setPartition(byte[] key, int partition) {
-    key[0] = (byte) (partition >>> 8);
-    key[1] = (byte) partition;
+  /** Returns the bytes with which all keys of a shard begin. */
+  public static byte[] prefix(int bucket, int partition) {
+    byte[] prefix = new byte[PREFIX_SIZE];
+    setPrefix(prefix, bucket, partition);
+    return prefix;
   }
 
-  public static int partition(byte[] key) {
-    return (key[0] & 0xFF) << 8 | (key[1] & 0xFF);
+  private static void setPrefix(byte[] key, int bucket, int partition) {
+    INTS.set(key, 0, bucket);
+    key[4] = (byte) (partition >>> 8);
+    key[5] = (byte) partition;
   }
 
   public static int bucket(byte[] key) {
-    return key[2] << 24 | (key[3] & 0xFF) << 16 | (key[4] & 0xFF) << 8 | (key[5] & 0xFF);
+    return (int) INTS.get(key, 0);
   }
 
-  /** Returns the hash that decides the partition. */
-  public static long hash(byte[] key) {
-    return Murmur3.hash64(key, 2, key.length);
+  public static int partition(byte[] key) {
+    return (key[4] & 0xFF) << 8 | (key[5] & 0xFF);
+  }
+
+  /** Returns the leaf of a key, or 0 for a prefix. */
+  public static int leaf(byte[] key) {
+    return key.length > PREFIX_SIZE ? key[PREFIX_SIZE] & 0xFF : 0;
+  }
+
+  public static int hash(byte[] key) {
+    return (int) INTS.get(key, PREFIX_SIZE);
+  }
+
+  /** Returns the key as its codec has written it. */
+  public static byte[] encoded(byte[] key) {
+    return Arrays.copyOfRange(key, HEADER_SIZE, key.length);
   }
 }

@@ -1,27 +1,26 @@
 package io.ashlar.kv.protocol;
 
-/** Why a replica does not do what a coordinator asks for. */
+/** Why a replica has rejected a request. The order is that of the format. */
 public enum Rejection {
-  /** The buckets of this name are not defined alike. */
-  OTHER_BUCKET(0, "defines the bucket differently"),
-  /** The replica has not copied yet what it has lost. */
-  COPYING(1, "is copying data that it has missed"),
-  /** The replica's disk cannot take more writes now. */
-  OVERLOADED(2, "cannot write to its disk now"),
-  /** The version is from the future, by the replica's clock. */
-  CLOCK_SKEW(3, "rejects a timestamp from the future: check the clocks"),
-  /** The replica does not hold this key, or the message is malformed. */
-  MISPLACED(4, "does not hold this key"),
-  /** The replica's disk returns errors. */
-  CORRUPT(5, "has a disk that returns errors");
+  OTHER_EPOCH(true, "has another version of the partition table"),
 
-  /** The place among the constants, which is part of the protocol. */
-  public final int code;
+  /** A cell was stored nevertheless, but the replica does not count for the quorum. */
+  CATCHING_UP(true, "is catching up"),
 
+  BUSY(true, "has too many unsent responses"),
+  BELOW_FLOOR(false, "has purged the tombstones of later writes"),
+  FULL(false, "has reached its memory budget: delete values, add nodes or raise memoryBytes"),
+  TOO_LARGE(false, "has a value or siblings above the size limit, which is 1 MB for a client"),
+  STORAGE(false, "cannot use its disk");
+
+  /** Whether the same request can succeed a moment later. */
+  public final boolean isTransient;
+
+  /** Completes a sentence that begins with the replica's name. */
   public final String text;
 
-  Rejection(int code, String text) {
-    this.code = code;
+  Rejection(boolean isTransient, String text) {
+    this.isTransient = isTransient;
     this.text = text;
   }
 }

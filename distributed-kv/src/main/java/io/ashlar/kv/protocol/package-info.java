@@ -1,4 +1,4 @@
-/** The messages between nodes, and their bytes. Specified in {@code docs/formats/kv.md}. */
+/** The messages between nodes. {@code docs/formats/kv.md} specifies their bytes. */
 @NullMarked
 package io.ashlar.kv.protocol;
 

@@ -1,4 +1,7 @@
-/** The data of one node: its cells in memory and on disk, and the catch-up with other nodes. */
+/**
+ * A node as the holder of data: it answers coordinators, repairs its shards from other replicas, and
+ * frees the space of tombstones.
+ */
 @NullMarked
 package io.ashlar.kv.replica;
 

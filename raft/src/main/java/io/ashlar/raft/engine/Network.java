@@ -101,7 +101,8 @@ final class Network implements PeerHandler {
 
   void open() {
     if (!isClosed) {
-      channel = peers.register(CHANNEL, Audience.MEMBERS, this);
+      String name = settings.group().isEmpty() ? CHANNEL : CHANNEL + "-" + settings.group();
+      channel = peers.register(name, Audience.MEMBERS, this);
     }
   }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a member. Its builder documents them.
  *
+ * @param group empty unless several groups share the connections
  * @param sharedPeers connections that the application owns, or null
  * @param transport for connections that the member owns; null for TCP
  * @param executors null for threads that the member owns
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record RaftSettings(
     Cluster cluster,
     List<String> founders,
+    String group,
     boolean isInMemory,
     boolean servesClients,
     List<String> administrators,
@@ -45,9 +47,8 @@ public record RaftSettings(
 
   /** Returns the name in threads and log lines, which keeps two groups of a process apart. */
   String label() {
-    return cluster.name().equals("default")
-        ? cluster.self()
-        : cluster.name() + "/" + cluster.self();
+    String member = group.isEmpty() ? cluster.self() : group + "/" + cluster.self();
+    return cluster.name().equals("default") ? member : cluster.name() + "/" + member;
   }
 
   long tickNanos() {

@@ -1,0 +1,84 @@
+package io.ashlar.kv;
+
+import io.ashlar.kv.placement.Host;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/** A change of a cluster's members, for {@link KvStore#plan} and {@link KvStore#change}. Immutable. */
+public final class ClusterChange {
+  final Request.Change request;
+
+  private ClusterChange(Request.Change request) {
+    this.request = request;
+  }
+
+  /**
+   * {@return the addition of a node, with weight 1 and without a zone} For a node that is leaving, it
+   * cancels that.
+   *
+   * @param member as {@code name=host:port}
+   */
+  public static ClusterChange join(String member) {
+    return addition(member, null);
+  }
+
+  /**
+   * {@return the removal of a node, which may be down} For a node that is joining, it cancels that.
+   *
+   * @param name the node
+   */
+  public static ClusterChange leave(String name) {
+    return new ClusterChange(new Request.Change(null, "", Cluster.requireName("name", name)));
+  }
+
+  /**
+   * {@return the exchange of a node for a new one, in one move}
+   *
+   * @param name the node that leaves, which may be down
+   * @param member the new node, as {@code name=host:port}
+   */
+  public static ClusterChange replace(String name, String member) {
+    return addition(member, Cluster.requireName("name", name));
+  }
+
+  private static ClusterChange addition(String member, @Nullable String leaves) {
+    SortedMap<String, InetSocketAddress> parsed = Cluster.ofClient(member).members();
+    String name = parsed.firstKey();
+    if (parsed.size() > 1) {
+      throw new IllegalArgumentException("member=" + member + ", must be one node");
+    } else if (name.equals(leaves)) {
+      throw new IllegalArgumentException(name + " cannot replace itself: start it with an empty directory, and it catches up by itself");
+    }
+    return new ClusterChange(new Request.Change(Host.of(name), Addresses.format(Objects.requireNonNull(parsed.get(name))), leaves));
+  }
+
+  /**
+   * {@return this change with a zone and a weight for the node that joins}
+   *
+   * @param zone as in {@link Host}
+   * @param weight as in {@link Host}
+   * @throws IllegalStateException if no node joins
+   */
+  public ClusterChange withPlacement(String zone, double weight) {
+    Host host = request.joins();
+    if (host == null) {
+      throw new IllegalStateException("no node joins in " + this);
+    }
+    return new ClusterChange(new Request.Change(new Host(host.name(), zone, weight), request.address(), request.leaves()));
+  }
+
+  @Override
+  public String toString() {
+    StringJoiner text = new StringJoiner(", ", "ClusterChange[", "]");
+    Optional.ofNullable(request.joins()).ifPresent(host -> text.add(host.name() + " joins"));
+    Optional.ofNullable(request.leaves()).ifPresent(name -> text.add(name + " leaves"));
+    return text.toString();
+  }
+}

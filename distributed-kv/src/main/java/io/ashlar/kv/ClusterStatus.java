@@ -1,0 +1,62 @@
+package io.ashlar.kv;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A cluster as one process sees it, at most a heartbeat old. {@link #toString} is meant to be read.
+ *
+ * @param epoch rises when partitions move and when a node starts
+ * @param isMoving whether a change of the members is in progress
+ * @param nodes the members, sorted by name
+ * @param buckets the names of all buckets, sorted
+ */
+public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List<String> buckets) {
+  /**
+   * A member.
+   *
+   * @param name its name
+   * @param address its {@code host:port}
+   * @param state its state
+   * @param isJoining whether it joins in the present move
+   * @param isLeaving whether it leaves in the present move
+   * @param leadsGroup whether it leads the metadata group
+   * @param partitions of how many partitions it is a replica, summed over all replication factors
+   * @param shardsToCopy how many partitions of buckets it has yet to copy
+   * @param bytes the size of its keys and values, without compression
+   */
+  public record Node(String name, String address, NodeState state, boolean isJoining, boolean isLeaving,
+      boolean leadsGroup, int partitions, int shardsToCopy, long bytes) {}
+
+  /**
+   * Copies the lists.
+   *
+   * @param epoch see the record
+   * @param isMoving see the record
+   * @param nodes see the record
+   * @param buckets see the record
+   */
+  public ClusterStatus {
+    nodes = List.copyOf(nodes);
+    buckets = List.copyOf(buckets);
+  }
+
+  /** {@return whether all members serve and nothing moves, so that one of them may be stopped} */
+  public boolean isHealthy() {
+    return !isMoving && !nodes.isEmpty() && nodes.stream().allMatch(node -> node.state == NodeState.SERVING);
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder(nodes.size() + " nodes, buckets " + buckets);
+    text.append(isMoving ? ", partitions are moving" : "");
+    for (Node node : nodes) {
+      text.append(String.format(Locale.ROOT, "\n  %s (%s) %s, %d partitions, %,d bytes", node.name, node.address, node.state, node.partitions, node.bytes))
+          .append(node.shardsToCopy > 0 ? ", " + node.shardsToCopy + " shards to copy" : "")
+          .append(node.isJoining ? ", joining" : "")
+          .append(node.isLeaving ? ", leaving" : "")
+          .append(node.leadsGroup ? ", leads the metadata group" : "");
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,18 @@
+package io.ashlar.kv;
+
+/** What the reads of a {@link Bucket} can rely on. A bucket keeps its consistency for life. */
+public enum Consistency {
+  /**
+   * Each call takes effect at one moment between its start and its end, whatever the clocks say. A
+   * read sees every write that has succeeded, and no later read sees an older value. A write takes
+   * two round trips to a majority, and a read usually one.
+   */
+  LINEARIZABLE,
+
+  /**
+   * The write with the greatest timestamp wins, and replicas are eventually consistent. A write takes
+   * one round trip, and any quorums can be used. A write can lose to an earlier one from a node whose
+   * clock is ahead, and a read can return an older value than the read before it.
+   */
+  LAST_WRITE_WINS
+}

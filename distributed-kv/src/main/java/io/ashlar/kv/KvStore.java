@@ -1,0 +1,282 @@
+package io.ashlar.kv;
+
+import io.ashlar.kv.bucket.Backup;
+import io.ashlar.kv.bucket.BucketAccess;
+import io.ashlar.kv.bucket.QuorumBucket;
+import io.ashlar.kv.bucket.QuorumSiblingBucket;
+import io.ashlar.kv.node.KvRuntime;
+import io.ashlar.kv.node.KvSettings;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.network.Cluster;
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.Deadline;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * The buckets and the administration of a cluster, through a {@link KvNode} that holds data or a
+ * {@link KvClient} that holds none. Both send each call directly to the replicas of its key.
+ *
+ * <p><b>Threads.</b> All methods are thread-safe. Futures complete in a thread for callbacks, where
+ * dependent stages may block. A blocking method throws a {@link CallAbandonedException} if its thread
+ * is interrupted. All threads are daemons.
+ */
+public abstract sealed class KvStore implements AutoCloseable permits KvNode, KvClient {
+  /** A move is given up on by its caller if a node that it needs is away for so long. */
+  private static final Duration MOVE_PATIENCE = Duration.ofSeconds(60);
+
+  final KvRuntime runtime;
+
+  KvStore(KvSettings settings) {
+    this.runtime = new KvRuntime(settings);
+  }
+
+  /**
+   * {@return a linearizable bucket with the default options}
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the class of the keys: a string, a number, a record, {@code byte[]} and so on
+   * @param values the class of the values
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> Bucket<K, V> bucket(String name, Class<K> keys, Class<V> values) {
+    return bucket(name, keys, values, BucketOptions.ofDefaults());
+  }
+
+  /**
+   * {@return a bucket}
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the class of the keys
+   * @param values the class of the values
+   * @param options its consistency, replicas and storage, and the defaults of its calls
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> Bucket<K, V> bucket(String name, Class<K> keys, Class<V> values, BucketOptions options) {
+    return bucket(name, DataType.of(keys), DataType.of(values), options);
+  }
+
+  /**
+   * {@return a bucket with generic types or other codecs} Keep the result: opening a bucket inspects
+   * its types.
+   *
+   * <p>The cluster stores a description of both types. The type of the keys can never change. That of
+   * the values may gain, lose and reorder components, which are matched by name.
+   *
+   * <p>A bucket can be opened before the cluster is available. Its calls then wait for the cluster,
+   * and throw what this method would have thrown.
+   *
+   * @param name from 1 to 200 characters; the bucket is created if it is new
+   * @param keys the type of the keys
+   * @param values the type of the values
+   * @param options its consistency, replicas and storage, and the defaults of its calls
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException if the bucket exists with another consistency, storage, number of replicas
+   *     or type
+   * @throws IllegalArgumentException if a type cannot be encoded, or an option is not possible
+   */
+  public final <K, V> Bucket<K, V> bucket(String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
+    return new QuorumBucket<>(open(name, options.model(), keys, values, options), options.readQuorum, options.writeQuorum, options.timeToLive);
+  }
+
+  /**
+   * {@return a bucket with the default options that keeps concurrent values until a reader merges them}
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the class of the keys
+   * @param values the class of the values
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> SiblingBucket<K, V> siblingBucket(String name, Class<K> keys, Class<V> values) {
+    return siblingBucket(name, keys, values, BucketOptions.ofDefaults());
+  }
+
+  /**
+   * {@return a bucket that keeps concurrent values until a reader merges them}
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the class of the keys
+   * @param values the class of the values
+   * @param options without a consistency and a time to live
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> SiblingBucket<K, V> siblingBucket(String name, Class<K> keys, Class<V> values, BucketOptions options) {
+    return siblingBucket(name, DataType.of(keys), DataType.of(values), options);
+  }
+
+  /**
+   * {@return a bucket with generic types or other codecs that keeps concurrent values}
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the type of the keys
+   * @param values the type of the values
+   * @param options without a consistency and a time to live
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> SiblingBucket<K, V> siblingBucket(String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
+    if (options.timeToLive != null || options.consistency != null) {
+      throw new IllegalArgumentException("the bucket " + name + " keeps siblings, so it has no time to live and no Consistency: " + options);
+    }
+    return new QuorumSiblingBucket<>(open(name, Model.SIBLINGS, keys, values, options), options.readQuorum, options.writeQuorum);
+  }
+
+  private <K, V> BucketAccess<K, V> open(String name, Model model, DataType<K> keys, DataType<V> values, BucketOptions options) {
+    Cluster cluster = runtime.settings.cluster();
+    if (name.isEmpty() || name.length() > 200) {
+      throw new IllegalArgumentException("name=" + name + ", must have from 1 to 200 characters");
+    } else if (options.storage != null && options.storage != BucketStorage.MEMORY && !cluster.isClient() && cluster.directory().isEmpty()) {
+      throw new IllegalArgumentException("storage=" + options.storage + " of the bucket " + name + " needs a node with a directory");
+    }
+    BucketDefinition existing = runtime.topology().bucket(name);
+    options.requireQuorums(options.replicas == 0 && existing != null ? existing.replicas() : options.replicas, model);
+    return new BucketAccess<>(runtime, name, model, options.storage, options.replicas, keys.encoding(), values.encoding());
+  }
+
+  /**
+   * {@return the members and buckets of the cluster}
+   *
+   * @throws NotEnoughReplicasException if this process knows no cluster within its timeout
+   */
+  public final ClusterStatus status() {
+    runtime.awaitTopology();
+    return runtime.status();
+  }
+
+  /**
+   * {@return what a change would move} Changes nothing.
+   *
+   * @param change the change
+   * @throws KvException if the change is not possible
+   */
+  public final MovePlan plan(ClusterChange change) {
+    Topology topology = runtime.awaitTopology();
+    String leaves = change.request.leaves();
+    if (leaves != null && topology.member(leaves) == null) {
+      throw new KvException(leaves + " is not among the members " + topology.members().stream().map(Member::name).toList());
+    }
+    return runtime.plan(change.request);
+  }
+
+  /**
+   * Changes the members, and waits until all partitions have moved. Calls continue meanwhile.
+   *
+   * <p>The move does not depend on the caller: it continues after an exception, an interrupt or the
+   * caller's {@link Deadline}, and resumes after crashes. Another change redirects it. A {@link
+   * KvClient} must connect over loopback or as an {@linkplain KvNodeBuilder#administrators
+   * administrator}.
+   *
+   * @param change the change
+   * @throws KvException if the change is not possible, or if the move makes no progress for a minute
+   */
+  public final void change(ClusterChange change) {
+    MovePlan unused = plan(change);
+    runtime.request(change.request);
+    LongSupplier ticker = runtime.settings.ticker();
+    List<ClusterStatus.Node> last = List.of();
+    long progressNanos = 0;
+    for (ClusterStatus status = runtime.status(); status.isMoving(); status = runtime.status()) {
+      List<ClusterStatus.Node> copying = status.nodes().stream().filter(node -> node.shardsToCopy() > 0).toList();
+      if (progressNanos == 0 || !copying.equals(last)) {
+        last = copying;
+        progressNanos = ticker.getAsLong();
+      } else if (ticker.getAsLong() - progressNanos > MOVE_PATIENCE.toNanos()) {
+        throw new KvException(change + " has made no progress for a minute. It continues when the missing nodes run; to cancel it, request the opposite change. " + status);
+      }
+      runtime.pause();
+    }
+  }
+
+  /**
+   * Adds a node, as {@link #change} does. Start it before or after this call, with an empty
+   * directory, and with itself and the present members in its configuration.
+   *
+   * @param member as {@code name=host:port}
+   */
+  public final void join(String member) {
+    change(ClusterChange.join(member));
+  }
+
+  /**
+   * Removes a node, as {@link #change} does. It can be stopped afterwards.
+   *
+   * @param name the node, which may be down
+   */
+  public final void leave(String name) {
+    change(ClusterChange.leave(name));
+  }
+
+  /**
+   * Exchanges a node for a new one, as {@link #change} does.
+   *
+   * @param name the node that leaves, which may be down
+   * @param member as for {@link #join}
+   */
+  public final void replace(String name, String member) {
+    change(ClusterChange.replace(name, member));
+  }
+
+  /**
+   * Writes all buckets to one file while the cluster runs. The file has each key as it was at some
+   * moment during this call. It is not a snapshot of one moment.
+   *
+   * @param file is created or replaced atomically
+   * @return the number of values
+   * @throws UncheckedIOException if the file cannot be written
+   */
+  public final long backup(Path file) {
+    try {
+      return new Backup(runtime).write(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the backup " + file, e);
+    }
+  }
+
+  /**
+   * Creates the buckets of a backup and writes their values, except those that have expired. The
+   * cluster may have another size. If this fails halfway, drop the buckets and start again.
+   *
+   * @param file from {@link #backup}; is verified before anything is written
+   * @return the number of values
+   * @throws KvException if the file is corrupt, or one of its buckets exists and has values
+   * @throws UncheckedIOException if the file cannot be read
+   */
+  public final long restore(Path file) {
+    try {
+      return new Backup(runtime).restore(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the backup " + file, e);
+    }
+  }
+
+  /** {@return the state of this process and of its connections, and their causes, for people} */
+  public final String describe() {
+    return runtime.describe();
+  }
+
+  /**
+   * Stops this process's part. Calls in progress fail. A node remains a member of its cluster, and
+   * syncs its buckets on disk. Takes a few seconds at most. Idempotent.
+   */
+  @Override
+  public final void close() {
+    runtime.close();
+  }
+}

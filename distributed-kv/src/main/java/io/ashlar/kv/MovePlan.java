@@ -1,0 +1,46 @@
+package io.ashlar.kv;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a change of the members will move. {@link #toString} is meant to be read.
+ *
+ * @param transfers one for each node that gains or loses partitions
+ */
+public record MovePlan(List<Transfer> transfers) {
+  /**
+   * The part of one node.
+   *
+   * @param node its name
+   * @param gained the partitions that it will copy
+   * @param lost the partitions that it will delete
+   * @param bytes an estimate of what it will copy
+   */
+  public record Transfer(String node, int gained, int lost, long bytes) {}
+
+  /**
+   * Copies the list.
+   *
+   * @param transfers see the record
+   */
+  public MovePlan {
+    transfers = List.copyOf(transfers);
+  }
+
+  /** {@return an estimate of all bytes that will be copied} */
+  public long bytes() {
+    return transfers.stream().mapToLong(Transfer::bytes).sum();
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder();
+    text.append(String.format(Locale.ROOT, "%d partition replicas move, about %,d bytes",
+        transfers.stream().mapToInt(Transfer::gained).sum(), bytes()));
+    for (Transfer transfer : transfers) {
+      text.append("\n  " + transfer.node + " gains " + transfer.gained + " and loses " + transfer.lost);
+    }
+    return text.toString();
+  }
+}

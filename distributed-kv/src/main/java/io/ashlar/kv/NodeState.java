@@ -1,0 +1,25 @@
+package io.ashlar.kv;
+
+/** The state of a node. {@link KvStore#describe} explains it. */
+public enum NodeState {
+  /** The cluster has not formed, or has not registered this start of the node yet. */
+  STARTING,
+
+  /** The node copies what it has missed or lost. It counts for no quorum. */
+  CATCHING_UP,
+
+  /** The cluster has confirmed that the node has all its data. It counts for quorums. */
+  SERVING,
+
+  /** The node cannot write to its disk, or has found a corrupt file. */
+  FAILED,
+
+  /** The node has left the cluster, and can be stopped. */
+  NOT_A_MEMBER,
+
+  /** The node was closed. Only the node itself reports this. */
+  CLOSED,
+
+  /** There is no connection with the node. Only other processes report this. */
+  UNREACHABLE
+}

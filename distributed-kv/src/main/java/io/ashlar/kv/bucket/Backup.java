@@ -1,0 +1,222 @@
+package io.ashlar.kv.bucket;
+
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.coordinator.Binding;
+import io.ashlar.kv.coordinator.KeyContext;
+import io.ashlar.kv.coordinator.Operation;
+import io.ashlar.kv.coordinator.SiblingWrite;
+import io.ashlar.kv.coordinator.WriteOperation;
+import io.ashlar.kv.node.KvRuntime;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.StoredType;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.SiblingSet;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and reads backups: the definitions of all buckets, and their values without tags.
+ *
+ * <p>A file is a magic number followed by records. Each record has a length, a CRC-32C and a body
+ * that begins with its {@link Kind}. The last record marks the end, so a truncated file is detected.
+ */
+public final class Backup {
+  private static final long MAGIC = 0x4153_484b_5642_0001L; // "ASHKVB", version 1
+  private static final int MAX_RECORD_BYTES = 1 << 25;
+
+  /** The order is that of the format. */
+  private enum Kind {
+    BUCKET,
+    VALUE,
+    END
+  }
+
+  private final KvRuntime runtime;
+
+  public Backup(KvRuntime runtime) {
+    this.runtime = runtime;
+  }
+
+  private static Binding binding(BucketDefinition bucket, StoredType value, boolean isExact) {
+    return new Binding(new Request.Define(bucket.name(), bucket.model(), isExact ? bucket.storage() : null,
+        isExact ? bucket.replicas() : 0, bucket.key(), value));
+  }
+
+  /** Writes a file, and returns the number of values in it. */
+  public long write(Path file) throws IOException {
+    Path draft = file.resolveSibling(file.getFileName() + ".tmp");
+    long values = 0;
+    try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+      DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+      out.writeLong(MAGIC);
+      for (BucketDefinition bucket : runtime.awaitTopology().buckets()) {
+        values += writeBucket(out, bucket);
+      }
+      writeRecord(out, Kind.END, body -> {});
+      out.flush();
+      channel.force(true);
+      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+    return values;
+  }
+
+  private long writeBucket(DataOutputStream out, BucketDefinition bucket) throws IOException {
+    Scanner scanner = new Scanner(runtime, binding(bucket, bucket.values().get(0), false));
+    BucketDefinition written = null;
+    long values = 0;
+    for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
+      Scanner.Cells page = scanner.next(cursor.get(), 0);
+      BucketDefinition present = scanner.bound().bucket();
+      if (!present.equals(written)) { // also if a release has added a version of the type meanwhile
+        writeRecord(out, Kind.BUCKET, present::write);
+        written = present;
+      }
+      for (Map.Entry<byte[], Cell> entry : page.cells().entrySet()) {
+        Cell cell = entry.getValue();
+        for (byte[] payload : payloadsOf(cell)) {
+          writeRecord(out, Kind.VALUE, body -> {
+            body.writeArray(KeyLayout.encoded(entry.getKey()));
+            body.writeVarint(Cell.NEVER - cell.expiresAt());
+            body.writeBytes(payload, 0, payload.length);
+          });
+          values++;
+        }
+      }
+      cursor = page.next();
+    }
+    return values;
+  }
+
+  private static Collection<byte[]> payloadsOf(Cell cell) {
+    return cell.hasSiblings() ? SiblingSet.of(cell).values() : List.of(rest(cell.payload()));
+  }
+
+  private static byte[] rest(ByteInput in) {
+    return Arrays.copyOfRange(in.array(), in.position(), in.position() + in.remaining());
+  }
+
+  private static void writeRecord(DataOutputStream out, Kind kind, Consumer<ByteOutput> writer) throws IOException {
+    byte[] body = Fields.encode(bytes -> {
+      Fields.writeEnum(bytes, kind);
+      writer.accept(bytes);
+    });
+    out.writeInt(body.length);
+    out.writeInt(checksum(body));
+    out.write(body);
+  }
+
+  private static int checksum(byte[] body) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(body);
+    return (int) checksum.getValue();
+  }
+
+  /** Verifies a file, writes its values, and returns their number. */
+  public long restore(Path file) throws IOException {
+    Topology topology = runtime.awaitTopology();
+    Map<String, BucketDefinition> buckets = new LinkedHashMap<>();
+    read(file, bucket -> buckets.put(bucket.name(), bucket), value -> {});
+    for (BucketDefinition bucket : buckets.values()) {
+      if (topology.bucket(bucket.name()) != null && new Scanner(runtime, binding(bucket, bucket.values().get(0), false)).size() > 0) {
+        throw new KvException(
+            "the bucket " + bucket.name() + " has values, and a restore would mix them with older ones: drop it first");
+      }
+    }
+    List<Binding> types = new ArrayList<>();
+    long[] values = {0};
+    try (Window window = new Window(runtime)) {
+      read(
+          file,
+          bucket -> {
+            types.clear();
+            bucket.values().forEach(type -> types.add(bindingFor(topology, bucket, type)));
+          },
+          value -> {
+            byte[] key = Fields.readArray(value);
+            long expiresAt = Cell.NEVER - value.readVarint();
+            Binding binding = types.get(value.readByte());
+            if (expiresAt > runtime.settings.clock().millis()) {
+              byte[] bytes = rest(value);
+              window.<@Nullable Void>add(() -> writing(binding, key, bytes, expiresAt), done -> values[0]++);
+            }
+          });
+    }
+    return values[0];
+  }
+
+  /** Keeps the storage and the replicas, unless the bucket exists or the cluster cannot have them. */
+  private Binding bindingFor(Topology topology, BucketDefinition bucket, StoredType type) {
+    boolean isPossible =
+        bucket.replicas() <= topology.members().size() && (topology.hasDirectories() || bucket.storage() == BucketStorage.MEMORY);
+    Binding binding = binding(bucket, type, isPossible && topology.bucket(bucket.name()) == null);
+    runtime.request(binding.request);
+    return binding;
+  }
+
+  private Operation<@Nullable Void> writing(Binding binding, byte[] key, byte[] value, long expiresAt) {
+    if (binding.request.model() == Model.SIBLINGS) {
+      KeyContext nothing = KeyContext.of(binding.request.name(), key, null, SiblingSet.EMPTY);
+      return new SiblingWrite(runtime.coordinator(), binding, key, nothing, value, 0);
+    }
+    return new WriteOperation(runtime.coordinator(), binding, key, Cell.value(value, expiresAt), 0);
+  }
+
+  private static void read(Path file, Consumer<BucketDefinition> buckets, Consumer<ByteInput> values) throws IOException {
+    try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+      if (in.readLong() != MAGIC) {
+        throw new KvException(file + " is no backup of a version that this release reads");
+      }
+      for (ByteInput body = readRecord(in, file); ; body = readRecord(in, file)) {
+        switch (Fields.readEnum(body, Kind.values())) {
+          case BUCKET -> buckets.accept(BucketDefinition.read(body));
+          case VALUE -> values.accept(body);
+          case END -> {
+            return;
+          }
+        }
+      }
+    } catch (EOFException e) {
+      throw new KvException("the backup " + file + " is truncated; nothing was restored");
+    }
+  }
+
+  private static ByteInput readRecord(DataInputStream in, Path file) throws IOException {
+    int length = in.readInt();
+    int expected = in.readInt();
+    byte[] body = length < 1 || length > MAX_RECORD_BYTES ? new byte[0] : in.readNBytes(length);
+    if (body.length == 0 || body.length != length || checksum(body) != expected) {
+      throw new KvException("the backup " + file + " is corrupt or truncated; nothing was restored");
+    }
+    return Fields.input(body);
+  }
+}

@@ -1,0 +1,164 @@
+package io.ashlar.kv.bucket;
+
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.Explanation;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.kv.Page;
+import io.ashlar.kv.coordinator.Binding;
+import io.ashlar.kv.coordinator.InspectOperation;
+import io.ashlar.kv.coordinator.Operation;
+import io.ashlar.kv.coordinator.ReadOperation;
+import io.ashlar.kv.node.KvRuntime;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.StoredType;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.CodecException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The common part of all kinds of buckets. Thread-safe.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public final class BucketAccess<K, V> {
+  private static final int MAX_KEY = 32_768;
+  private static final int MAX_VALUE = 8 << 20;
+  private static final int MAX_CLIENT_VALUE = 1_000_000;
+
+  final KvRuntime runtime;
+  final Binding binding;
+  final Scanner scanner;
+
+  private final Encoding<K> keys;
+  private final Encoding<V> values;
+
+  /**
+   * Opens a bucket. If the cluster has formed, this waits for a new bucket's definition, so that a
+   * conflict shows immediately. Otherwise the first call does that.
+   */
+  public BucketAccess(KvRuntime runtime, String name, Model model, @Nullable BucketStorage storage, int replicas,
+      Encoding<K> keys, Encoding<V> values) {
+    runtime.requireOpen();
+    this.runtime = runtime;
+    this.keys = keys;
+    this.values = values;
+    this.binding = new Binding(new Request.Define(name, model, storage, replicas, keys.stored(), values.stored()));
+    this.scanner = new Scanner(runtime, binding);
+    Topology topology = runtime.topology();
+    if (binding.resolve(topology) == null && topology.exists() && runtime.mayBlock() && runtime.hasLeader()) {
+      try {
+        runtime.request(binding.request);
+        Binding.Bound unused = binding.resolve(runtime.topology());
+      } catch (NotEnoughReplicasException e) {
+        // The first call tries again, and reports the cause.
+      }
+    }
+  }
+
+  /** Begins an asynchronous call, whose future also fails if an argument is rejected. */
+  <T extends @Nullable Object> CompletableFuture<T> begin(Supplier<Operation<T>> call) {
+    try {
+      return runtime.begin(call.get());
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  String name() {
+    return binding.request.name();
+  }
+
+  long millis() {
+    return runtime.settings.clock().millis();
+  }
+
+  /** Returns bytes of the call's own. */
+  byte[] key(K key) {
+    byte[] encoded = keys.encode(Objects.requireNonNull(key, "key"));
+    requireSize("key", encoded.length, MAX_KEY);
+    return key instanceof byte[] ? encoded.clone() : encoded;
+  }
+
+  /** Returns bytes that may be the caller's own array. */
+  byte[] value(V value) {
+    byte[] encoded = values.encode(Objects.requireNonNull(value, "value"));
+    requireSize("value", encoded.length, runtime.settings.cluster().isClient() ? MAX_CLIENT_VALUE : MAX_VALUE);
+    return encoded;
+  }
+
+  private static void requireSize(String part, int size, int max) {
+    if (size > max) {
+      throw new IllegalArgumentException("the " + part + " has " + size + " bytes, must have <= " + max);
+    }
+  }
+
+  K decodeKey(byte[] stored) {
+    return keys.decode(Fields.input(KeyLayout.encoded(stored)), keys.stored());
+  }
+
+  /** Reads the version of a value's type, and then the value. */
+  V decodeValue(ByteInput payload) {
+    try {
+      StoredType written = typeOf(payload.readByte());
+      return values.decode(payload, written);
+    } catch (CodecException e) {
+      throw new KvException("a value of " + name() + " cannot be read as this release's type: " + e.getMessage(), e);
+    }
+  }
+
+  private StoredType typeOf(int version) {
+    List<StoredType> types = scanner.bound().bucket().values();
+    if (version < 0 || version >= types.size()) {
+      throw new CodecException("the version " + version + " of its type is unknown");
+    }
+    return types.get(version);
+  }
+
+  ReadOperation read(byte[] key, int quorum) {
+    return new ReadOperation(runtime.coordinator(), binding, key, quorum);
+  }
+
+  /** Checks a quorum of a call, which is 0 for a majority. */
+  int requireQuorum(String name, int quorum) {
+    Binding.Bound bound = binding.resolve(runtime.topology());
+    int replicas = bound != null ? bound.bucket().replicas() : binding.request.replicas();
+    return Quorums.require(name, quorum, replicas, binding.request.model());
+  }
+
+  Explanation explain(K key, int quorum) {
+    String text = key instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : String.valueOf(key);
+    return runtime.call(new InspectOperation(runtime.coordinator(), binding, key(key), text, quorum));
+  }
+
+  /** Returns a page, with each live cell converted. */
+  <T> Page<K, T> scan(String cursor, int quorum, BiFunction<byte[], Cell, T> converter) {
+    Scanner.Cells cells = scanner.next(cursor, quorum);
+    List<Map.Entry<K, T>> entries = new ArrayList<>();
+    cells.cells().forEach((key, cell) -> entries.add(Map.entry(decodeKey(key), converter.apply(key, cell))));
+    return new Page<>(entries, cells.next());
+  }
+
+  void drop() {
+    runtime.awaitTopology();
+    BucketDefinition bucket = runtime.topology().bucket(name());
+    if (bucket != null && !binding.isOfEarlierBucket(runtime.topology())) {
+      runtime.request(new Request.Drop(bucket.id()));
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.ashlar.kv.bucket;
+
+import io.ashlar.kv.Bucket;
+import io.ashlar.kv.Explanation;
+import io.ashlar.kv.Page;
+import io.ashlar.kv.coordinator.ReadOperation;
+import io.ashlar.kv.coordinator.WriteOperation;
+import io.ashlar.kv.version.Cell;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bucket with one value for each key, and the quorums of its calls. Thread-safe.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public final class QuorumBucket<K, V> implements Bucket<K, V> {
+  private final BucketAccess<K, V> access;
+  private final int readQuorum;
+  private final int writeQuorum;
+  private final @Nullable Duration timeToLive;
+
+  /** Creates a bucket. A quorum of 0 is a majority. */
+  public QuorumBucket(BucketAccess<K, V> access, int readQuorum, int writeQuorum, @Nullable Duration timeToLive) {
+    this.access = access;
+    this.readQuorum = readQuorum == 0 ? 0 : access.requireQuorum("readQuorum", readQuorum);
+    this.writeQuorum = writeQuorum == 0 ? 0 : access.requireQuorum("writeQuorum", writeQuorum);
+    this.timeToLive = timeToLive;
+  }
+
+  @Override
+  public Bucket<K, V> withQuorums(int read, int write) {
+    return new QuorumBucket<>(access, access.requireQuorum("read", read), access.requireQuorum("write", write), timeToLive);
+  }
+
+  @Override
+  public @Nullable V get(K key) {
+    return valueOf(access.runtime.call(reading(key)));
+  }
+
+  @Override
+  public CompletableFuture<@Nullable V> getAsync(K key) {
+    return access.<@Nullable Cell>begin(() -> reading(key)).thenApply(this::valueOf);
+  }
+
+  private ReadOperation reading(K key) {
+    return access.read(access.key(key), readQuorum);
+  }
+
+  private @Nullable V valueOf(@Nullable Cell cell) {
+    boolean isLive = cell != null && !cell.isTombstone() && (cell.expiresAt() == Cell.NEVER || cell.isLive(access.millis()));
+    return isLive ? access.decodeValue(Objects.requireNonNull(cell).payload()) : null;
+  }
+
+  @Override
+  public Map<K, V> getAll(Iterable<? extends K> keys) {
+    Map<K, V> found = new LinkedHashMap<>();
+    try (Window window = new Window(access.runtime)) {
+      for (K key : keys) {
+        window.<@Nullable Cell>add(() -> reading(key), cell -> {
+          V value = valueOf(cell);
+          if (value != null) {
+            found.put(key, value);
+          }
+        });
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public void put(K key, V value) {
+    access.runtime.call(putting(key, value, timeToLive));
+  }
+
+  @Override
+  public void put(K key, V value, Duration duration) {
+    access.runtime.call(putting(key, value, checked(duration)));
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> putAsync(K key, V value) {
+    return access.<@Nullable Void>begin(() -> putting(key, value, timeToLive));
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> putAsync(K key, V value, Duration duration) {
+    return access.<@Nullable Void>begin(() -> putting(key, value, checked(duration)));
+  }
+
+  @Override
+  public void putAll(Map<? extends K, ? extends V> entries) {
+    try (Window window = new Window(access.runtime)) {
+      entries.forEach((key, value) -> window.<@Nullable Void>add(() -> putting(key, value, timeToLive), done -> {}));
+    }
+  }
+
+  /** Returns a time to live if it is valid. */
+  public static Duration checked(Duration duration) {
+    if (duration.compareTo(Duration.ofMillis(1)) < 0) {
+      throw new IllegalArgumentException("timeToLive=" + duration + ", must be >= PT0.001S");
+    }
+    return duration;
+  }
+
+  private WriteOperation putting(K key, V value, @Nullable Duration duration) {
+    boolean expires = duration != null && duration.toSeconds() < Long.MAX_VALUE / 2_000;
+    long expiresAt = expires ? access.millis() + Objects.requireNonNull(duration).toMillis() : Cell.NEVER;
+    return writing(key, Cell.value(access.value(value), expiresAt));
+  }
+
+  private WriteOperation writing(K key, Cell cell) {
+    return new WriteOperation(access.runtime.coordinator(), access.binding, access.key(key), cell, writeQuorum);
+  }
+
+  @Override
+  public void delete(K key) {
+    access.runtime.call(writing(key, Cell.tombstone()));
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> deleteAsync(K key) {
+    return access.<@Nullable Void>begin(() -> writing(key, Cell.tombstone()));
+  }
+
+  @Override
+  public Page<K, V> scan(String cursor) {
+    return access.scan(cursor, readQuorum, (key, cell) -> access.decodeValue(cell.payload()));
+  }
+
+  @Override
+  public long size() {
+    return access.scanner.size();
+  }
+
+  @Override
+  public void drop() {
+    access.drop();
+  }
+
+  @Override
+  public Explanation explain(K key) {
+    return access.explain(key, readQuorum);
+  }
+
+  @Override
+  public String toString() {
+    return "Bucket[" + access.name() + ", " + access.binding.request.model() + "]";
+  }
+}

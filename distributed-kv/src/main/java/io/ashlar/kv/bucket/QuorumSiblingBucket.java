@@ -1,0 +1,114 @@
+package io.ashlar.kv.bucket;
+
+import io.ashlar.kv.Context;
+import io.ashlar.kv.Explanation;
+import io.ashlar.kv.Page;
+import io.ashlar.kv.SiblingBucket;
+import io.ashlar.kv.Versions;
+import io.ashlar.kv.coordinator.KeyContext;
+import io.ashlar.kv.coordinator.SiblingWrite;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.SiblingSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bucket that keeps siblings, and the quorums of its calls. Thread-safe.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
+  private final BucketAccess<K, V> access;
+  private final int readQuorum;
+  private final int writeQuorum;
+
+  /** Creates a bucket. A quorum of 0 is a majority. */
+  public QuorumSiblingBucket(BucketAccess<K, V> access, int readQuorum, int writeQuorum) {
+    this.access = access;
+    this.readQuorum = readQuorum == 0 ? 0 : access.requireQuorum("readQuorum", readQuorum);
+    this.writeQuorum = writeQuorum == 0 ? 0 : access.requireQuorum("writeQuorum", writeQuorum);
+  }
+
+  @Override
+  public SiblingBucket<K, V> withQuorums(int read, int write) {
+    return new QuorumSiblingBucket<>(access, access.requireQuorum("read", read), access.requireQuorum("write", write));
+  }
+
+  @Override
+  public Versions<V> get(K key) {
+    byte[] encoded = access.key(key);
+    return versions(encoded, access.runtime.call(access.read(encoded, readQuorum)));
+  }
+
+  @Override
+  public CompletableFuture<Versions<V>> getAsync(K key) {
+    return CompletableFuture.supplyAsync(() -> access.key(key), Runnable::run)
+        .thenCompose(encoded -> access.runtime.begin(access.read(encoded, readQuorum)).thenApply(cell -> versions(encoded, cell)));
+  }
+
+  private Versions<V> versions(byte[] encodedKey, @Nullable Cell cell) {
+    SiblingSet set = SiblingSet.of(cell);
+    List<V> values = set.values().stream().map(payload -> access.decodeValue(Fields.input(payload))).toList();
+    return new Versions<>(values, KeyContext.of(access.name(), encodedKey, access.scanner.bound(), set));
+  }
+
+  @Override
+  public Context emptyContext(K key) {
+    return KeyContext.of(access.name(), access.key(key), null, SiblingSet.EMPTY);
+  }
+
+  @Override
+  public void put(K key, V value, Context context) {
+    access.runtime.call(writing(key, access.value(value), context));
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> putAsync(K key, V value, Context context) {
+    return access.<@Nullable Void>begin(() -> writing(key, access.value(value), context));
+  }
+
+  @Override
+  public void delete(K key, Context context) {
+    access.runtime.call(writing(key, null, context));
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> deleteAsync(K key, Context context) {
+    return access.<@Nullable Void>begin(() -> writing(key, null, context));
+  }
+
+  private SiblingWrite writing(K key, byte @Nullable [] value, Context context) {
+    byte[] encoded = access.key(key);
+    return new SiblingWrite(access.runtime.coordinator(), access.binding, encoded,
+        KeyContext.require(context, access.name(), encoded), value, writeQuorum);
+  }
+
+  @Override
+  public Page<K, Versions<V>> scan(String cursor) {
+    return access.scan(cursor, readQuorum, (key, cell) -> versions(KeyLayout.encoded(key), cell));
+  }
+
+  @Override
+  public long size() {
+    return access.scanner.size();
+  }
+
+  @Override
+  public void drop() {
+    access.drop();
+  }
+
+  @Override
+  public Explanation explain(K key) {
+    return access.explain(key, readQuorum);
+  }
+
+  @Override
+  public String toString() {
+    return "SiblingBucket[" + access.name() + "]";
+  }
+}

@@ -1,0 +1,112 @@
+package io.ashlar.kv.bucket;
+
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.coordinator.Binding;
+import io.ashlar.kv.coordinator.CountOperation;
+import io.ashlar.kv.coordinator.ScanOperation;
+import io.ashlar.kv.node.KvRuntime;
+import io.ashlar.kv.protocol.Entries;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.version.Cell;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads all live cells of a bucket, page by page. Thread-safe; its methods block. */
+final class Scanner {
+  /** Small partitions are combined until a page has so many entries. */
+  private static final int MIN_ENTRIES = 256;
+
+  /**
+   * A page.
+   *
+   * @param next the cursor of the next page; nothing after the last one
+   */
+  record Cells(SortedMap<byte[], Cell> cells, Optional<String> next) {}
+
+  private final KvRuntime runtime;
+  private final Binding binding;
+
+  Scanner(KvRuntime runtime, Binding binding) {
+    this.runtime = runtime;
+    this.binding = binding;
+  }
+
+  /** Returns the definition, after a call has succeeded. */
+  Binding.Bound bound() {
+    Binding.Bound bound = binding.resolve(runtime.topology());
+    if (bound == null) {
+      throw new KvException("the cluster of the bucket " + binding.request.name() + " was replaced by a new one");
+    }
+    return bound;
+  }
+
+  /** A cursor is a partition, and after a dot the last key that was read in it. */
+  Cells next(String cursor, int quorum) {
+    int partition;
+    byte[] after;
+    try {
+      String[] parts = cursor.split("\\.", 2);
+      partition = cursor.isEmpty() ? 0 : Integer.parseUnsignedInt(parts[0]) & Integer.MAX_VALUE;
+      after = parts.length == 1 ? null : Base64.getUrlDecoder().decode(parts[1]);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("cursor=" + cursor + ", must be empty or come from Page.next()", e);
+    }
+    SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
+    long bytes = 0;
+    while (cells.size() < MIN_ENTRIES && bytes < Entries.PAGE_BYTES) {
+      ScanOperation.Result page = read(partition, after, quorum);
+      cells.putAll(page.cells());
+      bytes += page.cells().values().stream().mapToLong(cell -> cell.length).sum();
+      after = page.isLast() ? null : KeyLayout.encoded(page.last());
+      partition += page.isLast() ? 1 : 0;
+      if (partition == page.partitions()) {
+        return new Cells(cells, Optional.empty());
+      }
+    }
+    String key = after == null ? "" : "." + Base64.getUrlEncoder().withoutPadding().encodeToString(after);
+    return new Cells(cells, Optional.of(partition + key));
+  }
+
+  private ScanOperation.Result read(int partition, byte @Nullable [] after, int quorum) {
+    ScanOperation.Result page = runtime.call(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
+    long now = runtime.settings.clock().millis();
+    page.cells().values().removeIf(cell -> !cell.isLive(now));
+    return page;
+  }
+
+  /** Counts the values. Only partitions whose replicas differ, or have expired values, are read. */
+  long size() {
+    long size = sizeOf(0, runtime.call(count(0)));
+    int partitions = bound().topology().partitions();
+    long[] rest = {0};
+    try (Window window = new Window(runtime)) {
+      for (int next = 1; next < partitions; next++) {
+        int partition = next;
+        window.add(() -> count(partition), counted -> rest[0] += sizeOf(partition, counted));
+      }
+    }
+    return size + rest[0];
+  }
+
+  private CountOperation count(int partition) {
+    return new CountOperation(runtime.coordinator(), binding, partition);
+  }
+
+  private long sizeOf(int partition, OptionalLong counted) {
+    if (counted.isPresent()) {
+      return counted.getAsLong();
+    }
+    ScanOperation.Result page = read(partition, null, 0);
+    long size = page.cells().size();
+    while (!page.isLast()) {
+      page = read(partition, KeyLayout.encoded(page.last()), 0);
+      size += page.cells().size();
+    }
+    return size;
+  }
+}

@@ -1,0 +1,77 @@
+package io.ashlar.kv.bucket;
+
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.coordinator.Operation;
+import io.ashlar.kv.node.KvRuntime;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs many calls of one thread, a bounded number at a time. A call that is rejected as overloaded
+ * had no effect, so it is repeated, and the window shrinks. Not thread-safe.
+ */
+final class Window implements AutoCloseable {
+  private static final int MAX_CALLS = 256;
+
+  private record Call<T extends @Nullable Object>(Supplier<? extends Operation<T>> factory, Consumer<T> onResult, Operation<T> operation) {}
+
+  private final KvRuntime runtime;
+  private final Deque<Call<?>> calls = new ArrayDeque<>();
+  private int limit = MAX_CALLS;
+
+  Window(KvRuntime runtime) {
+    this.runtime = runtime;
+  }
+
+  /** Begins a call, after a wait if the window is full. Results are passed on in the order of the calls. */
+  <T extends @Nullable Object> void add(Supplier<? extends Operation<T>> factory, Consumer<T> onResult) {
+    while (calls.size() >= limit) {
+      finishOldest();
+    }
+    Operation<T> operation = runtime.beginAwaited(factory.get());
+    calls.add(new Call<>(factory, onResult, operation));
+    if (operation.future.isCompletedExceptionally()) {
+      limit = Math.max(1, calls.size() / 2);
+    }
+  }
+
+  private void finishOldest() {
+    try {
+      finish(calls.remove());
+    } catch (RuntimeException e) {
+      calls.clear(); // They end by themselves.
+      throw e;
+    }
+  }
+
+  private <T extends @Nullable Object> void finish(Call<T> call) {
+    long start = runtime.settings.ticker().getAsLong();
+    for (Operation<T> attempt = call.operation; ; attempt = runtime.beginAwaited(call.factory.get())) {
+      T result;
+      try {
+        result = runtime.await(attempt);
+      } catch (OverloadedException e) {
+        if (runtime.settings.ticker().getAsLong() - start > runtime.settings.timeout().toNanos()) {
+          throw e;
+        }
+        limit = Math.max(1, limit / 2);
+        runtime.pause();
+        continue;
+      }
+      limit = Math.min(MAX_CALLS, limit + 1);
+      call.onResult.accept(result);
+      return;
+    }
+  }
+
+  /** Waits for all calls. */
+  @Override
+  public void close() {
+    while (!calls.isEmpty()) {
+      finishOldest();
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.ashlar.kv.control;
+
+import io.ashlar.kv.protocol.Heartbeat;
+import io.ashlar.kv.protocol.Progress;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.NodeStatus;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.RaftNodeBuilder;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's member of the metadata group. Each node has one, and up to five of them vote.
+ * Thread-safe.
+ */
+public final class Group {
+  private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+  private static final long MAX_LOG_BYTES = 1 << 20;
+  private static final String FOLDER = "kv-group-";
+
+  private final Peers peers;
+  private final UnaryOperator<RaftNodeBuilder> options;
+  private final Consumer<Topology> onCommit;
+  private final Runnable onLeader;
+
+  /** Held while a member is opened or closed, which blocks. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final AtomicBoolean isReopening = new AtomicBoolean();
+  private volatile @Nullable RaftNode node;
+  private volatile int generation;
+  private boolean isClosed;
+
+  /**
+   * Starts the member.
+   *
+   * @param known the stored topology, if any
+   * @param onCommit receives each topology, in the thread of the state machine
+   * @param onLeader is called in any thread when this node becomes the leader
+   */
+  public Group(Peers peers, Topology known, UnaryOperator<RaftNodeBuilder> options, Consumer<Topology> onCommit, Runnable onLeader) {
+    this.peers = peers;
+    this.options = options;
+    this.onCommit = onCommit;
+    this.onLeader = onLeader;
+    open(known);
+  }
+
+  private void open(Topology topology) {
+    Stream<String> founders =
+        topology.generation() > 0
+            ? topology.founders().stream()
+            : peers.cluster().members().keySet().stream().limit(Topology.MAX_VOTERS);
+    RaftNodeBuilder builder =
+        RaftNode.builder(peers)
+            .group(FOLDER + topology.generation())
+            .founders(founders.toArray(String[]::new))
+            .stateMachine(new TopologyRegister(onCommit))
+            .maxLogBytes(MAX_LOG_BYTES);
+    RaftNode opened = options.apply(isInMemory() ? builder.inMemory() : builder).build();
+    opened.leadership().onGained(token -> onLeader.run());
+    generation = topology.generation();
+    node = opened;
+  }
+
+  private boolean isInMemory() {
+    return peers.cluster().directory().isEmpty();
+  }
+
+  /** Replaces a member that has failed, or that belongs to an earlier generation. Does not block. */
+  void follow(Topology topology) {
+    RaftNode present = node;
+    boolean isFit = present != null && present.failure().isEmpty() && generation >= topology.generation();
+    if (!isFit && isReopening.compareAndSet(false, true)) {
+      Thread thread = new Thread(null, () -> reopen(topology), peers.cluster().self() + "-kv-group", 0, false);
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private void reopen(Topology topology) {
+    lock.lock();
+    try {
+      closeMember();
+      if (!isClosed) {
+        open(topology);
+      }
+    } catch (RuntimeException e) {
+      LOG.error("{} cannot start its member of the metadata group, and tries again", peers.cluster().self(), e);
+    } finally {
+      lock.unlock();
+      isReopening.set(false);
+    }
+  }
+
+  private void closeMember() {
+    RaftNode present = node;
+    node = null;
+    if (present != null) {
+      present.close();
+    }
+  }
+
+  /** Returns the member if it belongs to the generation of a topology, otherwise null. */
+  @Nullable RaftNode member(Topology topology) {
+    RaftNode present = node;
+    return generation == topology.generation() ? present : null;
+  }
+
+  /** Returns this node's heartbeat. */
+  public Heartbeat heartbeat(long millis, long run, Topology topology, boolean hasFailed, Progress progress) {
+    RaftNode present = member(topology);
+    NodeStatus status = present == null ? null : present.status();
+    boolean votes = status != null && status.isVoter();
+    // A voter that has restarted from its disk knows only after an election that it votes.
+    boolean keepsLog = votes || (!isInMemory() && (status == null || status.lastIndex() > 0));
+    Cluster cluster = peers.cluster();
+    return new Heartbeat(millis, run, Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
+        topology.version(), status != null && status.isLeader(), votes, keepsLog, hasFailed, progress);
+  }
+
+  /** Returns the first line of the member's description. Called in the event loop. */
+  public String describe() {
+    RaftNode present = node;
+    return present == null ? "its member is starting" : present.describe().lines().findFirst().orElse("");
+  }
+
+  /** Stops the member, after a handover if it leads. */
+  public void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      closeMember();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.ashlar.kv.control;
+
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.kv.link.Links;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.Heartbeat;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.topology.Request;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of this process to the controller. Each is repeated until it has a response. A client
+ * sends them to any node, which passes them on. Confined to the event loop.
+ */
+public final class Requests {
+  private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final class Pending {
+    final Request request;
+    final long deadlineNanos;
+    final CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
+    @Nullable Neighbour receiver;
+    long sentNanos;
+
+    Pending(Request request, long deadlineNanos) {
+      this.request = request;
+      this.deadlineNanos = deadlineNanos;
+    }
+  }
+
+  private final Links links;
+  private final Supplier<String> situation;
+  private final Map<Long, Pending> pending = new LinkedHashMap<>();
+  private long lastCall;
+
+  public Requests(Links links, long run, Supplier<String> situation) {
+    this.links = links;
+    this.situation = situation;
+    this.lastCall = run >>> 30;
+  }
+
+  /**
+   * Sends a request. The future completes after this process has a topology that fulfils it. It fails
+   * with a {@link NotEnoughReplicasException} at the deadline.
+   */
+  public CompletableFuture<@Nullable Void> submit(Request request, long now, long timeoutNanos) {
+    Pending next = new Pending(request, now + timeoutNanos);
+    pending.put(++lastCall, next);
+    send(lastCall, next, now);
+    return next.future;
+  }
+
+  /** Repeats and times out requests. */
+  public void tick(long now) {
+    for (Long call : List.copyOf(pending.keySet())) {
+      Pending request = pending.get(call);
+      if (request != null && now - request.deadlineNanos < 0) {
+        send(call, request, now);
+      } else if (request != null) {
+        pending.remove(call);
+        request.future.completeExceptionally(timedOut(request));
+      }
+    }
+  }
+
+  private KvException timedOut(Pending request) {
+    if (links.self().isClient() && request.request instanceof Request.Change && request.receiver == null && !links.all().isEmpty()) {
+      return new KvException(
+          "no node admits this client as an administrator: connect over loopback, or with a certificate that the nodes list in administrators");
+    }
+    return new NotEnoughReplicasException(1, 0,
+        "the metadata group has not confirmed a change, which may still take effect: retry it. " + situation.get());
+  }
+
+  private void send(long call, Pending request, long now) {
+    Neighbour last = request.receiver;
+    if (last != null && isReceiver(last) && now - request.sentNanos < RESEND_NANOS) {
+      return;
+    }
+    byte[] bytes = Fields.encode(request.request::write);
+    List<Neighbour> nodes = new ArrayList<>(links.all());
+    Collections.rotate(nodes, -nodes.indexOf(last) - 1); // Another node may respond.
+    for (Neighbour node : nodes) {
+      if (isReceiver(node) && sendTo(node, call, request.request, bytes)) {
+        request.receiver = node;
+        request.sentNanos = now;
+        return;
+      }
+    }
+  }
+
+  private boolean isReceiver(Neighbour node) {
+    Heartbeat heartbeat = node.heartbeat();
+    return node.isReachable() && heartbeat != null && (heartbeat.leads() || links.self().isClient());
+  }
+
+  private boolean sendTo(Neighbour node, long call, Request request, byte[] bytes) {
+    if (links.self().isClient() && request instanceof Request.Change) {
+      return links.sendAsAdministrator(node, call, bytes);
+    }
+    Message.write(links.to(node, Lane.CONTROL, bytes.length), MessageType.REQUEST, call, null, 0, bytes);
+    return true;
+  }
+
+  /** Responds to a request; with a problem if it was not valid. */
+  public static void respond(Links links, Neighbour peer, long call, @Nullable String problem) {
+    byte[] body = Fields.encode(out -> out.writeText(problem));
+    Message.write(links.to(peer, Lane.CONTROL, body.length), MessageType.OK, call, null, 0, body);
+  }
+
+  public void onResponse(Message response) {
+    String problem = response.body().readText();
+    Pending request = pending.remove(response.call);
+    if (request != null && problem == null) {
+      request.future.complete(null);
+    } else if (request != null) {
+      request.future.completeExceptionally(new KvException(Objects.requireNonNull(problem)));
+    }
+  }
+
+  /** Fails all requests. */
+  public void close(RuntimeException closed) {
+    List<Pending> open = List.copyOf(pending.values());
+    pending.clear();
+    open.forEach(request -> request.future.completeExceptionally(closed));
+  }
+}

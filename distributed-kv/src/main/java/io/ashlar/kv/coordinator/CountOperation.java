@@ -1,0 +1,63 @@
+package io.ashlar.kv.coordinator;
+
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Counts the values of a partition without reading them, if a quorum agrees on its root. */
+public final class CountOperation extends QuorumOperation<OptionalLong> {
+  private final int partition;
+  private final Set<Long> roots = new HashSet<>();
+  private boolean isExact;
+  private long count;
+
+  public CountOperation(Coordinator coordinator, Binding binding, int partition) {
+    super(coordinator, binding);
+    this.partition = partition;
+  }
+
+  @Override
+  public OperationKind kind() {
+    return OperationKind.SCAN;
+  }
+
+  @Override
+  int size() {
+    return 0;
+  }
+
+  @Override
+  byte[] keyIn(Binding.Bound definition) {
+    return KeyLayout.prefix(definition.bucket().id(), partition);
+  }
+
+  @Override
+  void resume() {
+    roots.clear();
+    isExact = true;
+    startRound(Round.QUERY, 0, 0);
+  }
+
+  @Override
+  void send(Neighbour replica) {
+    Message.write(to(replica, 0), MessageType.COUNT, number, key, 0);
+  }
+
+  @Override
+  void accept(int position, Message response) {
+    isExact &= response.hasBody();
+    count = response.number;
+    if (isExact) {
+      roots.add(response.body().readLong());
+    }
+  }
+
+  @Override
+  void onQuorum() {
+    succeed(isExact && roots.size() == 1 ? OptionalLong.of(count) : OptionalLong.empty());
+  }
+}

@@ -1,0 +1,345 @@
+package io.ashlar.kv.coordinator;
+
+import io.ashlar.kv.ClockSkewException;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.UnknownWriteOutcomeException;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Rejection;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.ReplicaSet;
+import io.ashlar.network.bytes.ByteOutput;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call that consists of rounds. A round sends one request to replicas of a partition, and ends
+ * when a quorum has responded in one epoch. Requests are idempotent, so a round repeats them after
+ * transient rejections and lost connections.
+ *
+ * @param <T> the type of its result
+ */
+abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> {
+  /** After this time a query also asks the replicas that it has spared. */
+  private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A replica drops requests while its disk is far behind. */
+  private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+  /** Which replicas a round asks, and which of them it needs. */
+  enum Round {
+    /** Asks as few current replicas as possible. */
+    QUERY,
+
+    /** Asks all replicas, and needs a quorum of the current ones and of the targets. */
+    UPDATE,
+
+    /** Asks one current replica, and never twice without a rejection in between. */
+    ONCE
+  }
+
+  @SuppressWarnings("NullAway.Init") // set by begin, as the next fields are
+  Binding.Bound bound;
+
+  @SuppressWarnings("NullAway.Init")
+  ReplicaSet replicas;
+
+  @SuppressWarnings("NullAway.Init")
+  byte[] key;
+
+  Round round = Round.QUERY;
+
+  /** Sets of replicas. A request is open if it was sent and has no response yet. */
+  int answered;
+
+  int open;
+  private int paused;
+  private int rejected;
+
+  /** The size of a quorum, or 0 for a majority. */
+  private int quorum;
+
+  private boolean hasBegun;
+  private boolean isHedged;
+  private long roundNanos;
+  private long retryNanos;
+  private long pauseNanos;
+
+  /** How many requests may have changed a replica. */
+  int effects;
+
+  private @Nullable Rejection rejection;
+  private String rejecter = "";
+
+  QuorumOperation(Coordinator coordinator, Binding binding) {
+    super(coordinator, binding);
+  }
+
+  /** Returns the stored key, or the prefix of the shard. */
+  abstract byte[] keyIn(Binding.Bound definition);
+
+  /** Starts the first round, or the present one again. */
+  abstract void resume();
+
+  /** Writes the round's request. */
+  abstract void send(Neighbour replica);
+
+  /** Takes a successful response. */
+  abstract void accept(int position, Message response);
+
+  abstract void onQuorum();
+
+  @Override
+  final void begin(Binding.Bound next) {
+    if (!hasBegun || next.topology().clusterId() != bound.topology().clusterId()) {
+      key = keyIn(next);
+    }
+    hasBegun = true;
+    bound = next;
+    if (round != Round.ONCE || open == 0) {
+      replicas = next.table().get(KeyLayout.partition(key));
+      resume();
+    }
+  }
+
+  @Override
+  final boolean hasBegun() {
+    return hasBegun;
+  }
+
+  /** Starts a round in the present epoch, in which some replicas may count as answered already. */
+  final void startRound(Round next, int requested, int known) {
+    replicas = bound.table().get(KeyLayout.partition(key));
+    round = next;
+    quorum = requested;
+    answered = known;
+    open = 0;
+    paused = 0;
+    rejected = 0;
+    isHedged = false;
+    roundNanos = coordinator.now;
+    pauseNanos = MIN_PAUSE_NANOS;
+    retryNanos = roundNanos + pauseNanos;
+    coordinator.renumber(this);
+    pump();
+  }
+
+  final ByteOutput to(Neighbour replica, int size) {
+    return coordinator.links.to(replica, Lane.of(bound.bucket().storage()), key.length + size);
+  }
+
+  /** Returns a requested quorum, raised to a majority in a linearizable bucket. */
+  final int atLeastMajority(int requested) {
+    return bound.bucket().model() == Model.LINEARIZABLE && requested <= replicas.required(0) ? 0 : requested;
+  }
+
+  /** Prepares the requests once a quorum is available. Returns false if the call has failed. */
+  boolean maySend() {
+    return true;
+  }
+
+  /** Returns whether the call will start again, so that a round without a quorum does not end it. */
+  boolean canRecover() {
+    return false;
+  }
+
+  private boolean isQuorum(int set) {
+    return switch (round) {
+      case QUERY -> replicas.isReadQuorum(set, quorum);
+      case UPDATE -> replicas.isWriteQuorum(set, quorum);
+      case ONCE -> (set & replicas.currentMask()) != 0;
+    };
+  }
+
+  /** Returns the quorum that must be available before the first request is sent. */
+  int precondition() {
+    return quorum;
+  }
+
+  private boolean isAvailable(int set) {
+    return kind() == OperationKind.WRITE ? replicas.isWriteQuorum(set, precondition()) : isQuorum(set);
+  }
+
+  /** Sends the requests that are missing. */
+  private void pump() {
+    int reachable = 0;
+    int serving = 0;
+    int suspected = 0;
+    int local = 0;
+    for (int position = 0; position < replicas.size(); position++) {
+      int member = replicas.member(position);
+      Neighbour replica = coordinator.neighbour(member);
+      if (replica != null && replica.isReachable()) {
+        int bit = 1 << position;
+        reachable |= bit;
+        serving |= coordinator.isServing(member) ? bit : 0;
+        suspected |= replica.isSuspected() ? bit : 0;
+        local |= replica.isSelf ? bit : 0;
+      }
+    }
+    if (effects == 0 && !isAvailable(serving | answered)) {
+      // Nothing is sent that cannot succeed, so the failure leaves no doubt.
+      if (!isAvailable(reachable | answered) && !coordinator.isStarting()) {
+        abort("");
+      }
+    } else if (!maySend()) {
+      return;
+    } else if (round == Round.UPDATE) {
+      ask(reachable);
+    } else {
+      ask(serving & local);
+      ask(serving & ~suspected);
+      ask(serving);
+    }
+  }
+
+  private void ask(int candidates) {
+    int left = candidates & ~(answered | open | paused | rejected) & (round == Round.UPDATE ? -1 : replicas.currentMask());
+    for (; left != 0 && (round == Round.UPDATE || isHedged || !isQuorum(answered | open)); left &= left - 1) {
+      int position = Integer.numberOfTrailingZeros(left);
+      Neighbour replica = Objects.requireNonNull(coordinator.neighbour(replicas.member(position)));
+      if (!coordinator.links.isCongested(replica)) {
+        send(replica);
+        open |= 1 << position;
+        effects += hasEffect() ? 1 : 0;
+      }
+    }
+  }
+
+  private boolean hasEffect() {
+    return round != Round.QUERY && kind() == OperationKind.WRITE;
+  }
+
+  private int positionOf(Neighbour neighbour) {
+    for (int position = 0; position < replicas.size(); position++) {
+      if (neighbour.equals(coordinator.neighbour(replicas.member(position)))) {
+        return position;
+      }
+    }
+    return -1;
+  }
+
+  @Override
+  final void onResponse(Neighbour from, Message response) {
+    int position = positionOf(from);
+    if (position < 0 || (answered & 1 << position) != 0) {
+      return;
+    }
+    open &= ~(1 << position);
+    if (response.type == MessageType.REJECTED) {
+      onRejection(from, position, response);
+      return;
+    }
+    accept(position, response);
+    answered |= 1 << position;
+    if (isDone()) {
+      return;
+    } else if (isQuorum(answered)) {
+      coordinator.endStartup();
+      onQuorum();
+    } else {
+      failIfHopeless();
+    }
+  }
+
+  private void onRejection(Neighbour from, int position, Message response) {
+    Rejection reason = response.rejection();
+    if (rejection == null || rejection.isTransient || !reason.isTransient) {
+      rejection = reason;
+      rejecter = from.name;
+    }
+    if (hasEffect() && (round == Round.ONCE || reason != Rejection.CATCHING_UP)) {
+      effects--;
+    }
+    if (reason.isTransient) {
+      paused |= 1 << position;
+    } else {
+      rejected |= 1 << position;
+    }
+    if (reason == Rejection.BELOW_FLOOR) {
+      onBelowFloor(response.number);
+    }
+    if (!failIfHopeless()) {
+      pump();
+    }
+  }
+
+  /** A replica has sealed its shard up to a counter, which the cell does not exceed. */
+  void onBelowFloor(long floor) {}
+
+  private boolean failIfHopeless() {
+    boolean isHopeless = rejected != 0 && open == 0 && !canRecover() && !isQuorum(replicas.allMask() & ~rejected);
+    if (isHopeless) {
+      abort("");
+    }
+    return isHopeless;
+  }
+
+  @Override
+  final void onDisconnected(Neighbour neighbour) {
+    int position = positionOf(neighbour);
+    if (position >= 0 && (open & 1 << position) != 0) {
+      open &= ~(1 << position);
+      if (round == Round.ONCE) {
+        abort(" before the connection with " + neighbour.name + " ended");
+      }
+    }
+  }
+
+  @Override
+  void tick(long now) {
+    if (now - retryNanos >= 0) {
+      paused = 0;
+      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+      retryNanos = now + pauseNanos;
+    }
+    if (round != Round.ONCE) {
+      isHedged |= now - roundNanos > HEDGE_NANOS;
+      if (now - roundNanos > RESEND_NANOS) {
+        roundNanos = now;
+        open = 0;
+      }
+    }
+    pump();
+  }
+
+  @Override
+  final void abort(String circumstance) {
+    int required = round == Round.ONCE ? replicas.required(precondition()) : replicas.required(quorum);
+    int count = Integer.bitCount(answered & replicas.currentMask());
+    String subject = (kind() == OperationKind.WRITE ? "a write to " : "a read of ") + binding.request.name();
+    String reason = rejection == null ? "" : "; " + rejecter + " " + rejection.text;
+    if (effects > 0) {
+      fail(new UnknownWriteOutcomeException(count, required,
+          "%s: %d of %d required replicas have acknowledged it%s: %s%s. It may exist and spread: read the key, or write it again"
+              .formatted(subject, count, required, circumstance, coordinator.describe(replicas), reason)));
+    } else if (rejection == Rejection.FULL || rejection == Rejection.BUSY) {
+      fail(new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + reason));
+    } else if (rejection == Rejection.TOO_LARGE) {
+      fail(new KvException(subject + " had no effect" + reason));
+    } else if (rejection == Rejection.BELOW_FLOOR && bound.bucket().model() == Model.LAST_WRITE_WINS) {
+      fail(new ClockSkewException(subject + " had no effect, because its timestamp is too old" + reason
+          + ". Check the clocks, and write again"));
+    } else {
+      boolean hasAsked = (answered | open | paused | rejected) != 0;
+      int needed = hasAsked ? required : replicas.required(precondition());
+      int available = hasAsked ? count : coordinator.available(replicas);
+      fail(new NotEnoughReplicasException(needed, available,
+          "%s needs %d replicas, and %d %s%s: %s%s. It had no effect: retry later"
+              .formatted(subject, needed, available, hasAsked ? "have responded" : "are available", circumstance,
+                  coordinator.describe(replicas), reason)));
+    }
+  }
+}

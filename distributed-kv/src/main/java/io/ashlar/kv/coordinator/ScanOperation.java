@@ -1,0 +1,103 @@
+package io.ashlar.kv.coordinator;
+
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.Entries;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.Merge;
+import io.ashlar.network.bytes.ByteInput;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one page of a partition from a quorum, and merges the responses. It repairs nothing. */
+public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
+  /**
+   * A page.
+   *
+   * @param cells by stored key; includes tombstones and expired values
+   * @param isLast whether the partition has no further keys
+   * @param last the stored key up to which the page is complete, unless it is the last one
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Result(SortedMap<byte[], Cell> cells, boolean isLast, byte[] last, int partitions) {}
+
+  private record Part(List<Entries.Entry> entries, boolean isLast, long floor) {}
+
+  private final int partition;
+  private final byte @Nullable [] encodedAfter;
+  private final int readQuorum;
+  private final List<Part> parts = new ArrayList<>();
+
+  /** Creates a scan after a key, or from the start of a partition if the key is null. */
+  public ScanOperation(Coordinator coordinator, Binding binding, int partition, byte @Nullable [] encodedAfter, int readQuorum) {
+    super(coordinator, binding);
+    this.partition = partition;
+    this.encodedAfter = encodedAfter;
+    this.readQuorum = readQuorum;
+  }
+
+  @Override
+  public OperationKind kind() {
+    return OperationKind.SCAN;
+  }
+
+  @Override
+  int size() {
+    return 2 * Entries.PAGE_BYTES;
+  }
+
+  @Override
+  byte[] keyIn(Binding.Bound definition) {
+    int partitions = definition.topology().partitions();
+    if (partition >= partitions) {
+      throw new IllegalArgumentException("the cursor belongs to a cluster with more partitions");
+    }
+    return encodedAfter == null
+        ? KeyLayout.prefix(definition.bucket().id(), partition)
+        : KeyLayout.of(definition.bucket().id(), partitions, encodedAfter);
+  }
+
+  @Override
+  void resume() {
+    parts.clear();
+    startRound(Round.QUERY, atLeastMajority(readQuorum), 0);
+  }
+
+  @Override
+  void send(Neighbour replica) {
+    Message.write(to(replica, 0), MessageType.SCAN, number, key, 0);
+  }
+
+  @Override
+  void accept(int position, Message response) {
+    ByteInput body = response.body();
+    boolean isLast = Fields.readBoolean(body);
+    parts.add(new Part(Entries.read(body, bound.bucket().id(), bound.topology().partitions()), isLast, response.number));
+  }
+
+  @Override
+  void onQuorum() {
+    Optional<byte[]> end =
+        parts.stream()
+            .filter(part -> !part.isLast)
+            .map(part -> part.entries.get(part.entries.size() - 1).key())
+            .min(Arrays::compareUnsigned);
+    SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
+    for (Part part : parts) {
+      for (Entries.Entry entry : part.entries) {
+        if (end.isEmpty() || Arrays.compareUnsigned(entry.key(), end.get()) <= 0) {
+          cells.compute(entry.key(), (unused, known) -> Merge.of(known, 0, entry.cell(), 0));
+        }
+      }
+    }
+    succeed(new Result(cells, end.isEmpty(), end.orElse(key), bound.topology().partitions()));
+  }
+}

@@ -1,0 +1,89 @@
+package io.ashlar.kv.coordinator;
+
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.version.Cell;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the siblings of a context. One replica creates the new sibling, because a dot needs an
+ * actor that knows the key. The resulting cell then goes to a quorum.
+ */
+public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
+  private final byte[] encodedKey;
+  private final KeyContext context;
+  private final byte @Nullable [] payload;
+  private final int writeQuorum;
+  private @Nullable Cell cell;
+
+  /** Creates a write, or a deletion if the value is null; a quorum of 0 is a majority. */
+  public SiblingWrite(Coordinator coordinator, Binding binding, byte[] encodedKey, KeyContext context,
+      byte @Nullable [] value, int writeQuorum) {
+    super(coordinator, binding);
+    this.encodedKey = encodedKey;
+    this.context = context;
+    this.payload = value == null ? null : ByteBuffer.allocate(1 + value.length).put(1, value).array();
+    this.writeQuorum = writeQuorum;
+  }
+
+  @Override
+  public OperationKind kind() {
+    return OperationKind.WRITE;
+  }
+
+  @Override
+  int size() {
+    return encodedKey.length + (payload == null ? 0 : 2 * payload.length);
+  }
+
+  @Override
+  byte[] keyIn(Binding.Bound definition) {
+    return KeyLayout.of(definition.bucket().id(), definition.topology().partitions(), encodedKey);
+  }
+
+  @Override
+  int precondition() {
+    return writeQuorum;
+  }
+
+  @Override
+  void resume() {
+    startRound(cell == null ? Round.ONCE : Round.UPDATE, writeQuorum, 0);
+  }
+
+  @Override
+  void send(Neighbour replica) {
+    if (cell != null) {
+      Message.write(to(replica, cell.length), MessageType.STORE, number, key, 1, cell);
+      return;
+    }
+    if (payload != null) {
+      payload[0] = (byte) bound.type();
+    }
+    byte[] body = Fields.encode(out -> {
+      context.seenIn(bound).write(out);
+      out.writeArray(payload);
+    });
+    Message.write(to(replica, body.length), MessageType.WRITE, number, key, 0, body);
+  }
+
+  @Override
+  void accept(int position, Message response) {
+    if (round == Round.ONCE) {
+      cell = response.cell().copy();
+    }
+  }
+
+  @Override
+  void onQuorum() {
+    if (round == Round.ONCE) {
+      resume();
+    } else {
+      succeed(null);
+    }
+  }
+}

@@ -1,0 +1,359 @@
+package io.ashlar.kv.link;
+
+import io.ashlar.kv.coordinator.Admission;
+import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.Handshake;
+import io.ashlar.kv.protocol.Heartbeat;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Outbox;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.peer.Audience;
+import io.ashlar.network.peer.Channel;
+import io.ashlar.network.peer.PeerHandler;
+import io.ashlar.network.peer.PeerId;
+import io.ashlar.network.peer.PeerStatus;
+import io.ashlar.network.peer.Peers;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The channel of a node or a client. Confined to the event loop, except where a method says
+ * otherwise.
+ *
+ * <p>Messages collect in a batch for each peer and lane until the end of the turn. A batch begins
+ * with its lane and its sender's epoch. A node sends batches to itself as to any other replica.
+ */
+public final class Links implements Outbox, PeerHandler {
+  private static final String CHANNEL = "kv";
+  private static final String ADMIN_CHANNEL = "kv-admin";
+  private static final Lane[] LANES = Lane.values();
+  private static final int FIRST_CAPACITY = 1 << 10;
+
+  /** The connection of a client is closed at 4 MiB. */
+  private static final long MAX_CLIENT_QUEUE_BYTES = 3 << 19;
+
+  /** Receives the events of the channel. */
+  public interface Listener {
+    Handshake handshake();
+
+    void connected(Neighbour neighbour);
+
+    void disconnected(Neighbour neighbour);
+
+    /** The batch is valid only during this call. */
+    void received(Neighbour from, Lane lane, long epoch, ByteInput batch);
+
+    /** A client with an administrator's permission has sent a request. */
+    void receivedFromAdministrator(Neighbour from, Message request);
+
+    void endTurn();
+
+    /** The connections were closed before their user. */
+    void closed();
+  }
+
+  private final Peers peers;
+  private final Budget budget;
+  private final Listener listener;
+  private final Neighbour self;
+
+  /** Includes this node. Read by any thread. */
+  private final Map<String, Neighbour> neighbours = new ConcurrentHashMap<>();
+
+  private final List<Neighbour> written = new ArrayList<>();
+  private final Deque<ByteOutput> local = new ArrayDeque<>();
+  private final Deque<ByteOutput> spares = new ArrayDeque<>();
+  private final ByteOutput discarded = new ByteOutput(FIRST_CAPACITY);
+  private long epoch;
+
+  /** Set by the event loop, and read by any thread. */
+  private volatile @Nullable Channel channel;
+
+  private @Nullable Channel adminChannel;
+
+  public Links(Peers peers, Budget budget, Listener listener) {
+    this.peers = peers;
+    this.budget = budget;
+    this.listener = listener;
+    this.self = new Neighbour(peers.cluster().self(), true);
+    if (!self.isClient()) {
+      neighbours.put(self.name, self);
+    }
+  }
+
+  public void open(boolean servesClients) {
+    channel = peers.register(CHANNEL, servesClients ? Audience.CLIENTS : Audience.MEMBERS, this);
+    if (servesClients && !self.isClient()) {
+      adminChannel = peers.register(ADMIN_CHANNEL, Audience.ADMINISTRATORS, this::onAdminMessage);
+    }
+  }
+
+  public void close() {
+    Stream.of(channel, adminChannel).filter(Objects::nonNull).forEach(Channel::close);
+  }
+
+  public Neighbour self() {
+    return self;
+  }
+
+  /** Returns a connected peer or this node, otherwise null. */
+  public @Nullable Neighbour find(String name) {
+    return neighbours.get(name);
+  }
+
+  /** Returns the last heartbeat of a connected node or of this one, otherwise null. */
+  public @Nullable Heartbeat heartbeatOf(String name) {
+    Neighbour neighbour = neighbours.get(name);
+    return neighbour == null ? null : neighbour.heartbeat();
+  }
+
+  /** Returns the connected peers, and this node. */
+  public Collection<Neighbour> all() {
+    return neighbours.values();
+  }
+
+  /** Returns the state of the channel with each other node. Called by any thread. */
+  public List<PeerStatus> status() {
+    Channel open = channel;
+    return open == null ? peers.status() : peers.status(open);
+  }
+
+  /** Looks for silent neighbours. */
+  public void judge(long nanos) {
+    neighbours.values().forEach(neighbour -> neighbour.judge(nanos));
+  }
+
+  /**
+   * Returns whether this process's time of day is wrong: at least as many nodes contradict it as
+   * agree with it, itself included. If two disagree, neither can know which one is right.
+   */
+  public boolean isSkewed(long millis, long nanos, long maxSkewMillis) {
+    int lead = 1;
+    for (Neighbour neighbour : neighbours.values()) {
+      if (!neighbour.isSelf && neighbour.heartbeat() != null) {
+        lead += neighbour.skewMillis(millis, nanos) <= maxSkewMillis ? 1 : -1;
+      }
+    }
+    return lead <= 0;
+  }
+
+  @Override
+  public byte[] handshake(PeerId peer) {
+    return listener.handshake().encode();
+  }
+
+  @Override
+  public void admit(PeerId peer, byte[] bytes, Admission admission) {
+    String conflict;
+    try {
+      Handshake other = Handshake.decode(bytes);
+      conflict =
+          peer.isClient() || self.isClient() ? null : listener.handshake().conflict(self.name, other, peer.name());
+    } catch (CodecException e) {
+      conflict = e.getMessage(); // Other channels keep the connection.
+    }
+    if (conflict == null) {
+      admission.accept();
+    } else {
+      admission.reject(conflict);
+    }
+  }
+
+  @Override
+  public void onConnected(PeerId peer) {
+    Neighbour neighbour = new Neighbour(peer.name(), false);
+    neighbours.put(neighbour.name, neighbour);
+    listener.connected(neighbour);
+    listener.endTurn();
+  }
+
+  @Override
+  public void onMessage(PeerId peer, ByteBuffer message) {
+    deliver(Objects.requireNonNull(neighbours.get(peer.name())), inputOf(message));
+  }
+
+  private static ByteInput inputOf(ByteBuffer message) {
+    return new ByteInput(message.array(), message.arrayOffset() + message.position(), message.remaining());
+  }
+
+  private void deliver(Neighbour from, ByteInput batch) {
+    listener.received(from, Fields.readEnum(batch, LANES), batch.readVarint(), batch);
+  }
+
+  private void onAdminMessage(PeerId peer, ByteBuffer bytes) {
+    Neighbour from = neighbours.get(peer.name());
+    Message request = new Message();
+    if (from != null && !self.isClient() && request.read(inputOf(bytes))) {
+      listener.receivedFromAdministrator(from, request);
+      listener.endTurn();
+    }
+  }
+
+  /** Sends a client's request, and returns false if the node does not admit it as an administrator. */
+  public boolean sendAsAdministrator(Neighbour node, long call, byte[] request) {
+    if (adminChannel == null) {
+      adminChannel = peers.register(ADMIN_CHANNEL, Audience.CLIENTS, this::onAdminMessage);
+    }
+    byte[] message = Fields.encode(out -> Message.write(out, MessageType.REQUEST, call, null, 0, request));
+    return peers.send(node.name, adminChannel, ByteBuffer.wrap(message));
+  }
+
+  @Override
+  public void onReadComplete() {
+    listener.endTurn();
+  }
+
+  @Override
+  public void onDisconnected(PeerId peer) {
+    Neighbour neighbour = Objects.requireNonNull(neighbours.remove(peer.name()));
+    neighbour.isConnected = false;
+    setUnsent(neighbour, 0);
+    listener.disconnected(neighbour);
+    listener.endTurn();
+  }
+
+  @Override
+  public void onClosed() {
+    listener.closed();
+  }
+
+  /** Ends all batches, and sets the epoch of the next ones. */
+  public void setEpoch(long next) {
+    endBatches();
+    epoch = next;
+  }
+
+  @Override
+  public ByteOutput to(String peer, Lane lane, int size) {
+    Neighbour neighbour = neighbours.get(peer);
+    if (neighbour == null) {
+      discarded.clear();
+      return size < FIRST_CAPACITY ? discarded : new ByteOutput(size);
+    }
+    return to(neighbour, lane, size);
+  }
+
+  /** Returns the batch for a message of about the given size. */
+  @SuppressWarnings("EnumOrdinal") // an EnumMap would add a look-up to each message
+  public ByteOutput to(Neighbour neighbour, Lane lane, int size) {
+    ByteOutput batch = neighbour.batches[lane.ordinal()];
+    if (batch != null && batch.size() + size <= BATCH_BYTES) {
+      return batch;
+    } else if (batch != null) {
+      send(neighbour, batch);
+    }
+    batch =
+        size > BATCH_BYTES || spares.isEmpty() ? new ByteOutput(size + FIRST_CAPACITY) : spares.pop();
+    Fields.writeEnum(batch, lane);
+    batch.writeVarint(epoch);
+    neighbour.batches[lane.ordinal()] = batch;
+    if (!neighbour.hasBatches) {
+      neighbour.hasBatches = true;
+      written.add(neighbour);
+    }
+    return batch;
+  }
+
+  /** May be called by any thread. */
+  @Override
+  public boolean isCongested(String peer) {
+    Neighbour neighbour = neighbours.get(peer);
+    return neighbour != null && isCongested(neighbour);
+  }
+
+  public boolean isCongested(Neighbour neighbour) {
+    long unsent = neighbour.unsentBytes;
+    return unsent > 0
+        && unsent > (self.isClient() || neighbour.isClient() ? MAX_CLIENT_QUEUE_BYTES : budget.queueBytes());
+  }
+
+  private void send(Neighbour neighbour, ByteOutput batch) {
+    if (neighbour.isSelf) {
+      local.add(batch);
+      setUnsent(self, self.unsentBytes + batch.size());
+      return;
+    }
+    Channel open = channel;
+    if (neighbour.isConnected && open != null) {
+      peers.send(neighbour.name, open, ByteBuffer.wrap(batch.array(), 0, batch.size()));
+      setUnsent(neighbour, peers.unsentBytes(neighbour.name, open));
+    }
+    recycle(batch);
+  }
+
+  private void recycle(ByteOutput batch) {
+    if (batch.array().length <= 2 * BATCH_BYTES && spares.size() < 2 * LANES.length) {
+      batch.clear();
+      spares.push(batch);
+    }
+  }
+
+  private void setUnsent(Neighbour neighbour, long bytes) {
+    if (bytes != neighbour.unsentBytes) {
+      budget.addQueued(bytes - neighbour.unsentBytes);
+      neighbour.unsentBytes = bytes;
+    }
+  }
+
+  /** The control lane is first, so a peer knows a topology before the messages that depend on it. */
+  private void endBatches() {
+    for (int i = 0; i < written.size(); i++) {
+      Neighbour neighbour = written.get(i);
+      neighbour.hasBatches = false;
+      for (int lane = 0; lane < LANES.length; lane++) {
+        ByteOutput batch = neighbour.batches[lane];
+        if (batch != null) {
+          neighbour.batches[lane] = null;
+          send(neighbour, batch);
+        }
+      }
+    }
+    written.clear();
+  }
+
+  /** Sends all batches. Those to this node are handled while the others travel. */
+  public void flush() {
+    do {
+      endBatches();
+      peers.flush();
+      while (!local.isEmpty() || self.hasBatches) {
+        deliverLocal();
+      }
+    } while (!written.isEmpty());
+  }
+
+  private void deliverLocal() {
+    if (local.isEmpty()) {
+      endBatches();
+      written.add(self); // for another flush of the peers
+    }
+    ByteOutput batch = local.remove();
+    setUnsent(self, self.unsentBytes - batch.size());
+    deliver(self, new ByteInput(batch.array(), 0, batch.size()));
+    recycle(batch);
+  }
+
+  /** Notices the peers whose queues have drained. */
+  public void updateUnsent() {
+    Channel open = channel;
+    for (Neighbour neighbour : neighbours.values()) {
+      if (open != null && !neighbour.isSelf && neighbour.unsentBytes > 0) {
+        setUnsent(neighbour, peers.unsentBytes(neighbour.name, open));
+      }
+    }
+  }
+}

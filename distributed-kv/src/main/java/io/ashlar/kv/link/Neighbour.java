@@ -1,0 +1,96 @@
+package io.ashlar.kv.link;
+
+import io.ashlar.kv.protocol.Heartbeat;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.loadbalancer.health.PhiAccrualDetector;
+import io.ashlar.network.bytes.ByteOutput;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer for the time of one connection, or this node itself. Confined to the event loop.
+ *
+ * <p><b>Clocks.</b> A message is delayed, so a neighbour's time of day always seems too early, never
+ * too late. The latest that was seen within some seconds is closest to the truth. It is kept
+ * relative to the ticker, which does not jump, so a jump of this node's own time of day shows
+ * immediately.
+ */
+public final class Neighbour {
+  /** At this suspicion, one silence in a hundred million is innocent. */
+  private static final double SUSPICIOUS = 8;
+
+  private static final Duration GRACE = Duration.ofMillis(500);
+  private static final int HEARTBEATS_PER_WINDOW = 20;
+
+  public final String name;
+  public final boolean isSelf;
+
+  /** The batch that is being written for each lane. */
+  final @Nullable ByteOutput[] batches = new ByteOutput[Lane.values().length];
+
+  /** Read by any thread. */
+  volatile long unsentBytes;
+
+  boolean isConnected = true;
+  boolean hasBatches;
+
+  private final PhiAccrualDetector detector = new PhiAccrualDetector(Heartbeat.INTERVAL, GRACE);
+  private @Nullable Heartbeat heartbeat;
+  private boolean isSuspected;
+  private int heartbeats;
+  private long detectedNanos;
+
+  /** The latest time of day minus the ticker, in this window and the one before. */
+  private long lead = Long.MIN_VALUE;
+
+  private long earlierLead = Long.MIN_VALUE;
+
+  Neighbour(String name, boolean isSelf) {
+    this.name = name;
+    this.isSelf = isSelf;
+  }
+
+  public boolean isClient() {
+    return name.startsWith("#");
+  }
+
+  /** Returns the last heartbeat of this connection, or null. */
+  public @Nullable Heartbeat heartbeat() {
+    return heartbeat;
+  }
+
+  public void onHeartbeat(Heartbeat next, long nanos) {
+    // The extra heartbeats after a change would teach the detector a wrong interval.
+    if (heartbeat == null || nanos - detectedNanos > Heartbeat.INTERVAL.toNanos() / 2) {
+      detector.heartbeat(nanos);
+      detectedNanos = nanos;
+    }
+    heartbeat = next;
+    isSuspected = false;
+    if (++heartbeats % HEARTBEATS_PER_WINDOW == 0) {
+      earlierLead = lead;
+      lead = Long.MIN_VALUE;
+    }
+    lead = Math.max(lead, next.millis() - TimeUnit.NANOSECONDS.toMillis(nanos));
+  }
+
+  void judge(long nanos) {
+    isSuspected = heartbeat != null && detector.phi(nanos) > SUSPICIOUS;
+  }
+
+  /** Returns whether it is connected and has introduced itself. */
+  public boolean isReachable() {
+    return isSelf || (isConnected && heartbeat != null);
+  }
+
+  /** Returns whether its heartbeats are overdue, so that reads prefer other replicas. */
+  public boolean isSuspected() {
+    return isSuspected;
+  }
+
+  /** Returns by how many milliseconds its time of day differs from the given one. */
+  long skewMillis(long millis, long nanos) {
+    return Math.abs(Math.max(lead, earlierLead) + TimeUnit.NANOSECONDS.toMillis(nanos) - millis);
+  }
+}

@@ -1,0 +1,87 @@
+package io.ashlar.kv.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One limit in bytes for calls, queued messages and buckets in memory. Thread-safe.
+ *
+ * <p>New values may fill three quarters of it. Repairs may fill all of it, so that a replica can
+ * follow the others. Calls always get an eighth, so that a full node can still read and delete.
+ */
+public final class Budget {
+  private static final long MIN_QUEUE_BYTES = 1 << 20;
+  private static final long MAX_QUEUE_BYTES = 1 << 25;
+
+  private final long limit;
+  private final AtomicLong calls = new AtomicLong();
+  private final AtomicLong queued = new AtomicLong();
+
+  /** Written by the event loop alone. */
+  private final AtomicLong stored = new AtomicLong();
+
+  public Budget(long limit) {
+    this.limit = limit;
+  }
+
+  public long limit() {
+    return limit;
+  }
+
+  public long used() {
+    return calls.get() + queued.get() + stored.get();
+  }
+
+  /**
+   * Reserves memory for a call that holds some already. The only call may be larger than the budget.
+   * Calls get half of what is free, because their values are copied into messages.
+   */
+  public boolean tryReserve(long held, long bytes) {
+    long before = calls.getAndAdd(bytes);
+    if (before > held && before + bytes > Math.max(limit / 8, limit - queued.get() - stored.get()) / 2) {
+      release(bytes);
+      return false;
+    }
+    return true;
+  }
+
+  public void release(long bytes) {
+    calls.getAndAdd(-bytes);
+  }
+
+  /** Counts messages that wait for a peer or for the disk; negative when they have left. */
+  public void addQueued(long bytes) {
+    queued.getAndAdd(bytes);
+  }
+
+  /** Returns whether so much is queued that no large response should be added. */
+  public boolean hasLongQueues() {
+    return queued.get() > limit / 2;
+  }
+
+  /** Returns how much may wait for one peer, or for the disk. Stalled peers share a quarter. */
+  public long queueBytes() {
+    long share = queued.get() > limit / 4 ? 0 : limit / 16;
+    return Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
+  }
+
+  /** Counts the memory of buckets; negative when it is freed. */
+  public void addStored(long bytes) {
+    stored.setRelease(stored.getPlain() + bytes);
+  }
+
+  /** Returns whether buckets in memory may grow by a new value. */
+  public boolean fitsWrite(long bytes) {
+    return stored.get() + bytes <= limit - limit / 4;
+  }
+
+  /** Returns whether they may grow by a value that another replica has. */
+  public boolean fitsRepair(long bytes) {
+    return stored.get() + bytes <= limit;
+  }
+
+  @Override
+  public String toString() {
+    return "%,d of %,d bytes (buckets %,d, calls %,d, queues %,d)"
+        .formatted(used(), limit, stored.get(), calls.get(), queued.get());
+  }
+}

@@ -1,0 +1,5 @@
+/** The memory budget of a node or a client. */
+@NullMarked
+package io.ashlar.kv.memory;
+
+import org.jspecify.annotations.NullMarked;

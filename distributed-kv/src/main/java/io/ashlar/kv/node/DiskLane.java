@@ -1,0 +1,284 @@
+package io.ashlar.kv.node;
+
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.link.Links;
+import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Outbox;
+import io.ashlar.kv.protocol.Progress;
+import io.ashlar.kv.replica.Replica;
+import io.ashlar.kv.replica.ReplicaSettings;
+import io.ashlar.kv.storage.DiskStore;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.lsm.LsmOptions;
+import io.ashlar.storage.lsm.LsmOptionsBuilder;
+import io.ashlar.storage.lsm.LsmStore;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replica of the buckets on disk, in a thread of its own, so that neither reads nor syncs delay
+ * the event loop.
+ *
+ * <p>The thread handles all batches that have arrived, commits their changes together, and only then
+ * releases its messages. So no response depends on anything that is not written, and a slow disk
+ * makes the commits larger instead of more frequent.
+ */
+final class DiskLane implements Outbox {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskLane.class);
+  private static final int MAX_COMMIT_BYTES = 1 << 20;
+  private static final long CLOSE_SECONDS = 10;
+
+  /** A batch that waits for the commit. */
+  record Output(String peer, Lane lane, ByteOutput batch) {}
+
+  /** The state after a commit. */
+  record State(Progress progress, long tombstones, @Nullable String failure) {}
+
+  final Replica replica;
+
+  /** The topology in the directory at the start. */
+  final Topology stored;
+
+  private final String name;
+  private final LsmStore lsm;
+  private final DiskStore store;
+  private final Budget budget;
+  private final Links links;
+  private final Consumer<List<Output>> onCommit;
+  private final ExecutorService ownThread;
+  private final Executor thread;
+  private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isAwake = new AtomicBoolean();
+  private final AtomicBoolean isTickDue = new AtomicBoolean();
+  private final AtomicLong queuedBytes = new AtomicLong();
+  private volatile State state = new State(Progress.NONE, 0, null);
+
+  // The following are confined to the thread.
+  private List<Output> outputs = new ArrayList<>();
+  private long outputBytes;
+  private long tombstones;
+  private @Nullable String writeFailure;
+  private boolean isSweeping;
+  private boolean isClosed;
+
+  /**
+   * Opens the directory.
+   *
+   * @param onCommit is called in the lane's thread with the messages to send, and after changes of the state
+   */
+  DiskLane(KvSettings settings, long memoryBytes, ReplicaSettings replicaSettings, Budget budget, Links links,
+      Consumer<List<Output>> onCommit) {
+    this.name = settings.name();
+    this.budget = budget;
+    this.links = links;
+    this.onCommit = onCommit;
+    Path directory = settings.cluster().directory().orElseThrow().resolve("kv");
+    long cacheBytes = memoryBytes / 4;
+    LsmOptionsBuilder options = LsmOptions.builder().memoryBytes(memoryBytes - cacheBytes).clock(settings.clock());
+    LsmStore opened = null;
+    try {
+      opened = settings.machine().stores().apply(directory, options);
+      requireCurrentFormat(opened, directory);
+      store = new DiskStore(opened, settings.cluster(), settings.machine().bootId().get(), cacheBytes);
+      byte[] topology = store.topology();
+      stored = topology == null ? Topology.NONE : Topology.read(Fields.input(topology));
+    } catch (RuntimeException | Error e) {
+      if (opened != null) {
+        opened.close();
+      }
+      if (e instanceof CorruptionException || e instanceof CodecException) {
+        throw new KvException(
+            directory + " cannot be read. Empty it, and the node copies its data from the others: " + e.getMessage(), e);
+      }
+      throw e;
+    }
+    lsm = opened;
+    replica = new Replica(replicaSettings, Lane.DISK, store, this);
+    ownThread = Executors.newSingleThreadExecutor(work -> Machine.daemon(work, name + "-kv-disk"));
+    Function<String, Executor> given = settings.machine().threads();
+    thread = given == null ? ownThread : given.apply("kv-disk");
+  }
+
+  /** Starting as an empty node would hide the data of the earlier format, and then delete it. */
+  private static void requireCurrentFormat(LsmStore store, Path directory) {
+    if (!DiskStore.isReadable(store)) {
+      throw new KvException(directory + " has the data of an earlier release or of another program: use an empty directory");
+    }
+  }
+
+  State state() {
+    return state;
+  }
+
+  /** Queues a copy of a batch. It is dropped if the disk is far behind, and its sender repeats it. */
+  void receive(String peer, long epoch, ByteInput batch) {
+    int size = batch.remaining();
+    if (queuedBytes.get() > 2 * budget.queueBytes()) {
+      return;
+    }
+    byte[] copy = Arrays.copyOfRange(batch.array(), batch.position(), batch.position() + size);
+    count(size);
+    submit(() -> {
+      count(-size);
+      replica.receive(peer, epoch, Fields.input(copy));
+    });
+  }
+
+  private void count(long bytes) {
+    queuedBytes.addAndGet(bytes);
+    budget.addQueued(bytes);
+  }
+
+  void adopt(Topology topology, byte[] encoded) {
+    submit(() -> {
+      store.putTopology(encoded);
+      replica.adopt(topology);
+    });
+  }
+
+  void connectionChanged(String peer) {
+    submit(() -> replica.connectionChanged(peer));
+  }
+
+  void tick() {
+    if (isTickDue.compareAndSet(false, true)) {
+      submit(() -> {
+        isTickDue.set(false);
+        replica.tick();
+        isSweeping = true;
+        tombstones = replica.tombstones();
+      });
+    }
+  }
+
+  private void submit(Runnable event) {
+    events.add(event);
+    wake();
+  }
+
+  private void wake() {
+    if (isAwake.compareAndSet(false, true)) {
+      try {
+        thread.execute(this::turn);
+      } catch (RejectedExecutionException e) {
+        events.clear(); // The lane is closed.
+      }
+    }
+  }
+
+  private void turn() {
+    isAwake.set(false);
+    if (isClosed) {
+      events.clear();
+      return;
+    }
+    int commitLimit = store.uncommittedBytes() + MAX_COMMIT_BYTES;
+    for (Runnable event; store.uncommittedBytes() < commitLimit && outputBytes < MAX_COMMIT_BYTES && (event = events.poll()) != null; ) {
+      guarded(event);
+    }
+    if (isSweeping) {
+      isSweeping = false;
+      guarded(() -> isSweeping = replica.sweep());
+    }
+    commit();
+    if (isSweeping || !events.isEmpty()) {
+      wake();
+    }
+  }
+
+  private void guarded(Runnable event) {
+    try {
+      event.run();
+    } catch (RuntimeException e) {
+      LOG.error("{} has dropped a batch of messages, and continues", name, e);
+    }
+  }
+
+  private void commit() {
+    List<Output> released = outputs;
+    outputs = new ArrayList<>();
+    try {
+      store.commit();
+      if (writeFailure != null) {
+        LOG.info("{} can write to its disk again", name);
+      }
+      writeFailure = null;
+    } catch (RuntimeException e) {
+      if (writeFailure == null) {
+        LOG.error("{} cannot write to its disk, and rejects requests until it can", name, e);
+        released = List.of(); // Later turns produce only rejections.
+      }
+      writeFailure = "cannot write to its disk: free space, or restart it (" + e.getMessage() + ")";
+    }
+    replica.setWritable(writeFailure == null);
+    State last = state;
+    state =
+        writeFailure == null
+            ? new State(replica.progress(), tombstones, replica.readFailure())
+            : new State(last.progress, tombstones, writeFailure);
+    outputBytes = 0;
+    if (!released.isEmpty() || !state.progress.hasSameEffect(last.progress)) {
+      released.forEach(output -> budget.addQueued(output.batch.size()));
+      onCommit.accept(released);
+    }
+  }
+
+  @Override
+  public ByteOutput to(String peer, Lane lane, int size) {
+    outputBytes += size;
+    Output last = outputs.isEmpty() ? null : outputs.get(outputs.size() - 1);
+    if (last == null || last.lane != lane || !last.peer.equals(peer) || last.batch.size() + size > BATCH_BYTES) {
+      last = new Output(peer, lane, new ByteOutput(size + 256));
+      outputs.add(last);
+    }
+    return last.batch;
+  }
+
+  @Override
+  public boolean isCongested(String peer) {
+    return outputBytes > MAX_COMMIT_BYTES || links.isCongested(peer) || budget.hasLongQueues();
+  }
+
+  /** Syncs and closes the directory. Waits for that, also in an interrupted thread, but not for long. */
+  void close() {
+    CompletableFuture<Boolean> done = CompletableFuture.supplyAsync(this::end, thread);
+    ownThread.shutdown();
+    if (!done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
+      LOG.warn("{} was closed before its data was synced. Its next start is like one after a crash", name);
+    }
+  }
+
+  private boolean end() {
+    isClosed = true;
+    try (lsm) {
+      store.end();
+      return true;
+    } catch (RuntimeException e) {
+      LOG.warn("{} cannot close its directory", name, e);
+      return false;
+    }
+  }
+}

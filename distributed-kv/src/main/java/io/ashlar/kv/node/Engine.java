@@ -1,0 +1,440 @@
+package io.ashlar.kv.node;
+
+import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.kv.control.Requests;
+import io.ashlar.kv.coordinator.Admission;
+import io.ashlar.kv.coordinator.Coordinator;
+import io.ashlar.kv.coordinator.Operation;
+import io.ashlar.kv.link.Links;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.protocol.Handshake;
+import io.ashlar.kv.protocol.Heartbeat;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.peer.PeerStatus;
+import io.ashlar.network.peer.Peers;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The event loop of a node or a client, which carries out all its work in turns.
+ *
+ * <p>A turn begins with messages, with calls of the application, or with a timer. At its end,
+ * everything that it has produced is sent as one batch to each peer. So the more there is to do, the
+ * less each call costs. Nothing in a turn blocks, reads a disk or runs code of the application.
+ */
+public final class Engine implements Links.Listener, Coordinator.Environment, Server.Loop {
+  private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+  private static final long TICK_MILLIS = 10;
+
+  /** The most calls that one turn begins. The replicas work on these while the next ones begin. */
+  private static final int CALLS_PER_TURN = 64;
+
+  /** A node that has left stays connected for so long, to learn that and to finish its calls. */
+  private static final long FAREWELL_SECONDS = 5;
+
+  /** A change of the topology may have to wait for an election. */
+  static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  final KvSettings settings;
+  final Links links;
+  final Coordinator coordinator;
+  final Requests requests;
+  final @Nullable Server server;
+
+  private final Peers peers;
+  private final Budget budget;
+  private final ScheduledExecutorService executor;
+  private final Callbacks callbacks;
+  private final Message control = new Message();
+  private final Queue<Operation<?>> submitted = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isAwake = new AtomicBoolean();
+
+  /** Holds back the tasks that other threads submit before the engine is complete. */
+  private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+
+  private volatile Topology topology = Topology.NONE;
+  private volatile boolean isEnded;
+  private volatile @Nullable Thread thread;
+
+  // The following are confined to the event loop.
+  private boolean isTicking;
+  private boolean isInTurn;
+  private @Nullable Future<?> heartbeats;
+
+  /** Creates an engine, and leaves nothing open if that fails. */
+  Engine(KvSettings settings, Peers peers, Budget budget, Admission admission, long startupEndNanos) {
+    this.settings = settings;
+    this.peers = peers;
+    this.budget = budget;
+    this.executor = peers.executor();
+    long run = settings.random().nextLong() | 1;
+    callbacks = new Callbacks(settings.cluster().isClient() ? "client" : settings.name(), settings.machine());
+    links = new Links(peers, budget, this);
+    requests = new Requests(links, run, this::situation);
+    coordinator =
+        new Coordinator(
+            new Coordinator.Settings(settings.name(), run, startupEndNanos, settings.maxClockSkew(), settings.clock(), settings.ticker()),
+            links, admission, this);
+    NodeSettings node = settings.node();
+    server = node == null ? null : new Server(settings, node, run, peers, links, budget, this);
+    executor.execute(() -> turn(this::start));
+  }
+
+  private void start() {
+    thread = Thread.currentThread();
+    if (server != null) {
+      adopt(server.storedTopology());
+    }
+    links.open(server == null || server.servesClients());
+    long period = Heartbeat.INTERVAL.toMillis();
+    heartbeats = executor.scheduleWithFixedDelay(() -> turn(this::heartbeat), 0, period, TimeUnit.MILLISECONDS);
+    started.complete(true);
+  }
+
+  // Turns
+
+  /** Runs a task as a turn, unless the engine has ended. Called by any thread. */
+  @Override
+  public void execute(Runnable task) {
+    if (started.isDone()) {
+      enqueue(task);
+    } else {
+      CompletableFuture<?> unused = started.thenRun(() -> enqueue(task));
+    }
+  }
+
+  private void enqueue(Runnable task) {
+    try {
+      executor.execute(() -> turn(task));
+    } catch (RejectedExecutionException e) {
+      closed(); // A given transport was closed before its user.
+    }
+  }
+
+  @Override
+  public void executeLater(Runnable task) {
+    Future<?> unused = executor.schedule(() -> turn(task), 1, TimeUnit.MILLISECONDS);
+  }
+
+  private void turn(Runnable task) {
+    if (isEnded) {
+      return;
+    }
+    try {
+      beginTurn();
+      task.run();
+      endTurn();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      isInTurn = false;
+      LOG.error("{} has failed in a task, and continues", settings.name(), e);
+    }
+  }
+
+  private void beginTurn() {
+    if (!isInTurn) {
+      isInTurn = true;
+      coordinator.beginTurn();
+    }
+  }
+
+  @Override
+  public void endTurn() {
+    if (isEnded) {
+      return;
+    }
+    if (server != null) {
+      server.endTurn();
+    }
+    callbacks.wake();
+    links.flush();
+    callbacks.wake();
+    isInTurn = false;
+    if (!isTicking && (coordinator.isBusy() || !callbacks.isEmpty())) {
+      isTicking = true;
+      Future<?> unused = executor.schedule(() -> turn(this::tick), TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void tick() {
+    isTicking = false;
+    links.updateUnsent();
+    coordinator.tick();
+    callbacks.check();
+  }
+
+  private void heartbeat() {
+    long now = settings.nanos();
+    links.updateUnsent();
+    links.judge(now);
+    requests.tick(now);
+    if (server != null) {
+      server.tick(coordinator.isSkewed());
+    }
+  }
+
+  // Calls
+
+  /** Begins an admitted call. Called by any thread. */
+  void submit(Operation<?> operation) {
+    submitted.add(operation);
+    if (isEnded) {
+      rejectSubmitted();
+    } else if (!isAwake.get() && isAwake.compareAndSet(false, true)) {
+      execute(this::beginSubmitted);
+    }
+  }
+
+  private void beginSubmitted() {
+    for (int i = 0; i < CALLS_PER_TURN; i++) {
+      Operation<?> next = submitted.poll();
+      if (next == null) {
+        break;
+      }
+      coordinator.begin(next);
+    }
+    isAwake.set(false);
+    if (!submitted.isEmpty() && isAwake.compareAndSet(false, true)) {
+      // An executed task would run before the connections are read, and could starve them.
+      Future<?> unused = executor.schedule(() -> turn(this::beginSubmitted), 0, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void rejectSubmitted() {
+    for (Operation<?> next; (next = submitted.poll()) != null; ) {
+      next.reject(closedException());
+    }
+  }
+
+  @Override
+  public void deliver(Operation<?> operation) {
+    if (operation.isAwaited) {
+      operation.run();
+    } else {
+      callbacks.add(operation);
+    }
+  }
+
+  @Override
+  public CompletableFuture<?> define(Request.Define request) {
+    return requests.submit(request, settings.nanos(), REQUEST_NANOS);
+  }
+
+  // Topologies
+
+  /** Called by any thread. */
+  @Override
+  public Topology topology() {
+    return topology;
+  }
+
+  /** Passes a newer topology on to all peers first, so they know it before any message that uses it. */
+  @Override
+  public void adopt(Topology next) {
+    Topology last = topology;
+    boolean isSameCluster = !last.exists() || last.clusterId() == next.clusterId();
+    // A cluster in memory gets a new id when all its nodes restart, and its clients follow.
+    if (isSameCluster ? !next.isNewerThan(last) : server != null || !next.exists()) {
+      return;
+    }
+    topology = next;
+    byte[] encoded = next.encode();
+    if (server != null) {
+      links.all().forEach(neighbour -> sendTopology(neighbour, encoded));
+    }
+    links.setEpoch(next.epoch());
+    connectMembers(last, next);
+    if (server != null) {
+      server.adopted(next, encoded);
+    }
+    coordinator.adopt(next);
+  }
+
+  private void sendTopology(Neighbour neighbour, byte[] encoded) {
+    if (!neighbour.isSelf) {
+      Message.write(links.to(neighbour, Lane.CONTROL, encoded.length), MessageType.TOPOLOGY, 0, null, 0, encoded);
+    }
+  }
+
+  /** Configured addresses take precedence, as they do in the metadata group. */
+  private void connectMembers(Topology last, Topology next) {
+    Cluster cluster = settings.cluster();
+    for (Member member : next.members()) {
+      Member before = last.member(member.name());
+      if (!member.name().equals(cluster.self()) && (before == null || !before.address().equals(member.address()))) {
+        peers.add(member.name(), cluster.members().getOrDefault(member.name(), Addresses.parse(member.address())));
+      }
+    }
+    for (Member member : last.members()) {
+      if (next.member(member.name()) == null && settings.sharedPeers() == null) {
+        Future<?> unused = executor.schedule(() -> turn(() -> forget(member.name())), FAREWELL_SECONDS, TimeUnit.SECONDS);
+      }
+    }
+  }
+
+  private void forget(String name) {
+    if (topology.member(name) == null) {
+      peers.remove(name);
+    }
+  }
+
+  // Events of the channel
+
+  @Override
+  public Handshake handshake() {
+    return server == null ? new Handshake(0, false, "") : server.handshake();
+  }
+
+  @Override
+  public void connected(Neighbour neighbour) {
+    beginTurn();
+    coordinator.connected();
+    if (server != null) {
+      if (topology.exists()) {
+        sendTopology(neighbour, topology.encode());
+        links.setEpoch(topology.epoch());
+      }
+      server.connected(neighbour);
+    }
+  }
+
+  @Override
+  public void disconnected(Neighbour neighbour) {
+    beginTurn();
+    coordinator.disconnected(neighbour);
+    if (server != null) {
+      server.connectionChanged(neighbour);
+    }
+  }
+
+  @Override
+  public void received(Neighbour from, Lane lane, long epoch, ByteInput batch) {
+    beginTurn();
+    if (lane == Lane.COORDINATOR) {
+      coordinator.receive(from, batch);
+    } else if (lane == Lane.CONTROL) {
+      while (control.read(batch)) {
+        onControl(from);
+      }
+    } else if (server != null) {
+      server.receive(from, lane, epoch, batch);
+    }
+  }
+
+  private void onControl(Neighbour from) {
+    if (from.isClient()) {
+      Request request = Request.read(control.body());
+      if (!(request instanceof Request.Change)) {
+        forward(from, control.call, request);
+      }
+      return;
+    }
+    switch (control.type) {
+      case HEARTBEAT -> onHeartbeat(from, Heartbeat.read(control.body()));
+      case TOPOLOGY -> adopt(Topology.read(control.body()));
+      case REQUEST -> Objects.requireNonNull(server).onRequest(from, control.call, Request.read(control.body()));
+      default -> requests.onResponse(control);
+    }
+  }
+
+  private void onHeartbeat(Neighbour from, Heartbeat heartbeat) {
+    Heartbeat last = from.heartbeat();
+    from.onHeartbeat(heartbeat, settings.nanos());
+    if (!heartbeat.hasSameEffect(last)) {
+      requests.tick(settings.nanos());
+      if (server != null) {
+        server.onHeartbeat();
+      }
+    }
+  }
+
+  @Override
+  public void receivedFromAdministrator(Neighbour from, Message request) {
+    beginTurn();
+    forward(from, request.call, Request.read(request.body()));
+  }
+
+  /** Passes the request of a client on. The client repeats it if there is no response. */
+  private void forward(Neighbour client, long call, Request request) {
+    CompletableFuture<?> unused =
+        requests.submit(request, settings.nanos(), TimeUnit.SECONDS.toNanos(1)).whenComplete((done, failure) -> {
+          if (!isEnded && !(failure instanceof NotEnoughReplicasException)) {
+            Requests.respond(links, client, call, failure == null ? null : failure.getMessage());
+          }
+        });
+  }
+
+  // Descriptions
+
+  @Override
+  public String situation() {
+    StringBuilder text = new StringBuilder(settings.name()).append(' ');
+    if (server == null) {
+      text.append(topology.exists() ? "knows the cluster" : "knows no cluster yet: its nodes must run with serveClients");
+    } else {
+      text.append(server.explainState()).append("\n  metadata group: ").append(server.describeGroup());
+    }
+    for (PeerStatus peer : links.status()) {
+      text.append("\n  ").append(peer);
+      if (peer.connected()) {
+        text.append(", ").append(Reports.stateOf(topology, peer.name(), links.heartbeatOf(peer.name())));
+      }
+    }
+    return text.toString();
+  }
+
+  String describe() {
+    return situation()
+        + (topology.isMoving() ? "\n  partitions are moving" : "")
+        + (coordinator.isSkewed() ? "\n  the other nodes contradict its time of day: correct the clock" : "")
+        + "\n  memory: " + budget;
+  }
+
+  // The end
+
+  boolean isInLoop() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  boolean isEnded() {
+    return isEnded;
+  }
+
+  IllegalStateException closedException() {
+    return new IllegalStateException(settings.name() + " is closed");
+  }
+
+  /** Fails all calls. Called in the event loop, or in any thread after the end of the loop's. */
+  @Override
+  public synchronized void closed() {
+    if (!isEnded) {
+      isEnded = true;
+      if (heartbeats != null) {
+        heartbeats.cancel(false);
+      }
+      rejectSubmitted();
+      coordinator.close(closedException());
+      requests.close(closedException());
+      callbacks.close();
+      links.close();
+    }
+  }
+}

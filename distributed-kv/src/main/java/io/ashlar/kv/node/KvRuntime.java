@@ -1,0 +1,316 @@
+package io.ashlar.kv.node;
+
+import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.KvNode;
+import io.ashlar.kv.MovePlan;
+import io.ashlar.kv.NodeState;
+import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.UnknownWriteOutcomeException;
+import io.ashlar.kv.coordinator.Admission;
+import io.ashlar.kv.coordinator.Coordinator;
+import io.ashlar.kv.coordinator.Operation;
+import io.ashlar.kv.coordinator.OperationKind;
+import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.network.Transport;
+import io.ashlar.network.peer.PeerStatus;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.network.peer.PeersBuilder;
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts and closes a node or a client, and carries the calls of other threads to it. Thread-safe. */
+public final class KvRuntime {
+  /** A caller waits this much longer than its call may take, in case the event loop is stuck. */
+  private static final long SLACK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  public final KvSettings settings;
+  public final Budget budget;
+
+  private final Peers peers;
+  private final Engine engine;
+  private final long timeoutNanos;
+  private final long startNanos;
+  private final long startupEndNanos;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /** Starts a node or a client, and leaves nothing open if that fails. */
+  public KvRuntime(KvSettings settings) {
+    this.settings = settings;
+    budget = new Budget(settings.memoryBytes());
+    timeoutNanos = settings.timeout().toNanos();
+    startNanos = settings.nanos();
+    startupEndNanos = startNanos + settings.startupWait().toNanos();
+    Admission admission = new Admission(settings.name(), settings.maxCalls(), budget, settings.ticker());
+    Peers shared = settings.sharedPeers();
+    peers = shared != null ? shared : connect(settings, admission);
+    try {
+      engine = new Engine(settings, peers, budget, admission, startupEndNanos);
+    } catch (RuntimeException | Error e) {
+      if (shared == null) {
+        peers.close();
+      }
+      throw e;
+    }
+  }
+
+  private static Peers connect(KvSettings settings, Admission admission) {
+    NodeSettings node = settings.node();
+    PeersBuilder builder =
+        Peers.builder(settings.cluster())
+            .tcp(options -> options.spinWhile(() -> admission.inFlight() == 1))
+            .administrators(node == null ? new String[0] : node.administrators().toArray(String[]::new))
+            .random(new SplittableRandom(settings.random().nextLong()));
+    Transport transport = settings.transport();
+    return (transport == null ? builder : builder.transport(transport)).build();
+  }
+
+  public Coordinator coordinator() {
+    return engine.coordinator;
+  }
+
+  /** Returns the parts of a node. */
+  public Server server() {
+    return Objects.requireNonNull(engine.server, "a client has no server");
+  }
+
+  public Topology topology() {
+    return engine.topology();
+  }
+
+  public NodeState state() {
+    return isClosed() ? NodeState.CLOSED : server().state();
+  }
+
+  public boolean isClosed() {
+    return isClosed.get() || engine.isEnded();
+  }
+
+  public void requireOpen() {
+    if (isClosed()) {
+      throw engine.closedException();
+    }
+  }
+
+  /** Returns the number of other nodes with a connection. */
+  public long connected() {
+    return engine.links.status().stream().filter(PeerStatus::connected).count();
+  }
+
+  /** Returns how long a call that begins now may take. */
+  private long timeLeftNanos(long now, long usual) {
+    long limit = engine.coordinator.isStarting() ? Math.max(usual, startupEndNanos - now) : usual;
+    Deadline deadline = Deadline.current();
+    return deadline == null ? limit : Math.min(limit, deadline.leftNanos());
+  }
+
+  /** Begins a call, whose future completes in a thread for callbacks. Never throws. */
+  public <T extends @Nullable Object> CompletableFuture<T> begin(Operation<T> operation) {
+    long unused = submit(operation);
+    return operation.future;
+  }
+
+  private long submit(Operation<?> operation) {
+    long now = settings.nanos();
+    long left = timeLeftNanos(now, timeoutNanos);
+    RuntimeException rejection =
+        isClosed.get() ? engine.closedException() : left <= 0 ? new DeadlineExceededException(settings.name()) : operation.admit(now, now + left);
+    if (rejection == null) {
+      engine.submit(operation);
+    } else {
+      if (rejection instanceof OverloadedException) {
+        engine.coordinator.stats.addRejected(operation.kind());
+      }
+      operation.future.completeExceptionally(rejection);
+    }
+    return left;
+  }
+
+  /** Carries out a call and waits for it. */
+  public <T extends @Nullable Object> T call(Operation<T> operation) {
+    requireMayBlock();
+    operation.isAwaited = true;
+    return await(operation.future, submit(operation), operation.kind() == OperationKind.WRITE);
+  }
+
+  /** Begins a call for which the caller will {@link #await(Operation)}, without callbacks. */
+  public <T extends Operation<?>> T beginAwaited(T operation) {
+    requireMayBlock();
+    operation.isAwaited = true;
+    long unused = submit(operation);
+    return operation;
+  }
+
+  /** Waits for a call that has begun. */
+  public <T extends @Nullable Object> T await(Operation<T> operation) {
+    long limit = Math.max(timeoutNanos, startupEndNanos - settings.nanos());
+    return await(operation.future, limit, operation.kind() == OperationKind.WRITE);
+  }
+
+  public boolean mayBlock() {
+    return !peers.transport().isTransportThread();
+  }
+
+  private void requireMayBlock() {
+    if (!mayBlock()) {
+      throw new IllegalStateException(
+          "a blocking call to " + settings.name() + " in an event loop, which must not wait: use the asynchronous method");
+    }
+  }
+
+  /** The exception gets the stack of the caller, which is the one that helps. */
+  private <T extends @Nullable Object> T await(CompletableFuture<T> future, long nanos, boolean writes) {
+    try {
+      return future.get(Math.max(nanos, 0) + SLACK_NANOS, TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      RuntimeException failure =
+          e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
+      failure.setStackTrace(new Throwable().getStackTrace());
+      throw failure;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CallAbandonedException("the caller of " + settings.name() + " was interrupted; the call continues", e);
+    } catch (TimeoutException e) {
+      requireOpen();
+      String message = "the event loop of " + settings.name() + " is blocked; the log has its stack";
+      throw writes ? new UnknownWriteOutcomeException(0, 1, message) : new NotEnoughReplicasException(1, 0, message);
+    }
+  }
+
+  /** Returns a future of a task in the event loop, which completes there. */
+  private <T extends @Nullable Object> CompletableFuture<T> inLoop(Supplier<T> task) {
+    requireOpen();
+    return CompletableFuture.supplyAsync(task, engine::execute);
+  }
+
+  private <T> T query(Supplier<T> task) {
+    requireMayBlock();
+    return await(inLoop(task), 0, false);
+  }
+
+  /** Asks the cluster for a change of its metadata. The future completes in the event loop. */
+  public CompletableFuture<@Nullable Void> requestAsync(Request request) {
+    long left = timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS);
+    return inLoop(() -> engine.requests.submit(request, settings.nanos(), left)).thenCompose(future -> future);
+  }
+
+  /** Asks the cluster for a change of its metadata, and waits until this process has it. */
+  public void request(Request request) {
+    requireMayBlock();
+    Object unused = await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), false);
+  }
+
+  /** Returns the topology, after a wait if this process has none yet. */
+  public Topology awaitTopology() {
+    long start = settings.nanos();
+    long left = timeLeftNanos(start, timeoutNanos);
+    while (!topology().exists() || !query(() -> topology().members().stream().anyMatch(member -> engine.links.heartbeatOf(member.name()) != null))) {
+      if (settings.nanos() - start > left) {
+        throw new NotEnoughReplicasException(1, 0, "the cluster is not available. " + describe());
+      }
+      pause();
+    }
+    return topology();
+  }
+
+  /** Waits for a moment, between two looks at a slow process. */
+  public void pause() {
+    requireOpen();
+    requireMayBlock();
+    Deadline deadline = Deadline.current();
+    if (deadline != null && deadline.leftNanos() <= 0) {
+      throw new DeadlineExceededException(settings.name());
+    }
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CallAbandonedException("the caller of " + settings.name() + " was interrupted", null);
+    }
+  }
+
+  /** Returns whether a connected node leads the metadata group. */
+  public boolean hasLeader() {
+    return status().nodes().stream().anyMatch(ClusterStatus.Node::leadsGroup);
+  }
+
+  public ClusterStatus status() {
+    return query(() -> Reports.status(topology(), engine.links));
+  }
+
+  public MovePlan plan(Request.Change change) {
+    return query(() -> Reports.plan(topology(), change, engine.links));
+  }
+
+  /** Implements {@link KvNode#isReady}. */
+  public boolean isReady() {
+    NodeState state = state();
+    // Other nodes that run have connected by then.
+    boolean hasListened = settings.nanos() - startNanos > TimeUnit.SECONDS.toNanos(3);
+    return state == NodeState.SERVING
+        || (state == NodeState.STARTING && hasListened
+            && query(() -> Reports.waitsForLaterMembers(settings.cluster(), topology(), engine.links)));
+  }
+
+  public String describe() {
+    if (isClosed()) {
+      return settings.name() + " is closed";
+    }
+    if (engine.isInLoop()) {
+      return engine.describe();
+    }
+    CompletableFuture<String> text = inLoop(engine::describe);
+    String busy = settings.name() + " is not responding\n" + peers.describe();
+    return mayBlock() ? text.completeOnTimeout(busy, SLACK_NANOS, TimeUnit.NANOSECONDS).join() : peers.describe();
+  }
+
+  /** Runs an action when this is closed, or now if it is. */
+  public void onClose(Runnable action) {
+    CompletableFuture<?> unused = ended.thenRun(action);
+  }
+
+  /** Stops everything. In an event loop, another thread does that. Idempotent. */
+  public void close() {
+    if (isClosed.compareAndSet(false, true)) {
+      ended.complete(true);
+      if (mayBlock()) {
+        stop();
+      } else {
+        Machine.daemon(this::stop, settings.name() + "-kv-close").start();
+      }
+    }
+  }
+
+  private void stop() {
+    Server server = engine.server;
+    if (server != null) {
+      server.closeGroup();
+    }
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    engine.execute(() -> {
+      engine.closed();
+      done.complete(true);
+    });
+    if (!engine.isEnded()) {
+      done.completeOnTimeout(false, SLACK_NANOS, TimeUnit.NANOSECONDS).join();
+    }
+    if (settings.sharedPeers() == null) {
+      peers.close();
+    }
+    if (server != null) {
+      server.closeDisk();
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.ashlar.kv.node;
+
+import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.MovePlan;
+import io.ashlar.kv.NodeState;
+import io.ashlar.kv.link.Links;
+import io.ashlar.kv.protocol.Heartbeat;
+import io.ashlar.kv.protocol.Progress;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Draft;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.network.Cluster;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Derives what operators see from a topology and the heartbeats. Called in the event loop. */
+final class Reports {
+  private Reports() {}
+
+  static NodeState stateOf(Topology topology, String name, @Nullable Heartbeat heartbeat) {
+    Member member = topology.member(name);
+    if (heartbeat == null) {
+      return NodeState.UNREACHABLE;
+    } else if (heartbeat.hasFailed()) {
+      return NodeState.FAILED;
+    } else if (member == null) {
+      return topology.exists() ? NodeState.NOT_A_MEMBER : NodeState.STARTING;
+    } else if (member.run() != heartbeat.run()) {
+      return NodeState.STARTING;
+    }
+    return member.isServing() ? NodeState.SERVING : NodeState.CATCHING_UP;
+  }
+
+  static ClusterStatus status(Topology topology, Links links) {
+    List<ClusterStatus.Node> nodes = new ArrayList<>();
+    for (Member member : topology.members()) {
+      Heartbeat heartbeat = links.heartbeatOf(member.name());
+      Progress progress = heartbeat == null ? Progress.NONE : heartbeat.progress();
+      nodes.add(new ClusterStatus.Node(
+          member.name(),
+          member.address(),
+          stateOf(topology, member.name(), heartbeat),
+          member.role() == Member.Role.JOINING,
+          member.isLeaving(),
+          heartbeat != null && heartbeat.leads(),
+          (int) topology.replicaSets().filter(set -> set.isCurrent(member.id())).count(),
+          progress.toCatchUp() + progress.toCopy(),
+          progress.bytes()));
+    }
+    return new ClusterStatus(topology.epoch(), topology.isMoving(), nodes,
+        topology.buckets().stream().map(BucketDefinition::name).toList());
+  }
+
+  /** Returns what has to move for a change, assuming that all partitions have the same size. */
+  static MovePlan plan(Topology topology, Request.Change change, Links links) {
+    Topology next = new Draft(topology).apply(change).build();
+    long bytes = 0;
+    long replicas = 0;
+    for (Member member : topology.members()) {
+      Heartbeat heartbeat = links.heartbeatOf(member.name());
+      if (heartbeat != null) {
+        bytes += heartbeat.progress().bytes();
+        replicas += topology.replicaSets().filter(set -> set.isCurrent(member.id())).count();
+      }
+    }
+    List<MovePlan.Transfer> transfers = new ArrayList<>();
+    for (Member member : next.members()) {
+      int gained = (int) next.replicaSets().filter(set -> set.isAdded(member.id())).count();
+      int lost = (int) next.replicaSets().filter(set -> set.isCurrent(member.id()) && !set.target().contains(member.id())).count();
+      if (gained + lost > 0) {
+        transfers.add(new MovePlan.Transfer(member.name(), gained, lost, replicas == 0 ? 0 : bytes / replicas * gained));
+      }
+    }
+    return new MovePlan(transfers);
+  }
+
+  /** Returns whether the node only waits for members that an ordered start launches after it. */
+  static boolean waitsForLaterMembers(Cluster cluster, Topology topology, Links links) {
+    boolean isAnyAbsent = false;
+    for (String name : cluster.members().keySet()) {
+      Heartbeat heartbeat = links.heartbeatOf(name);
+      // In a StatefulSet, kv-9 starts before kv-10.
+      int order = name.length() != cluster.self().length() ? name.length() - cluster.self().length() : name.compareTo(cluster.self());
+      if (heartbeat == null ? order < 0 : stateOf(topology, name, heartbeat) == NodeState.SERVING) {
+        return false;
+      }
+      isAnyAbsent |= heartbeat == null;
+    }
+    return isAnyAbsent;
+  }
+}

@@ -1,0 +1,305 @@
+package io.ashlar.kv.node;
+
+import io.ashlar.kv.NodeState;
+import io.ashlar.kv.control.Controller;
+import io.ashlar.kv.control.Group;
+import io.ashlar.kv.link.Links;
+import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.placement.Host;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.Handshake;
+import io.ashlar.kv.protocol.Heartbeat;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Progress;
+import io.ashlar.kv.replica.Replica;
+import io.ashlar.kv.replica.ReplicaSettings;
+import io.ashlar.kv.replica.ReplicaStats;
+import io.ashlar.kv.storage.MemoryStore;
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.topology.Draft;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.loadbalancer.hash.Murmur3;
+import io.ashlar.network.Addresses;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.peer.Peers;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts that a node has and a client lacks: replicas, a member of the metadata group, and
+ * heartbeats. Confined to the event loop, except where a method says otherwise.
+ */
+public final class Server implements Controller.Environment {
+  private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+
+  /** The engine around a server. */
+  interface Loop {
+    Topology topology();
+
+    void adopt(Topology topology);
+
+    void execute(Runnable task);
+
+    /** Runs a task after the connections and timers have had their turn. */
+    void executeLater(Runnable task);
+  }
+
+  public final ReplicaStats stats = new ReplicaStats();
+
+  private final KvSettings settings;
+  private final NodeSettings options;
+  private final long run;
+  private final Loop loop;
+  private final Links links;
+  private final Budget budget;
+  private final Replica memory;
+  private final @Nullable DiskLane disk;
+  private final Group group;
+  private final Controller controller;
+
+  private @Nullable Heartbeat sent;
+  private boolean isSweeping;
+
+  // The following are read by any thread.
+  private volatile boolean hasWrongClock;
+  private volatile NodeState state = NodeState.STARTING;
+  private volatile long tombstones;
+
+  /** Opens the directory, and leaves nothing open if that fails. Called by the builder's thread. */
+  Server(KvSettings settings, NodeSettings options, long run, Peers peers, Links links, Budget budget, Loop loop) {
+    this.settings = settings;
+    this.options = options;
+    this.run = run;
+    this.loop = loop;
+    this.links = links;
+    this.budget = budget;
+    ReplicaSettings replicas =
+        new ReplicaSettings(settings.name(), run, settings.timeout(), settings.maxClockSkew(),
+            options.repairBytesPerSecond(), settings.clock(), settings.ticker(), () -> hasWrongClock, stats);
+    memory = new Replica(replicas, Lane.MEMORY, new MemoryStore(budget), links);
+    disk =
+        settings.cluster().directory().isEmpty()
+            ? null
+            : new DiskLane(settings, options.storeMemoryBytes(), replicas, budget, links,
+                outputs -> loop.execute(() -> send(outputs)));
+    RandomGenerator random = new SplittableRandom(settings.random().nextLong());
+    try {
+      group =
+          new Group(peers, storedTopology(),
+              builder -> settings.machine().groupOptions().apply(builder.ticker(settings.ticker()).random(new SplittableRandom(random.nextLong()))),
+              topology -> loop.execute(() -> loop.adopt(topology)),
+              () -> loop.execute(this::announce));
+    } catch (RuntimeException | Error e) {
+      if (disk != null) {
+        disk.close();
+      }
+      throw e;
+    }
+    controller = new Controller(settings.cluster().members().keySet(), links, group, this, settings.nanos());
+  }
+
+  Topology storedTopology() {
+    return disk == null ? Topology.NONE : disk.stored;
+  }
+
+  Handshake handshake() {
+    String placement = options.partitions() + " partitions on " + options.hosts();
+    return new Handshake(topology().clusterId(), disk != null, placement);
+  }
+
+  boolean servesClients() {
+    return options.servesClients();
+  }
+
+  @Override
+  public Topology topology() {
+    return loop.topology();
+  }
+
+  @Override
+  public Draft found() {
+    Map<Host, String> addresses = new LinkedHashMap<>();
+    for (Host host : options.hosts()) {
+      addresses.put(host, Addresses.format(Objects.requireNonNull(settings.cluster().members().get(host.name()))));
+    }
+    return Draft.found(Murmur3.hash64(run) | 1, options.partitions(), disk != null, addresses);
+  }
+
+  @Override
+  public void adopt(Topology topology) {
+    loop.adopt(topology);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  /** The engine has adopted a topology. */
+  void adopted(Topology topology, byte[] encoded) {
+    memory.adopt(topology);
+    if (disk != null) {
+      disk.adopt(topology, encoded);
+    }
+    announce();
+  }
+
+  void connected(Neighbour neighbour) {
+    sendHeartbeat(neighbour, Fields.encode(heartbeat()::write));
+    connectionChanged(neighbour);
+  }
+
+  void connectionChanged(Neighbour neighbour) {
+    if (!neighbour.isClient()) {
+      memory.connectionChanged(neighbour.name);
+      if (disk != null) {
+        disk.connectionChanged(neighbour.name);
+      }
+    }
+  }
+
+  void receive(Neighbour from, Lane lane, long epoch, ByteInput batch) {
+    if (lane == Lane.MEMORY) {
+      memory.receive(from.name, epoch, batch);
+    } else if (disk != null) {
+      disk.receive(from.name, epoch, batch);
+    }
+  }
+
+  private void send(List<DiskLane.Output> outputs) {
+    for (DiskLane.Output output : outputs) {
+      ByteOutput batch = output.batch();
+      links.to(output.peer(), output.lane(), batch.size()).writeBytes(batch.array(), 0, batch.size());
+      budget.addQueued(-batch.size());
+    }
+  }
+
+  void onRequest(Neighbour from, long call, Request request) {
+    controller.onRequest(from, call, request);
+  }
+
+  void onHeartbeat() {
+    controller.step();
+  }
+
+  /** Does periodic work. */
+  void tick(boolean isSkewed) {
+    hasWrongClock = isSkewed;
+    memory.tick();
+    tombstones = memory.tombstones() + (disk == null ? 0 : disk.state().tombstones());
+    if (disk != null) {
+      disk.tick();
+    }
+    if (!isSweeping) {
+      sweep();
+    }
+    announce();
+    controller.tick(settings.nanos());
+  }
+
+  private void sweep() {
+    isSweeping = memory.sweep();
+    if (isSweeping) {
+      loop.executeLater(this::sweep);
+    }
+  }
+
+  /** Reports progress immediately, because a start or a move waits for it. */
+  void endTurn() {
+    if (sent != null && !sent.progress().hasSameEffect(progress())) {
+      announce();
+    }
+  }
+
+  private Progress progress() {
+    return disk == null ? memory.progress() : memory.progress().plus(disk.state().progress());
+  }
+
+  private @Nullable String failure() {
+    return disk == null ? null : disk.state().failure();
+  }
+
+  private Heartbeat heartbeat() {
+    return group.heartbeat(settings.clock().millis(), run, topology(), failure() != null, progress());
+  }
+
+  private void announce() {
+    Heartbeat heartbeat = heartbeat();
+    sent = heartbeat;
+    byte[] bytes = Fields.encode(heartbeat::write);
+    links.all().forEach(neighbour -> sendHeartbeat(neighbour, bytes));
+    NodeState next = Reports.stateOf(topology(), settings.name(), heartbeat);
+    if (next != state) {
+      state = next;
+      LOG.info("{} {}", settings.name(), explainState());
+    }
+  }
+
+  private void sendHeartbeat(Neighbour neighbour, byte[] heartbeat) {
+    Message.write(links.to(neighbour, Lane.CONTROL, heartbeat.length), MessageType.HEARTBEAT, 0, null, 0, heartbeat);
+  }
+
+  /** Called by any thread. */
+  public NodeState state() {
+    return state;
+  }
+
+  /** Called by any thread. */
+  public long tombstones() {
+    return tombstones;
+  }
+
+  /** Returns the rest of a sentence about the state. */
+  String explainState() {
+    Progress progress = progress();
+    return switch (state) {
+      case STARTING ->
+          topology().exists()
+              ? "is starting: it serves after the metadata group has registered this start"
+              : "is starting, and knows no cluster yet: a new one forms when all of %s run, and an existing one must join this node"
+                  .formatted(settings.cluster().members().keySet());
+      case CATCHING_UP ->
+          progress.toCatchUp() == 0
+              ? "has caught up, and waits for the metadata group to confirm that"
+              : "is catching up on %d shards, and counts for no quorum. It needs most replicas of each to be complete, or all to be connected"
+                  .formatted(progress.toCatchUp());
+      case FAILED -> String.valueOf(failure());
+      case NOT_A_MEMBER -> "is not a member of the cluster, and holds no data: join it, or stop it";
+      default -> "is serving" + (progress.toCopy() == 0 ? "" : ", and has " + progress.toCopy() + " shards left to copy");
+    };
+  }
+
+  String describeGroup() {
+    return group.describe();
+  }
+
+  /** Returns the shards, for checks of a node that stands still. */
+  public List<Shard> shards() {
+    return Stream.concat(memory.shards().stream(), disk == null ? Stream.of() : disk.replica.shards().stream()).toList();
+  }
+
+  /** Stops the member of the group, which needs the event loop. Blocks. */
+  void closeGroup() {
+    group.close();
+  }
+
+  /** Closes the directory, after the end of the event loop's work. Blocks. */
+  void closeDisk() {
+    if (disk != null) {
+      disk.close();
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.ashlar.kv.protocol;
+
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page of keys and cells of one shard. It omits what the receiver can derive, so a transfer is
+ * hardly larger than the keys and values themselves.
+ */
+public final class Entries {
+  /** A page is not extended beyond this size. */
+  public static final int PAGE_BYTES = 1 << 18;
+
+  private static final int SAME_WRITER = 0x10;
+  private static final int TAG_ONLY = 0x20;
+  private static final int ABSENT = 0x40;
+
+  /**
+   * An entry of a page.
+   *
+   * @param cell null if the sender has none
+   * @param isWhole false if the cell has only its flags and its tag
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Entry(byte[] key, @Nullable Cell cell, boolean isWhole) {}
+
+  private final ByteOutput out = new ByteOutput(256);
+  private long writer;
+
+  /** Returns whether a cell belongs on this page. The first one always does. */
+  public boolean fits(@Nullable Cell cell) {
+    return out.size() == 0 || out.size() + (cell == null ? 0 : cell.length) <= PAGE_BYTES;
+  }
+
+  public void add(byte[] key, @Nullable Cell cell) {
+    if (cell == null) {
+      writeKey(key);
+      out.writeByte(ABSENT);
+    } else {
+      writeTag(key, cell, 0);
+      out.writeVarint(cell.length - Cell.HEADER_SIZE + 1L);
+      out.writeBytes(cell.array, cell.offset + Cell.HEADER_SIZE, cell.length - Cell.HEADER_SIZE);
+    }
+  }
+
+  /** Adds a cell without its value. */
+  public void addTag(byte[] key, Cell cell) {
+    writeTag(key, cell, TAG_ONLY);
+  }
+
+  private void writeKey(byte[] key) {
+    out.writeVarint(key.length - KeyLayout.HEADER_SIZE + 1L);
+    out.writeBytes(key, KeyLayout.HEADER_SIZE, key.length - KeyLayout.HEADER_SIZE);
+  }
+
+  private void writeTag(byte[] key, Cell cell, int flags) {
+    writeKey(key);
+    boolean isSame = cell.writer() == writer;
+    out.writeByte(cell.flags() | flags | (isSame ? SAME_WRITER : 0));
+    out.writeVarint(cell.counter());
+    if (!isSame) {
+      writer = cell.writer();
+      out.writeLong(writer);
+    }
+  }
+
+  /** Appends the page to a body, whose last field it is. */
+  public void writeTo(ByteOutput body) {
+    body.writeBytes(out.array(), 0, out.size());
+  }
+
+  /** Reads the rest of a body. The entries own their bytes. */
+  public static List<Entry> read(ByteInput in, int bucket, int partitions) {
+    List<Entry> entries = new ArrayList<>();
+    long writer = 0;
+    while (in.remaining() > 0) {
+      byte[] key = KeyLayout.of(bucket, partitions, Fields.readArray(in));
+      int flags = in.readByte();
+      if (flags == ABSENT) {
+        entries.add(new Entry(key, null, true));
+        continue;
+      }
+      long counter = in.readVarint();
+      writer = (flags & SAME_WRITER) != 0 ? writer : in.readLong();
+      boolean isWhole = (flags & TAG_ONLY) == 0;
+      int rest = isWhole ? Math.max(0, in.readLength()) : 0;
+      ByteBuffer bytes = ByteBuffer.allocate(Cell.HEADER_SIZE + rest);
+      bytes.put((byte) (flags & ~(SAME_WRITER | TAG_ONLY))).putLong(counter).putLong(writer);
+      bytes.put(in.array(), in.position(), rest);
+      in.skip(rest);
+      Cell cell = isWhole ? Cell.checked(bytes.array(), 0, bytes.capacity()) : Cell.of(bytes.array());
+      entries.add(new Entry(key, cell, isWhole));
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,67 @@
+package io.ashlar.kv.protocol;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a node, which it sends to all peers at intervals and after each change.
+ *
+ * @param millis its time of day
+ * @param run a random number that identifies this start of its process
+ * @param address its configured address
+ * @param version of its topology; 0 if it has none
+ * @param leads whether it leads the metadata group
+ * @param votes whether the group counts its vote
+ * @param keepsLog whether it may still have the log and the identity of a voter
+ * @param hasFailed whether its disk has failed
+ */
+public record Heartbeat(
+    long millis,
+    long run,
+    String address,
+    long version,
+    boolean leads,
+    boolean votes,
+    boolean keepsLog,
+    boolean hasFailed,
+    Progress progress) {
+  /** The time between two heartbeats. */
+  public static final Duration INTERVAL = Duration.ofMillis(250);
+
+  /** Returns whether the controller and the senders of requests would act alike on both. */
+  public boolean hasSameEffect(@Nullable Heartbeat other) {
+    return other != null && leads == other.leads && votes == other.votes && version == other.version && progress.hasSameEffect(other.progress);
+  }
+
+  public void write(ByteOutput out) {
+    out.writeSigned(millis);
+    out.writeLong(run);
+    out.writeText(address);
+    out.writeVarint(version);
+    Fields.writeBoolean(out, leads);
+    Fields.writeBoolean(out, votes);
+    Fields.writeBoolean(out, keepsLog);
+    Fields.writeBoolean(out, hasFailed);
+    out.writeVarint(progress.incarnation());
+    out.writeVarint(progress.layout());
+    out.writeVarint(progress.toCatchUp());
+    out.writeVarint(progress.toCopy());
+    out.writeVarint(progress.bytes());
+  }
+
+  public static Heartbeat read(ByteInput in) {
+    return new Heartbeat(
+        in.readSigned(),
+        in.readLong(),
+        Fields.readText(in),
+        in.readVarint(),
+        Fields.readBoolean(in),
+        Fields.readBoolean(in),
+        Fields.readBoolean(in),
+        Fields.readBoolean(in),
+        new Progress(
+            in.readVarint(), in.readVarint(), Fields.readInt(in), Fields.readInt(in), in.readVarint()));
+  }
+}

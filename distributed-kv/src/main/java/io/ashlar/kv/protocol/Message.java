@@ -1,0 +1,104 @@
+package io.ashlar.kv.protocol;
+
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The message at the present position of a batch. One object is reused for all of them, and its body
+ * is valid until the next one is read.
+ *
+ * <p>All messages have the same fields, so a receiver can skip or reject one without understanding
+ * it: a type, the number of the call, a key, a number and a body.
+ */
+public final class Message {
+  /** The largest body between a client and a node. Connections of clients carry 1 MiB. */
+  public static final int MAX_CLIENT_BODY = 1_000_000 + 1_024;
+
+  private static final MessageType[] TYPES = MessageType.values();
+  private static final Rejection[] REJECTIONS = Rejection.values();
+  private static final byte[] NONE = {};
+
+  public MessageType type = MessageType.OK;
+  public long call;
+  public byte[] key = NONE;
+  public long number;
+
+  private byte[] array = NONE;
+  private int offset;
+  private int length;
+
+  /** Reads the next message of a batch, and returns false at its end. */
+  public boolean read(ByteInput batch) {
+    if (batch.remaining() == 0) {
+      array = NONE;
+      return false;
+    }
+    type = Fields.readEnum(batch, TYPES);
+    call = batch.readVarint();
+    byte[] present = batch.readArray();
+    key = present == null ? NONE : present;
+    number = batch.readVarint();
+    length = Math.max(0, batch.readLength());
+    array = batch.array();
+    offset = batch.position();
+    batch.skip(length);
+    return true;
+  }
+
+  public boolean hasBody() {
+    return length > 0;
+  }
+
+  public ByteInput body() {
+    return new ByteInput(array, offset, length);
+  }
+
+  /** Returns the body as a cell. */
+  public Cell cell() {
+    return Cell.checked(array, offset, length);
+  }
+
+  /** Returns the reason of a {@link MessageType#REJECTED}. */
+  public Rejection rejection() {
+    return Fields.readEnum(body(), REJECTIONS);
+  }
+
+  /** Appends a message without a body. */
+  public static void write(
+      ByteOutput batch, MessageType type, long call, byte @Nullable [] key, long number) {
+    writeHeader(batch, type, call, key, number);
+    batch.writeByte(0);
+  }
+
+  /** Appends a message with a body. */
+  public static void write(
+      ByteOutput batch, MessageType type, long call, byte @Nullable [] key, long number, byte[] body) {
+    writeHeader(batch, type, call, key, number);
+    batch.writeArray(body);
+  }
+
+  /** Appends a message whose body is a cell. */
+  public static void write(
+      ByteOutput batch, MessageType type, long call, byte @Nullable [] key, long number, Cell cell) {
+    writeHeader(batch, type, call, key, number);
+    batch.writeVarint(cell.length + 1L);
+    batch.writeBytes(cell.array, cell.offset, cell.length);
+  }
+
+  /** Appends a rejection. */
+  public static void reject(ByteOutput batch, long call, long number, Rejection reason) {
+    writeHeader(batch, MessageType.REJECTED, call, null, number);
+    batch.writeVarint(2);
+    Fields.writeEnum(batch, reason);
+  }
+
+  private static void writeHeader(
+      ByteOutput batch, MessageType type, long call, byte @Nullable [] key, long number) {
+    Fields.writeEnum(batch, type);
+    batch.writeVarint(call);
+    batch.writeArray(key);
+    batch.writeVarint(number);
+  }
+}

@@ -1,0 +1,59 @@
+package io.ashlar.kv.protocol;
+
+/** The meaning of a {@link Message}. The order is that of the format. */
+public enum MessageType {
+  /** The successful response to any request. */
+  OK,
+
+  /** The response to a {@link #FETCH} that has the digest of a cell instead of the cell. */
+  DIGEST,
+
+  /** The request had no effect, unless the {@link Rejection} says so. */
+  REJECTED,
+
+  /** Asks for the greatest counter of a shard. */
+  PROBE,
+
+  /** Asks for the cell of a key. */
+  FETCH,
+
+  /** Merges a cell into a replica. */
+  STORE,
+
+  /** Asks a replica to create a sibling. */
+  WRITE,
+
+  /** Asks for the cells of a shard after a key. */
+  SCAN,
+
+  /** Asks for the number of values in a shard. */
+  COUNT,
+
+  /** Asks for the summaries of a bucket's shards. */
+  COMPARE,
+
+  /** Asks for the leaves below the branches that differ. */
+  TREE,
+
+  /** Asks for the entries of some leaves that the sender lacks. */
+  DIFF,
+
+  /** Asks for the cells of some keys that a {@link #DIFF} has offered. */
+  WANT,
+
+  HEARTBEAT,
+  TOPOLOGY,
+
+  /** Asks for a change of the topology. */
+  REQUEST;
+
+  /** Returns whether this is a response. */
+  public boolean isResponse() {
+    return compareTo(REJECTED) <= 0;
+  }
+
+  /** Returns whether this is a request of a coordinator to a replica. */
+  public boolean isCall() {
+    return !isResponse() && compareTo(COUNT) <= 0;
+  }
+}

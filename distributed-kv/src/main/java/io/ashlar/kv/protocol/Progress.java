@@ -1,0 +1,32 @@
+package io.ashlar.kv.protocol;
+
+/**
+ * How far the replicas of a node are with what a topology requires of them.
+ *
+ * @param incarnation of the node in that topology; 0 if it was not registered
+ * @param layout of that topology
+ * @param toCatchUp the shards that the node must catch up on before it serves
+ * @param toCopy the shards that it must copy before a move can end
+ * @param bytes the size of its keys and cells
+ */
+public record Progress(long incarnation, long layout, int toCatchUp, int toCopy, long bytes) {
+  public static final Progress NONE = new Progress(0, 0, 0, 0, 0);
+
+  /** Adds the progress of the node's other replica, which may follow another topology. */
+  public Progress plus(Progress other) {
+    return new Progress(
+        incarnation == other.incarnation && layout == other.layout ? incarnation : 0,
+        layout,
+        toCatchUp + other.toCatchUp,
+        toCopy + other.toCopy,
+        bytes + other.bytes);
+  }
+
+  /** Returns whether the controller would act alike on both. */
+  public boolean hasSameEffect(Progress other) {
+    return incarnation == other.incarnation
+        && layout == other.layout
+        && (toCatchUp == 0) == (other.toCatchUp == 0)
+        && (toCopy == 0) == (other.toCopy == 0);
+  }
+}

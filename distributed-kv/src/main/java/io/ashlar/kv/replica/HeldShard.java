@@ -1,0 +1,90 @@
+package io.ashlar.kv.replica;
+
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.ReplicaSet;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A shard of this node, and what the node knows about its other replicas. */
+final class HeldShard {
+  /** The knowledge about one other current replica. */
+  static final class Source {
+    final int member;
+
+    /** Its last report in the present epoch. */
+    @Nullable Report last;
+
+    /** Its last report, if that differed from this shard and no pull has begun since. */
+    @Nullable Report due;
+
+    /** It was sealed up to this counter before a complete pull in the present epoch. */
+    long pulledSealed;
+
+    /** Whether a pull was completed for the present catch-up, and from complete data. */
+    boolean isCopied;
+
+    boolean wasComplete;
+
+    Source(int member) {
+      this.member = member;
+    }
+  }
+
+  /**
+   * A summary with the state of its sender.
+   *
+   * @param isComplete whether the sender has every write that it has ever acknowledged
+   */
+  record Report(Summary summary, long epoch, boolean isComplete) {}
+
+  final BucketDefinition bucket;
+  final int partition;
+  final Shard shard;
+  final ReplicaSet replicas;
+
+  /** False while the shard moves to this node. */
+  final boolean isCurrent;
+
+  final List<Source> sources = new ArrayList<>();
+
+  /** Whether the shard is being pulled, or waits for that. Pulls of one shard never overlap. */
+  boolean isScheduled;
+
+  /** The counter to seal next, and since when all replicas have been beyond it. */
+  long sealCandidate;
+
+  long sealCandidateNanos;
+
+  HeldShard(BucketDefinition bucket, int partition, Shard shard, ReplicaSet replicas, int self) {
+    this.bucket = bucket;
+    this.partition = partition;
+    this.shard = shard;
+    this.replicas = replicas;
+    this.isCurrent = replicas.isCurrent(self);
+    replicas.current().stream().filter(id -> id != self).forEach(id -> sources.add(new Source(id)));
+  }
+
+  @Nullable Source source(int member) {
+    for (Source source : sources) {
+      if (source.member == member) {
+        return source;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the counter up to which this shard has the writes of all replicas. */
+  long synced() {
+    long synced = shard.sealed();
+    for (Source source : sources) {
+      synced = Math.min(synced, source.pulledSealed);
+    }
+    return Math.max(synced, shard.purged());
+  }
+
+  Summary summary() {
+    return new Summary(partition, shard.tree.root(), shard.high(), shard.sealed(), synced(), shard.purged());
+  }
+}

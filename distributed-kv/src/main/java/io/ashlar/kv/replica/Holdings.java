@@ -1,0 +1,134 @@
+package io.ashlar.kv.replica;
+
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.storage.ShardStore;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.ReplicaSet;
+import io.ashlar.kv.topology.Topology;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The shards that the topology assigns to this node on one medium. */
+final class Holdings {
+  final ReplicaSettings settings;
+  final Lane lane;
+  final ShardStore store;
+
+  Topology topology = Topology.NONE;
+
+  /** This node's id, or 0 if it is no member. */
+  int self;
+
+  /** This node, or null if the cluster has not registered this start. */
+  @Nullable Member registered;
+
+  /** In the order of buckets and partitions. */
+  List<HeldShard> all = List.of();
+
+  /** The shards of each bucket by partition; null where this node is no replica. */
+  private Map<Integer, @Nullable HeldShard[]> buckets = new HashMap<>();
+
+  Holdings(ReplicaSettings settings, Lane lane, ShardStore store) {
+    this.settings = settings;
+    this.lane = lane;
+    this.store = store;
+  }
+
+  /**
+   * Opens new shards, and deletes those that have moved away or were dropped. That happens in one
+   * step with the change of the topology, so no clean-up is left to hit a shard that returns.
+   *
+   * @return whether the layout or this node's incarnation has changed, which voids all progress
+   */
+  boolean adopt(Topology next) {
+    Member member = next.member(settings.name());
+    Member now = member != null && member.run() == settings.run() ? member : null;
+    long before = incarnation();
+    registered = now;
+    boolean restarts = next.layout() != topology.layout() || incarnation() != before;
+    self = member == null ? 0 : member.id();
+    topology = next;
+
+    Map<Integer, @Nullable HeldShard[]> earlier = restarts ? Map.of() : buckets;
+    buckets = new HashMap<>();
+    all = new ArrayList<>();
+    for (BucketDefinition bucket : next.buckets()) {
+      if (Lane.of(bucket.storage()) == lane) {
+        @Nullable HeldShard[] kept = earlier.get(bucket.id());
+        @Nullable HeldShard[] shards = kept != null ? kept : open(bucket);
+        buckets.put(bucket.id(), shards);
+        for (HeldShard held : shards) {
+          if (held != null) {
+            all.add(held);
+          }
+        }
+      }
+    }
+    store.retain(all.stream().map(held -> held.shard).collect(Collectors.toSet()));
+    return restarts;
+  }
+
+  private @Nullable HeldShard[] open(BucketDefinition bucket) {
+    List<ReplicaSet> table = topology.tableOf(bucket);
+    @Nullable HeldShard[] shards = new HeldShard[table.size()];
+    for (int partition = 0; partition < shards.length; partition++) {
+      ReplicaSet replicas = table.get(partition);
+      if (replicas.contains(self)) {
+        Shard shard = store.open(bucket.id(), partition, bucket.storage());
+        shards[partition] = new HeldShard(bucket, partition, shard, replicas, self);
+      }
+    }
+    return shards;
+  }
+
+  long incarnation() {
+    return registered == null ? 0 : registered.incarnation();
+  }
+
+  boolean isServing() {
+    return registered != null && registered.isServing();
+  }
+
+  /** Returns whether this node has every write that it has ever acknowledged in a bucket. */
+  boolean isComplete(BucketDefinition bucket) {
+    return registered != null && store.completeSince(bucket.storage()) >= registered.served();
+  }
+
+  /** Returns the shard of a key or a prefix, or null. */
+  @Nullable HeldShard find(byte[] key) {
+    return key.length < KeyLayout.PREFIX_SIZE ? null : find(KeyLayout.bucket(key), KeyLayout.partition(key));
+  }
+
+  @Nullable HeldShard find(int bucket, int partition) {
+    @Nullable HeldShard[] shards = buckets.get(bucket);
+    return shards == null || partition >= shards.length ? null : shards[partition];
+  }
+
+  /** Returns whether a shard still belongs to the present layout. */
+  boolean holds(HeldShard held) {
+    return held.equals(find(held.bucket.id(), held.partition));
+  }
+
+  /** Returns the shards of a bucket that one member can pull from another. */
+  List<HeldShard> shared(int bucket, int puller, int source) {
+    List<HeldShard> shared = new ArrayList<>();
+    for (int partition = 0; partition < topology.partitions(); partition++) {
+      HeldShard held = find(bucket, partition);
+      if (held != null && held.replicas.contains(puller) && held.replicas.isCurrent(source)) {
+        shared.add(held);
+      }
+    }
+    return shared;
+  }
+
+  long nanos() {
+    return settings.ticker().getAsLong();
+  }
+}

@@ -1,0 +1,213 @@
+package io.ashlar.kv.replica;
+
+import io.ashlar.kv.protocol.Entries;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.storage.MerkleTree;
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.Merge;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges one shard of another replica into this one. At its end, this shard has everything that the
+ * source had when it sent its report.
+ *
+ * <ol>
+ *   <li>{@code TREE} compares the branches, and then the leaves of those that differ.
+ *   <li>{@code DIFF} lists the hashes of this shard's entries in those leaves. The source offers its
+ *       other entries.
+ *   <li>{@code WANT} fetches the offered cells that are newer.
+ * </ol>
+ *
+ * <p>So the bytes follow the differences, and values flow only to the replica that is behind.
+ */
+final class Pull {
+  /** Bounds the entries that one request lists, and so the time for which it occupies a replica. */
+  private static final int MAX_LISTED = 2_048;
+
+  private static final int MAX_WANTED_BYTES = 1 << 15;
+
+  /** The next request of a pull. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Step(MessageType type, byte[] key, byte[] body) {}
+
+  final HeldShard held;
+  final HeldShard.Source source;
+  final HeldShard.Report report;
+
+  private final Holdings holdings;
+  private final Shard shard;
+
+  /** The leaves that differ, and those of them in the last request. */
+  private final BitSet leaves = new BitSet();
+
+  private final BitSet requested = new BitSet();
+
+  /** Everything up to this key is compared. */
+  private byte[] after;
+
+  private final List<byte[]> listed = new ArrayList<>();
+  private final Deque<byte[]> wanted = new ArrayDeque<>();
+  private MessageType awaited = MessageType.TREE;
+  private boolean isStoreFull;
+
+  Pull(Holdings holdings, HeldShard held, HeldShard.Source source, HeldShard.Report report) {
+    this.holdings = holdings;
+    this.held = held;
+    this.shard = held.shard;
+    this.source = source;
+    this.report = report;
+    this.after = shard.prefix;
+  }
+
+  Step first() {
+    if (shard.bytes() == 0) {
+      leaves.set(0, MerkleTree.LEAVES);
+      return diff();
+    }
+    ByteOutput out = new ByteOutput(Long.BYTES * MerkleTree.FANOUT);
+    for (int branch = 0; branch < MerkleTree.FANOUT; branch++) {
+      out.writeLong(shard.tree.branch(branch));
+    }
+    return new Step(MessageType.TREE, shard.prefix, out.toByteArray());
+  }
+
+  /** Applies a response, and returns the next request, or null at the end. */
+  @Nullable Step next(ByteInput response) {
+    switch (awaited) {
+      case TREE -> readLeaves(response);
+      case DIFF -> readOffers(response);
+      default -> readCells(response);
+    }
+    if (isStoreFull) {
+      return null;
+    } else if (!wanted.isEmpty()) {
+      return want();
+    }
+    return leaves.isEmpty() ? null : diff();
+  }
+
+  /** Returns whether the pull has ended early, because the memory budget is exhausted. */
+  boolean isStoreFull() {
+    return isStoreFull;
+  }
+
+  private void readLeaves(ByteInput in) {
+    while (in.remaining() > 0) {
+      int first = (in.readByte() & (MerkleTree.FANOUT - 1)) * MerkleTree.FANOUT;
+      for (int leaf = first; leaf < first + MerkleTree.FANOUT; leaf++) {
+        leaves.set(leaf, in.readLong() != shard.tree.leaf(leaf));
+      }
+    }
+  }
+
+  private Step diff() {
+    awaited = MessageType.DIFF;
+    requested.clear();
+    listed.clear();
+    BitSet listedLeaves = new BitSet();
+    ByteOutput hashes = new ByteOutput(256);
+    for (int leaf = leaves.nextSetBit(0); leaf >= 0 && listed.size() < MAX_LISTED; leaf = leaves.nextSetBit(leaf + 1)) {
+      int before = listed.size();
+      shard.scan(leaf, after, (key, cell) -> {
+        hashes.writeLong(MerkleTree.hash(key, cell));
+        return listed.add(key);
+      });
+      requested.set(leaf);
+      listedLeaves.set(leaf, listed.size() > before);
+    }
+    return new Step(MessageType.DIFF, after, Fields.encode(out -> {
+      out.writeArray(requested.toByteArray());
+      out.writeArray(listedLeaves.toByteArray());
+      out.writeBytes(hashes.array(), 0, hashes.size());
+    }));
+  }
+
+  private void readOffers(ByteInput in) {
+    boolean isLast = Fields.readBoolean(in);
+    BitSet matched = BitSet.valueOf(Fields.readArray(in));
+    List<Entries.Entry> offers = read(in);
+    Set<ByteBuffer> offered = new HashSet<>();
+    for (Entries.Entry offer : offers) {
+      if (offer.isWhole()) {
+        merge(offer.key(), offer.cell());
+      } else {
+        offered.add(ByteBuffer.wrap(offer.key()));
+        if (wants(offer.key(), Fields.present(offer.cell()))) {
+          wanted.add(offer.key());
+        }
+      }
+    }
+    if (isLast) {
+      leaves.andNot(requested);
+    } else {
+      after = offers.get(offers.size() - 1).key();
+      leaves.clear(0, KeyLayout.leaf(after));
+    }
+    for (int position = 0; sourceFloor() > 0 && position < listed.size(); position++) {
+      byte[] key = listed.get(position);
+      boolean isCompared = isLast || Arrays.compareUnsigned(key, after) <= 0;
+      if (isCompared && !matched.get(position) && !offered.contains(ByteBuffer.wrap(key))) {
+        merge(key, null);
+      }
+    }
+  }
+
+  private boolean wants(byte[] key, Cell tag) {
+    Cell stored = shard.get(key);
+    return tag.hasSiblings() || Merge.changes(stored, Merge.of(stored, shard.purged(), tag, sourceFloor()));
+  }
+
+  /** Returns the source's purge floor if it knows of deletions that this shard may have missed. */
+  private long sourceFloor() {
+    long floor = report.summary().purged();
+    return floor > shard.purged() ? floor : 0;
+  }
+
+  private Step want() {
+    awaited = MessageType.WANT;
+    ByteOutput out = new ByteOutput(256);
+    for (Iterator<byte[]> keys = wanted.iterator(); keys.hasNext() && out.size() < MAX_WANTED_BYTES; ) {
+      out.writeArray(KeyLayout.encoded(keys.next()));
+    }
+    return new Step(MessageType.WANT, shard.prefix, out.toByteArray());
+  }
+
+  private void readCells(ByteInput in) {
+    for (Entries.Entry entry : read(in)) {
+      merge(wanted.remove(), entry.cell());
+    }
+  }
+
+  private List<Entries.Entry> read(ByteInput in) {
+    return Entries.read(in, held.bucket.id(), holdings.topology.partitions());
+  }
+
+  private void merge(byte[] key, @Nullable Cell incoming) {
+    Cell stored = shard.get(key);
+    Cell merged = Merge.of(stored, shard.purged(), incoming, sourceFloor());
+    if (Merge.changes(stored, merged)) {
+      int growth = (merged == null ? 0 : merged.length) - (stored == null ? 0 : stored.length);
+      if (growth > 0 && !holdings.store.fitsRepair(growth)) {
+        isStoreFull = true;
+      } else {
+        shard.replace(key, stored, merged);
+        holdings.settings.stats().repairedCells.increment();
+      }
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.ashlar.kv.replica;
+
+import io.ashlar.kv.protocol.Entries;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Outbox;
+import io.ashlar.kv.protocol.Rejection;
+import io.ashlar.kv.storage.MerkleTree;
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Answers the requests of replicas that pull from this one. It keeps no state about them. */
+final class RepairServer {
+  private final Holdings holdings;
+  private final Outbox outbox;
+
+  RepairServer(Holdings holdings, Outbox outbox) {
+    this.holdings = holdings;
+    this.outbox = outbox;
+  }
+
+  /** Responds to a request, whose number is the layout of its sender. */
+  void handle(String peer, Message request) {
+    Member puller = holdings.topology.member(peer);
+    HeldShard held = holdings.find(request.key);
+    // Before its registration, this node cannot tell whether its data is complete.
+    if (holdings.registered == null || puller == null || held == null || request.number != holdings.topology.layout()) {
+      Message.reject(outbox.to(peer, holdings.lane, 0), request.call, 0, Rejection.OTHER_EPOCH);
+      return;
+    }
+    ByteOutput out = new ByteOutput(256);
+    switch (request.type) {
+      case COMPARE -> compare(held.bucket, puller, request.body().readLong(), out);
+      case TREE -> tree(held.shard.tree, request.body(), out);
+      case DIFF -> diff(held.shard, request.key, request.body(), out);
+      case WANT -> want(held.shard, request.body(), out);
+      default -> throw new CodecException(request.type + " is no request to a replica");
+    }
+    Message.write(outbox.to(peer, holdings.lane, out.size()), MessageType.OK, request.call, null,
+        holdings.topology.epoch(), out.toByteArray());
+  }
+
+  /** Sends no summaries if the puller has the same ones, so replicas that agree exchange little. */
+  private void compare(BucketDefinition bucket, Member puller, long fingerprint, ByteOutput out) {
+    List<Summary> summaries =
+        holdings.shared(bucket.id(), puller.id(), holdings.self).stream().map(HeldShard::summary).toList();
+    Fields.writeBoolean(out, holdings.isComplete(bucket));
+    boolean isSame = Summary.fingerprint(summaries) == fingerprint;
+    Fields.writeList(out, isSame ? List.of() : summaries, summary -> summary.write(out));
+  }
+
+  private static void tree(MerkleTree tree, ByteInput branches, ByteOutput out) {
+    for (int branch = 0; branch < MerkleTree.FANOUT; branch++) {
+      if (branches.readLong() != tree.branch(branch)) {
+        out.writeByte(branch);
+        for (int leaf = 0; leaf < MerkleTree.FANOUT; leaf++) {
+          out.writeLong(tree.leaf(branch * MerkleTree.FANOUT + leaf));
+        }
+      }
+    }
+  }
+
+  /**
+   * Sends a page of the entries whose hashes the puller has not listed, and which of the listed ones
+   * this replica has. Where the puller has entries, it may be the one that is ahead. So it gets only
+   * the tags, and asks for the cells that it wants.
+   */
+  private static void diff(Shard shard, byte[] after, ByteInput in, ByteOutput out) {
+    BitSet leaves = BitSet.valueOf(Fields.readArray(in));
+    BitSet listedLeaves = BitSet.valueOf(Fields.readArray(in));
+    Map<Long, Integer> listed = new HashMap<>();
+    for (int position = 0; in.remaining() > 0; position++) {
+      listed.put(in.readLong(), position);
+    }
+    Entries page = new Entries();
+    BitSet matched = new BitSet();
+    boolean isLast = true;
+    for (int leaf = leaves.nextSetBit(0);
+        isLast && leaf >= 0 && leaf < MerkleTree.LEAVES;
+        leaf = leaves.nextSetBit(leaf + 1)) {
+      boolean sendsCells = !listedLeaves.get(leaf);
+      isLast = shard.scan(leaf, after, (key, cell) -> {
+        Integer position = sendsCells ? null : listed.get(MerkleTree.hash(key, cell));
+        if (position != null) {
+          matched.set(position);
+        } else if (!page.fits(sendsCells ? cell : null)) {
+          return false;
+        } else if (sendsCells) {
+          page.add(key, cell);
+        } else {
+          page.addTag(key, cell);
+        }
+        return true;
+      });
+    }
+    Fields.writeBoolean(out, isLast);
+    out.writeArray(matched.toByteArray());
+    page.writeTo(out);
+  }
+
+  /** Sends the cells of the first keys that fit a page. */
+  private void want(Shard shard, ByteInput keys, ByteOutput out) {
+    Entries page = new Entries();
+    while (keys.remaining() > 0) {
+      byte[] key = KeyLayout.of(KeyLayout.bucket(shard.prefix), holdings.topology.partitions(), Fields.readArray(keys));
+      Cell cell = shard.get(key);
+      if (!page.fits(cell)) {
+        break;
+      }
+      page.add(key, cell);
+    }
+    page.writeTo(out);
+  }
+}

@@ -1,0 +1,36 @@
+package io.ashlar.kv.replica;
+
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.loadbalancer.hash.Murmur3;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.util.List;
+
+/**
+ * The state of a shard as its replica reports it.
+ *
+ * @param synced the replica has all writes of all replicas up to this counter
+ */
+record Summary(int partition, long root, long high, long sealed, long synced, long purged) {
+  void write(ByteOutput out) {
+    out.writeVarint(partition);
+    out.writeLong(root);
+    out.writeVarint(high);
+    out.writeVarint(high - sealed);
+    out.writeVarint(sealed - synced);
+    out.writeVarint(sealed - purged);
+  }
+
+  static Summary read(ByteInput in) {
+    int partition = Fields.readInt(in);
+    long root = in.readLong();
+    long high = in.readVarint();
+    long sealed = high - in.readVarint();
+    return new Summary(partition, root, high, sealed, sealed - in.readVarint(), sealed - in.readVarint());
+  }
+
+  /** Returns a number that differs between lists of summaries, with near certainty. */
+  static long fingerprint(List<Summary> summaries) {
+    return Murmur3.hash64(Fields.encode(out -> summaries.forEach(summary -> summary.write(out))));
+  }
+}

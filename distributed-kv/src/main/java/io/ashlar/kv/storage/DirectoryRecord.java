@@ -1,0 +1,53 @@
+package io.ashlar.kv.storage;
+
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.network.bytes.ByteInput;
+
+/**
+ * The owner of a directory, and how complete its data is.
+ *
+ * <p>The incarnations are only claims. The cluster knows which incarnation has served last, so an
+ * older copy of a directory gives itself away.
+ *
+ * @param synced the last incarnation of which no synced write is lost
+ * @param buffered the last one of which no write at all is lost
+ * @param bootId identifies the machine's boot; empty if unknown
+ * @param isClosed whether everything was synced at the end
+ */
+record DirectoryRecord(
+    String cluster, String name, long synced, long buffered, String bootId, boolean isClosed) {
+  private static final int FORMAT = 3;
+
+  /** Returns the record of the next start. Unsynced writes survive only while the machine runs. */
+  DirectoryRecord started(String boot) {
+    boolean hasKeptAll = isClosed || (!boot.isEmpty() && boot.equals(bootId));
+    return new DirectoryRecord(cluster, name, synced, hasKeptAll ? buffered : 0, boot, false);
+  }
+
+  DirectoryRecord complete(long incarnation) {
+    return new DirectoryRecord(cluster, name, incarnation, incarnation, bootId, false);
+  }
+
+  DirectoryRecord closed() {
+    return new DirectoryRecord(cluster, name, synced, buffered, bootId, true);
+  }
+
+  byte[] encode() {
+    return Fields.encode(out -> {
+      out.writeByte(FORMAT);
+      out.writeText(cluster);
+      out.writeText(name);
+      out.writeVarint(synced);
+      out.writeVarint(buffered);
+      out.writeText(bootId);
+      Fields.writeBoolean(out, isClosed);
+    });
+  }
+
+  static DirectoryRecord decode(byte[] bytes) {
+    ByteInput in = Fields.input(bytes);
+    Fields.requireVersion(in, FORMAT, "the directory");
+    return new DirectoryRecord(Fields.readText(in), Fields.readText(in), in.readVarint(),
+        in.readVarint(), Fields.readText(in), Fields.readBoolean(in));
+  }
+}

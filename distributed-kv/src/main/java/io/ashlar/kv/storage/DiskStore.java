@@ -1,0 +1,343 @@
+package io.ashlar.kv.storage;
+
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.storage.lsm.LsmIterator;
+import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.ReadOptions;
+import io.ashlar.storage.lsm.WriteBatch;
+import io.ashlar.storage.lsm.WriteOptions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shards in an {@link LsmStore}. All changes between two commits are one atomic batch.
+ *
+ * <p>The trees are stored, so that a start reads no cells. Rewriting a tree with each batch would
+ * cost more than the cells. So a batch appends only its changed leaves to a <i>journal</i>, and an
+ * occasional <i>checkpoint</i> rewrites the trees and starts the journal again. Both are in the same
+ * batches as the cells, so trees and cells agree after any crash.
+ */
+public final class DiskStore implements ShardStore {
+  private static final byte[] RECORD = {0, 0, 0, 0, 'r'};
+  private static final byte[] TOPOLOGY = {0, 0, 0, 0, 't'};
+  private static final byte[] CHECKPOINT = {0, 0, 0, 0, 'c'};
+  private static final byte[] SHARDS = {0, 0, 0, 0, 's'};
+  private static final byte[] JOURNAL = {0, 0, 0, 0, 'j'};
+  private static final int MAX_JOURNAL_ENTRIES = 1 << 13;
+  private static final int MAX_JOURNAL_BYTES = 1 << 23;
+
+  /** The memory of a larger batch is not kept for the next one. */
+  private static final int MAX_REUSED_BYTES = 1 << 20;
+
+  private static final byte[] REMOVED = {};
+
+  private final LsmStore store;
+  private final RecentCells recent;
+  private final SortedMap<byte[], DiskShard> shards = new TreeMap<>(Arrays::compareUnsigned);
+  private DirectoryRecord record;
+
+  private WriteBatch batch = new WriteBatch();
+  private final Map<ByteBuffer, byte[]> uncommitted = new HashMap<>();
+  private final List<DiskShard> changed = new ArrayList<>();
+  private boolean needsSync;
+  private boolean hasDeletedShards;
+
+  private long checkpoint;
+  private int journalEntries;
+  private long journalBytes;
+
+  /**
+   * Reads the trees of an open store, and records this start in it.
+   *
+   * @throws KvException if the store belongs to another node
+   */
+  public DiskStore(LsmStore store, Cluster cluster, String bootId, long cacheBytes) {
+    this.store = store;
+    this.recent = new RecentCells(cacheBytes);
+    byte[] stored = store.get(RECORD);
+    DirectoryRecord last =
+        stored == null
+            ? new DirectoryRecord(cluster.name(), cluster.self(), 0, 0, "", true)
+            : DirectoryRecord.decode(stored);
+    if (!last.name().equals(cluster.self()) || !last.cluster().equals(cluster.name())) {
+      throw new KvException(
+          "%s belongs to the node %s of the cluster %s, not to %s of %s"
+              .formatted(cluster.directory().orElseThrow(), last.name(), last.cluster(), cluster.self(), cluster.name()));
+    }
+    readTrees();
+    record = last.started(bootId);
+    writeRecord();
+    commit();
+  }
+
+  /** Returns whether a store is empty or has this format. */
+  public static boolean isReadable(LsmStore store) {
+    if (store.get(RECORD) != null) {
+      return true;
+    }
+    try (LsmIterator keys = store.iterator()) {
+      keys.seekToFirst();
+      return !keys.isValid();
+    }
+  }
+
+  private void readTrees() {
+    try (LsmIterator states = store.iterator(ReadOptions.ofDefaults().prefix(SHARDS))) {
+      for (states.seekToFirst(); states.isValid(); states.next()) {
+        byte[] key = states.key();
+        shard(Arrays.copyOfRange(key, SHARDS.length, key.length)).readState(Fields.input(states.value()));
+      }
+    }
+    byte[] number = store.get(CHECKPOINT);
+    checkpoint = number == null ? 0 : Fields.input(number).readVarint();
+    for (byte[] entry; (entry = store.get(journalKey())) != null; journalEntries++) {
+      ByteInput in = Fields.input(entry);
+      if (in.readVarint() != checkpoint) {
+        break; // from before the checkpoint
+      }
+      while (in.remaining() > 0) {
+        DiskShard shard = shard(Fields.readArray(in));
+        shard.readState(in);
+        shard.isInJournal = true;
+      }
+    }
+  }
+
+  private byte[] journalKey() {
+    return ByteBuffer.allocate(JOURNAL.length + Integer.BYTES).put(JOURNAL).putInt(journalEntries).array();
+  }
+
+  private static byte[] concat(byte[] first, byte[] second) {
+    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+  }
+
+  private DiskShard shard(byte[] prefix) {
+    return shards.computeIfAbsent(prefix, DiskShard::new);
+  }
+
+  /** Returns the encoded topology that was stored last, or null. */
+  public byte @Nullable [] topology() {
+    return store.get(TOPOLOGY);
+  }
+
+  /** Stores a topology with the next commit. */
+  public void putTopology(byte[] topology) {
+    batch.put(TOPOLOGY, topology);
+  }
+
+  @Override
+  public Shard open(int bucket, int partition, BucketStorage storage) {
+    DiskShard shard = shard(KeyLayout.prefix(bucket, partition));
+    shard.isSynced = storage == BucketStorage.SYNC;
+    return shard;
+  }
+
+  @Override
+  public void retain(Set<Shard> kept) {
+    for (DiskShard shard : List.copyOf(shards.values())) {
+      if (!kept.contains(shard)) {
+        shards.remove(shard.prefix);
+        changed.remove(shard);
+        byte[] end = KeyLayout.prefix(KeyLayout.bucket(shard.prefix), KeyLayout.partition(shard.prefix) + 1);
+        if (shard.bytes() > 0) {
+          batch.deleteRange(shard.prefix, end);
+        }
+        batch.delete(concat(SHARDS, shard.prefix));
+        hasDeletedShards = true;
+      }
+    }
+  }
+
+  @Override
+  public boolean fitsWrite(long bytes) {
+    return true;
+  }
+
+  @Override
+  public boolean fitsRepair(long bytes) {
+    return true;
+  }
+
+  @Override
+  public long completeSince(BucketStorage storage) {
+    return storage == BucketStorage.SYNC ? record.synced() : record.buffered();
+  }
+
+  @Override
+  public void markComplete(long incarnation) {
+    record = record.complete(incarnation);
+    writeRecord();
+  }
+
+  private void writeRecord() {
+    batch.put(RECORD, record.encode());
+    needsSync = true;
+  }
+
+  /** Returns the size of the changes since the last commit. */
+  public int uncommittedBytes() {
+    return batch.sizeBytes();
+  }
+
+  /** Writes all changes. After an exception they remain, and the next commit tries again. */
+  public void commit() {
+    if (hasDeletedShards || journalEntries >= MAX_JOURNAL_ENTRIES || journalBytes >= MAX_JOURNAL_BYTES) {
+      addCheckpoint();
+    } else if (!changed.isEmpty()) {
+      addJournalEntry();
+    }
+    if (batch.count() == 0) {
+      return;
+    }
+    store.write(batch, needsSync ? WriteOptions.sync() : WriteOptions.ofDefaults());
+    if (hasDeletedShards) {
+      recent.clear();
+    } else {
+      uncommitted.forEach((key, cell) -> recent.put(key.array(), cell.length == 0 ? null : Cell.of(cell)));
+    }
+    uncommitted.clear();
+    needsSync = false;
+    hasDeletedShards = false;
+    if (batch.sizeBytes() > MAX_REUSED_BYTES) {
+      batch = new WriteBatch();
+    } else {
+      batch.clear();
+    }
+  }
+
+  private void addJournalEntry() {
+    ByteOutput out = new ByteOutput(48 * changed.size());
+    out.writeVarint(checkpoint);
+    for (DiskShard shard : changed) {
+      out.writeArray(shard.prefix);
+      shard.writeState(out, shard.changedLeaves);
+    }
+    batch.put(journalKey(), out.toByteArray());
+    journalEntries++;
+    journalBytes += out.size();
+    forgetChanges();
+  }
+
+  private void addCheckpoint() {
+    for (DiskShard shard : shards.values()) {
+      if (shard.isInJournal) {
+        BitSet used = new BitSet();
+        IntStream.range(0, MerkleTree.LEAVES).filter(leaf -> shard.tree.leaf(leaf) != 0).forEach(used::set);
+        batch.put(concat(SHARDS, shard.prefix), Fields.encode(out -> shard.writeState(out, used)));
+        shard.isInJournal = false;
+      }
+    }
+    checkpoint++;
+    batch.put(CHECKPOINT, Fields.encode(out -> out.writeVarint(checkpoint)));
+    journalEntries = 0;
+    journalBytes = 0;
+    forgetChanges();
+  }
+
+  private void forgetChanges() {
+    for (DiskShard shard : changed) {
+      shard.changedLeaves.clear();
+      shard.isChanged = false;
+    }
+    changed.clear();
+  }
+
+  /** Syncs everything, so that the next start can rely on it. The {@link LsmStore} stays open. */
+  public void end() {
+    record = record.closed();
+    writeRecord();
+    addCheckpoint();
+    commit();
+  }
+
+  private final class DiskShard extends Shard {
+    final BitSet changedLeaves = new BitSet(0);
+    boolean isSynced;
+
+    /** Whether it has changed since the last commit, and since the last checkpoint. */
+    boolean isChanged;
+
+    boolean isInJournal;
+
+    DiskShard(byte[] prefix) {
+      super(prefix);
+    }
+
+    @Override
+    public @Nullable Cell get(byte[] key) {
+      if (hasDeletedShards) {
+        commit(); // This shard may be the successor of a deleted one.
+      }
+      if (tree.leaf(KeyLayout.leaf(key)) == 0) {
+        return null;
+      }
+      byte[] bytes = uncommitted.isEmpty() ? null : uncommitted.get(ByteBuffer.wrap(key));
+      Cell cached = bytes == null ? recent.get(key) : null;
+      if (cached != null) {
+        return cached;
+      }
+      bytes = bytes == null ? store.get(key) : bytes;
+      return bytes == null || bytes.length == 0 ? null : Cell.of(bytes);
+    }
+
+    @Override
+    void set(byte[] key, @Nullable Cell cell) {
+      byte[] bytes = cell == null ? REMOVED : cell.toByteArray();
+      if (cell == null) {
+        batch.delete(key);
+      } else {
+        batch.put(key, bytes);
+      }
+      uncommitted.put(ByteBuffer.wrap(key), bytes);
+      changedLeaves.set(KeyLayout.leaf(key));
+      onChange();
+    }
+
+    @Override
+    void onChange() {
+      needsSync |= isSynced;
+      isInJournal = true;
+      if (!isChanged) {
+        isChanged = true;
+        changed.add(this);
+      }
+    }
+
+    @Override
+    public boolean scan(int leaf, byte[] after, Visitor visitor) {
+      if (tree.leaf(leaf) == 0) {
+        return true;
+      } else if (hasDeletedShards || changedLeaves.get(leaf) || changed.isEmpty()) {
+        commit(); // Without changes this is free, unless an earlier commit has failed.
+      }
+      byte[] start = concat(prefix, new byte[] {(byte) leaf});
+      ReadOptions range = ReadOptions.ofDefaults().prefix(start).fillCache(false);
+      try (LsmIterator cells = store.iterator(range)) {
+        cells.seek(Arrays.compareUnsigned(after, start) < 0 ? start : Arrays.copyOf(after, after.length + 1));
+        for (; cells.isValid(); cells.next()) {
+          if (!visitor.visit(cells.key(), Cell.of(cells.value()))) {
+            return false;
+          }
+        }
+      }
+      return true;
+    }
+  }
+}

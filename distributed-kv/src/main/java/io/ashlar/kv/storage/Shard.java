@@ -1,0 +1,233 @@
+package io.ashlar.kv.storage;
+
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.loadbalancer.hash.Murmur3;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition of one bucket on one node: its cells, its tree, and three counters with {@code
+ * purged <= sealed <= high}. Confined to the thread of its replica.
+ */
+public abstract class Shard {
+  /** Receives the entries of a scan, and must not change the shard. */
+  @FunctionalInterface
+  public interface Visitor {
+    /** Returns false to end the scan. The cell is valid only during the call. */
+    boolean visit(byte[] key, Cell cell);
+  }
+
+  public final byte[] prefix;
+  public final MerkleTree tree = new MerkleTree();
+
+  private long high;
+  private long sealed;
+  private long purged;
+  private long values;
+  private long tombstones;
+  private long expiring;
+  private long bytes;
+
+  /** Lower bounds for each leaf, so that a sweep skips those without work. Null without any. */
+  private long @Nullable [] firstExpiry;
+
+  private long @Nullable [] firstTombstone;
+
+  Shard(byte[] prefix) {
+    this.prefix = prefix;
+  }
+
+  /** Returns the cell of a key, which is valid until the next change. */
+  public abstract @Nullable Cell get(byte[] key);
+
+  /** Visits the entries of a leaf after a key, in order. Returns false if the visitor has ended it. */
+  public abstract boolean scan(int leaf, byte[] after, Visitor visitor);
+
+  /** Stores a copy of a cell, or removes the key. */
+  abstract void set(byte[] key, @Nullable Cell cell);
+
+  /** Called after a change of the counters. */
+  void onChange() {}
+
+  /**
+   * Replaces the cell of a key.
+   *
+   * @param stored the result of {@link #get}
+   * @param next null to remove the key
+   */
+  public final void replace(byte[] key, @Nullable Cell stored, @Nullable Cell next) {
+    long keyHash = Murmur3.hash64(key);
+    int leaf = KeyLayout.leaf(key);
+    long change = 0;
+    if (stored != null) {
+      change -= MerkleTree.hash(keyHash, stored);
+      count(key, stored, -1);
+    }
+    if (next != null) {
+      change += MerkleTree.hash(keyHash, next);
+      count(key, next, 1);
+      high = Math.max(high, next.counter());
+      noteWork(leaf, next);
+    }
+    tree.add(leaf, change);
+    set(key, next);
+  }
+
+  private void count(byte[] key, Cell cell, int sign) {
+    values += cell.isTombstone() ? 0 : sign;
+    tombstones += cell.isTombstone() ? sign : 0;
+    expiring += cell.expiresAt() == Cell.NEVER ? 0 : sign;
+    bytes += (long) sign * (key.length + cell.length);
+  }
+
+  private void noteWork(int leaf, Cell cell) {
+    if (cell.isTombstone()) {
+      firstTombstone = lower(firstTombstone, leaf, cell.counter());
+    } else if (cell.expiresAt() != Cell.NEVER) {
+      firstExpiry = lower(firstExpiry, leaf, cell.expiresAt());
+    }
+  }
+
+  private static long[] lower(long @Nullable [] bounds, int leaf, long value) {
+    long[] present = bounds;
+    if (present == null) {
+      present = new long[MerkleTree.LEAVES];
+      Arrays.fill(present, Long.MAX_VALUE);
+    }
+    present[leaf] = Math.min(present[leaf], value);
+    return present;
+  }
+
+  /** Returns the greatest counter that this shard has seen. New tags must exceed it. */
+  public final long high() {
+    return high;
+  }
+
+  /** Returns the counter up to which writes are rejected as delayed. */
+  public final long sealed() {
+    return sealed;
+  }
+
+  /** Returns the purge floor: all replicas have all writes up to this counter. */
+  public final long purged() {
+    return purged;
+  }
+
+  /** Raises the counters to at least these values. */
+  public final void raise(long newHigh, long newSealed, long newPurged) {
+    if (newHigh > high || newSealed > sealed || newPurged > purged) {
+      purged = Math.max(purged, newPurged);
+      sealed = Math.max(purged, Math.max(sealed, newSealed));
+      high = Math.max(sealed, Math.max(high, newHigh));
+      onChange();
+    }
+  }
+
+  /** Returns the number of keys with a value, which may have expired. */
+  public final long values() {
+    return values;
+  }
+
+  public final long tombstones() {
+    return tombstones;
+  }
+
+  /** Returns the size of all keys and cells. */
+  public final long bytes() {
+    return bytes;
+  }
+
+  /** Returns whether a value may have expired without having been swept. */
+  public final boolean mayHaveExpired(long nowMillis) {
+    return expiring > 0 && firstExpiry != null && Arrays.stream(firstExpiry).anyMatch(first -> first <= nowMillis);
+  }
+
+  /** Returns the first leaf that may have expired values or purgeable tombstones, or -1. */
+  public final int nextToSweep(int fromLeaf, long nowMillis) {
+    firstExpiry = expiring == 0 ? null : firstExpiry;
+    firstTombstone = tombstones == 0 ? null : firstTombstone;
+    if (firstExpiry != null || firstTombstone != null) {
+      for (int leaf = fromLeaf; leaf < MerkleTree.LEAVES; leaf++) {
+        if ((firstExpiry != null && firstExpiry[leaf] <= nowMillis)
+            || (firstTombstone != null && firstTombstone[leaf] <= purged)) {
+          return leaf;
+        }
+      }
+    }
+    return -1;
+  }
+
+  /**
+   * Turns the expired values of a leaf into tombstones, and removes the tombstones up to the purge
+   * floor.
+   *
+   * @return how many entries were read and left as they were
+   */
+  public final int sweep(int leaf, long nowMillis) {
+    List<byte[]> due = new ArrayList<>();
+    long[] first = {Long.MAX_VALUE, Long.MAX_VALUE};
+    int[] kept = {0};
+    scan(leaf, prefix, (key, cell) -> {
+      if (cell.isTombstone() ? cell.counter() <= purged : !cell.isLive(nowMillis)) {
+        due.add(key);
+      } else {
+        kept[0]++;
+        first[0] = Math.min(first[0], cell.expiresAt());
+        first[1] = Math.min(first[1], cell.isTombstone() ? cell.counter() : Long.MAX_VALUE);
+      }
+      return true;
+    });
+    if (firstExpiry != null) {
+      firstExpiry[leaf] = first[0];
+    }
+    if (firstTombstone != null) {
+      firstTombstone[leaf] = first[1];
+    }
+    for (byte[] key : due) {
+      Cell cell = Objects.requireNonNull(get(key));
+      replace(key, cell, cell.counter() <= purged ? null : cell.expired());
+    }
+    return kept[0];
+  }
+
+  /** Appends the counters and some leaves. */
+  final void writeState(ByteOutput out, BitSet leaves) {
+    for (long number : new long[] {high, sealed, purged, values, tombstones, expiring, bytes}) {
+      out.writeVarint(number);
+    }
+    out.writeVarint(leaves.cardinality());
+    for (int leaf = leaves.nextSetBit(0); leaf >= 0; leaf = leaves.nextSetBit(leaf + 1)) {
+      out.writeByte(leaf);
+      out.writeLong(tree.leaf(leaf));
+    }
+  }
+
+  /** Reads what {@link #writeState} has written. The next sweep reads all leaves that may need it. */
+  final void readState(ByteInput in) {
+    high = in.readVarint();
+    sealed = in.readVarint();
+    purged = in.readVarint();
+    values = in.readVarint();
+    tombstones = in.readVarint();
+    expiring = in.readVarint();
+    bytes = in.readVarint();
+    for (int left = Fields.readInt(in); left > 0; left--) {
+      int leaf = in.readByte() & 0xFF;
+      tree.add(leaf, in.readLong() - tree.leaf(leaf));
+    }
+    if (expiring > 0 && firstExpiry == null) {
+      firstExpiry = new long[MerkleTree.LEAVES];
+    }
+    if (tombstones > 0 && firstTombstone == null) {
+      firstTombstone = new long[MerkleTree.LEAVES];
+    }
+  }
+}

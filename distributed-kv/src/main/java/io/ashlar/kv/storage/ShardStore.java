@@ -1,0 +1,25 @@
+package io.ashlar.kv.storage;
+
+import io.ashlar.kv.BucketStorage;
+import java.util.Set;
+
+/** The shards of one node on one medium. Confined to the thread of its replica. */
+public interface ShardStore {
+  /** Returns a shard, which is empty if it is new. */
+  Shard open(int bucket, int partition, BucketStorage storage);
+
+  /** Deletes all shards except these. */
+  void retain(Set<Shard> kept);
+
+  /** Returns whether the store can grow by so many bytes for a new value. */
+  boolean fitsWrite(long bytes);
+
+  /** Returns whether it can grow by so many bytes for a value that another replica has. */
+  boolean fitsRepair(long bytes);
+
+  /** Returns the last incarnation of which nothing is lost in buckets of a storage, or 0. */
+  long completeSince(BucketStorage storage);
+
+  /** Records that an incarnation has caught up, and makes all changes durable with the next commit. */
+  void markComplete(long incarnation);
+}

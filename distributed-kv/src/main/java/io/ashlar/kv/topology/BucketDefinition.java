@@ -1,0 +1,45 @@
+package io.ashlar.kv.topology;
+
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import java.util.List;
+
+/**
+ * A bucket as the cluster knows it.
+ *
+ * @param id never used again, also not for a later bucket of the same name
+ * @param replicas the replication factor, once the cluster has so many nodes
+ * @param values each version of the value's type that was ever opened. A stored value begins with
+ *     its position in this list
+ */
+public record BucketDefinition(
+    int id,
+    String name,
+    Model model,
+    BucketStorage storage,
+    int replicas,
+    StoredType key,
+    List<StoredType> values) {
+  public void write(ByteOutput out) {
+    out.writeVarint(id);
+    out.writeText(name);
+    Fields.writeEnum(out, model);
+    Fields.writeEnum(out, storage);
+    out.writeVarint(replicas);
+    key.write(out);
+    Fields.writeList(out, values, value -> value.write(out));
+  }
+
+  public static BucketDefinition read(ByteInput in) {
+    return new BucketDefinition(
+        Fields.readInt(in),
+        Fields.readText(in),
+        Fields.readEnum(in, Model.values()),
+        Fields.readEnum(in, BucketStorage.values()),
+        Fields.readInt(in),
+        StoredType.read(in),
+        Fields.readList(in, () -> StoredType.read(in)));
+  }
+}

@@ -1,0 +1,264 @@
+package io.ashlar.kv.topology;
+
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.placement.Host;
+import io.ashlar.kv.placement.PartitionTable;
+import io.ashlar.kv.protocol.Message;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The next topology while it is being changed. A method that throws a {@link KvException} leaves the
+ * draft unusable. Not thread-safe.
+ */
+public final class Draft {
+  /** The limit of the metadata group's connections. */
+  public static final int MAX_MEMBERS = 99;
+
+  public static final int MAX_REPLICAS = 16;
+
+  private static final int DEFAULT_REPLICAS = 3;
+  private static final int MAX_TYPES = 127;
+
+  private final Topology base;
+  private final SortedMap<String, Member> members = new TreeMap<>();
+  private final SortedMap<String, BucketDefinition> buckets = new TreeMap<>();
+  private final SortedMap<Integer, List<ReplicaSet>> tables;
+  private int lastId;
+  private boolean isChanged;
+  private boolean hasNewEpoch;
+  private boolean hasNewLayout;
+
+  public Draft(Topology base) {
+    this.base = base;
+    base.members().forEach(member -> members.put(member.name(), member));
+    base.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
+    tables = new TreeMap<>(base.tables());
+    lastId = base.lastId();
+  }
+
+  /** Returns the draft of a cluster's first topology. */
+  public static Draft found(
+      long clusterId, int partitions, boolean hasDirectories, Map<Host, String> addresses) {
+    List<Member> members = new ArrayList<>();
+    addresses.forEach((host, address) ->
+        members.add(new Member(members.size() + 1, host, address, Member.Role.ACTIVE, 0, 0, 0)));
+    // A client that outlives a cluster must not find its epoch in the next one.
+    long epoch = clusterId >>> 40;
+    Draft draft =
+        new Draft(
+            new Topology(clusterId, 0, List.of(), 0, epoch, epoch, partitions, hasDirectories,
+                members.size(), members, List.of(), new TreeMap<>()));
+    draft.isChanged = true;
+    return draft;
+  }
+
+  /** Returns the first topology of a metadata group that replaces a lost one. */
+  public static Topology nextGeneration(Topology last) {
+    List<String> founders =
+        last.members().stream().map(Member::name).limit(Topology.MAX_VOTERS).toList();
+    return new Draft(last).build(last.generation() + 1, founders);
+  }
+
+  public boolean isChanged() {
+    return isChanged;
+  }
+
+  public Topology build() {
+    return isChanged ? build(base.generation(), base.founders()) : base;
+  }
+
+  private Topology build(int generation, List<String> founders) {
+    long epoch = base.epoch() + (hasNewEpoch || hasNewLayout ? 1 : 0);
+    return new Topology(
+        base.clusterId(),
+        generation,
+        founders,
+        base.version() + 1,
+        epoch,
+        hasNewLayout ? epoch : base.layout(),
+        base.partitions(),
+        base.hasDirectories(),
+        lastId,
+        List.copyOf(members.values()),
+        List.copyOf(buckets.values()),
+        tables);
+  }
+
+  private void put(Member member) {
+    isChanged |= !member.equals(members.put(member.name(), member));
+  }
+
+  /** Begins an incarnation. The new epoch voids the acknowledgements of calls in progress. */
+  public void register(Member member, long run, String address) {
+    hasNewEpoch = true;
+    put(new Member(member.id(), member.host(), address, member.role(), run, base.epoch() + 1, member.served()));
+  }
+
+  /** Admits an incarnation that has caught up to quorums. */
+  public void serve(Member member) {
+    put(new Member(member.id(), member.host(), member.address(), member.role(), member.run(),
+        member.incarnation(), member.incarnation()));
+  }
+
+  /** Switches all partitions to their targets. */
+  public void endMove() {
+    members.values().removeIf(Member::isLeaving);
+    members.replaceAll((name, member) -> member.with(Member.Role.ACTIVE));
+    tables.replaceAll((replicas, table) ->
+        table.stream().map(set -> new ReplicaSet(set.target(), set.target())).toList());
+    isChanged = true;
+    hasNewLayout = true;
+  }
+
+  /**
+   * Applies a request.
+   *
+   * @throws KvException if it is not valid
+   */
+  public Draft apply(Request request) {
+    if (request instanceof Request.Define define) {
+      define(define);
+    } else if (request instanceof Request.Drop drop) {
+      isChanged |= buckets.values().removeIf(bucket -> bucket.id() == drop.bucket());
+      tables.keySet().retainAll(buckets.values().stream().map(BucketDefinition::replicas).toList());
+    } else {
+      change((Request.Change) request);
+    }
+    if (isChanged && build().encode().length > Message.MAX_CLIENT_BODY) {
+      throw new KvException("the cluster's metadata would exceed 1 MB: drop buckets first");
+    }
+    return this;
+  }
+
+  private void define(Request.Define request) {
+    BucketDefinition bucket = buckets.get(request.name());
+    if (bucket == null) {
+      bucket = create(request);
+    }
+    request.requireCompatible(bucket);
+    List<StoredType> types =
+        Stream.concat(bucket.values().stream(), Stream.of(request.value())).distinct().toList();
+    if (types.size() > MAX_TYPES) {
+      throw new KvException(
+          "the values of %s have %d versions of their type already: copy them to a new bucket"
+              .formatted(bucket.name(), MAX_TYPES));
+    }
+    BucketDefinition next =
+        new BucketDefinition(bucket.id(), bucket.name(), bucket.model(), bucket.storage(),
+            bucket.replicas(), bucket.key(), types);
+    isChanged |= !next.equals(buckets.put(next.name(), next));
+  }
+
+  private BucketDefinition create(Request.Define request) {
+    BucketStorage usual = base.hasDirectories() ? BucketStorage.OS_BUFFERED : BucketStorage.MEMORY;
+    BucketStorage storage = Objects.requireNonNullElse(request.storage(), usual);
+    if (storage != BucketStorage.MEMORY && !base.hasDirectories()) {
+      throw new KvException(
+          "storage=" + storage + " of the bucket " + request.name() + " needs nodes with a directory");
+    } else if (request.replicas() > Math.min(MAX_REPLICAS, holders())) {
+      throw new KvException(
+          "replicas=%d of the bucket %s, but there are %d nodes"
+              .formatted(request.replicas(), request.name(), holders()));
+    }
+    int replicas = request.replicas() == 0 ? DEFAULT_REPLICAS : request.replicas();
+    tables.computeIfAbsent(
+        replicas,
+        unused -> newRows(replicas).stream().map(row -> new ReplicaSet(row, row)).toList());
+    return new BucketDefinition(++lastId, request.name(), request.model(), storage, replicas,
+        request.key(), List.of(request.value()));
+  }
+
+  private void change(Request.Change request) {
+    Host host = request.joins();
+    if (host != null) {
+      join(host, request);
+    }
+    Member leaver = request.leaves() == null ? null : members.get(request.leaves());
+    if (leaver != null) {
+      put(leaver.with(Member.Role.LEAVING));
+    }
+    if (isChanged) {
+      if (holders() == 0) {
+        throw new KvException(request.leaves() + " is the last node, and cannot leave");
+      }
+      // A move in progress is redirected. It has changed no current replica yet.
+      tables.replaceAll(this::retarget);
+      hasNewLayout = true;
+    }
+  }
+
+  private void join(Host host, Request.Change request) {
+    Member known = members.get(host.name());
+    if (known != null && !known.address().equals(request.address())) {
+      throw new KvException(host.name() + " is a member already, at " + known.address());
+    } else if (known != null) {
+      put(known.isLeaving() ? known.with(Member.Role.ACTIVE) : known);
+    } else if (members.size() >= MAX_MEMBERS) {
+      throw new KvException("the cluster has " + MAX_MEMBERS + " members already");
+    } else {
+      for (Member other : members.values()) {
+        if (other.address().equals(request.address()) && !other.name().equals(request.leaves())) {
+          throw new KvException(other.name() + " has the address " + other.address() + " already");
+        }
+      }
+      put(new Member(++lastId, host, request.address(), Member.Role.JOINING, 0, 0, 0));
+    }
+  }
+
+  private List<Host> stayingHosts() {
+    return members.values().stream().filter(member -> !member.isLeaving()).map(Member::host).toList();
+  }
+
+  /** Returns how many members can hold replicas after the move. */
+  private int holders() {
+    return (int) stayingHosts().stream().filter(host -> host.weight() > 0).count();
+  }
+
+  private List<List<Integer>> newRows(int replicas) {
+    return rowsOf(PartitionTable.of(stayingHosts(), base.partitions(), Math.min(replicas, holders())));
+  }
+
+  private List<ReplicaSet> retarget(int replicas, List<ReplicaSet> table) {
+    int present = table.get(0).current().size();
+    if (holders() < present) {
+      throw new KvException(
+          "buckets with %d replicas need %d nodes, and %d would remain: add a node first, or replace this one"
+              .formatted(present, present, holders()));
+    }
+    List<List<Integer>> targets =
+        present < Math.min(replicas, holders())
+            ? newRows(replicas)
+            : rowsOf(currentOf(table).with(stayingHosts()));
+    return IntStream.range(0, table.size())
+        .mapToObj(partition -> new ReplicaSet(table.get(partition).current(), targets.get(partition)))
+        .toList();
+  }
+
+  private PartitionTable currentOf(List<ReplicaSet> table) {
+    Map<Integer, Host> hosts = new HashMap<>();
+    members.values().forEach(member -> hosts.put(member.id(), member.host()));
+    return PartitionTable.ofRows(
+        table.stream()
+            .map(set -> set.current().stream().map(id -> Objects.requireNonNull(hosts.get(id))).toList())
+            .toList());
+  }
+
+  private List<List<Integer>> rowsOf(PartitionTable table) {
+    return IntStream.range(0, table.partitions())
+        .mapToObj(partition -> table.hosts(partition).stream().map(this::idOf).toList())
+        .toList();
+  }
+
+  private int idOf(Host host) {
+    return Objects.requireNonNull(members.get(host.name())).id();
+  }
+}

@@ -1,0 +1,38 @@
+package io.ashlar.kv.topology;
+
+import io.ashlar.kv.placement.Host;
+
+/**
+ * A node as the cluster knows it.
+ *
+ * @param id never used again for another node
+ * @param run identifies the start of its process that was registered last
+ * @param incarnation the epoch of that registration; 0 before the first one
+ * @param served the last incarnation that was allowed to serve. Data from before it is incomplete
+ */
+public record Member(
+    int id, Host host, String address, Role role, long run, long incarnation, long served) {
+  /** The part of a member in the present move. The order is that of the format. */
+  public enum Role {
+    ACTIVE,
+    JOINING,
+    LEAVING
+  }
+
+  public String name() {
+    return host.name();
+  }
+
+  /** Returns whether its present incarnation counts for quorums. */
+  public boolean isServing() {
+    return incarnation != 0 && served == incarnation;
+  }
+
+  public boolean isLeaving() {
+    return role == Role.LEAVING;
+  }
+
+  Member with(Role next) {
+    return new Member(id, host, address, next, run, incarnation, served);
+  }
+}

@@ -1,0 +1,8 @@
+package io.ashlar.kv.topology;
+
+/** How a bucket orders the writes of a key. The order is that of the format. */
+public enum Model {
+  LINEARIZABLE,
+  LAST_WRITE_WINS,
+  SIBLINGS
+}

@@ -1,0 +1,98 @@
+package io.ashlar.kv.topology;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The members that hold one partition. Immutable.
+ *
+ * <p>While the partition moves, it has <i>current</i> and <i>target</i> replicas. Reads ask the
+ * current ones. Writes need a quorum of both, so they survive the switch and its cancellation. Sets
+ * of replicas are bit masks of positions, of which the current replicas have the first.
+ */
+public final class ReplicaSet {
+  private final List<Integer> current;
+  private final List<Integer> target;
+  private final int[] members;
+  private final int targetMask;
+
+  /** Creates a set from member ids. Both lists are equal unless the partition moves. */
+  ReplicaSet(List<Integer> current, List<Integer> target) {
+    this.current = current;
+    this.target = target;
+    this.members = Stream.concat(current.stream(), target.stream()).distinct().mapToInt(id -> id).toArray();
+    this.targetMask = target.stream().mapToInt(id -> 1 << positionOf(id)).sum();
+  }
+
+  public List<Integer> current() {
+    return current;
+  }
+
+  public List<Integer> target() {
+    return target;
+  }
+
+  /** Returns the number of members that are current or target replicas. */
+  public int size() {
+    return members.length;
+  }
+
+  public int member(int position) {
+    return members[position];
+  }
+
+  /** Returns the position of a member, or -1. */
+  public int positionOf(int member) {
+    for (int position = 0; position < members.length; position++) {
+      if (members[position] == member) {
+        return position;
+      }
+    }
+    return -1;
+  }
+
+  public boolean contains(int member) {
+    return positionOf(member) >= 0;
+  }
+
+  public boolean isCurrent(int member) {
+    int position = positionOf(member);
+    return position >= 0 && position < current.size();
+  }
+
+  /** Returns whether a member has to copy the partition before the switch. */
+  public boolean isAdded(int member) {
+    return positionOf(member) >= current.size();
+  }
+
+  public boolean isMoving() {
+    return members.length > current.size();
+  }
+
+  public int currentMask() {
+    return -1 >>> (Integer.SIZE - current.size());
+  }
+
+  public int allMask() {
+    return currentMask() | targetMask;
+  }
+
+  /**
+   * Returns how many current replicas a quorum needs.
+   *
+   * @param requested 0 for a majority
+   */
+  public int required(int requested) {
+    return requested == 0 ? current.size() / 2 + 1 : requested;
+  }
+
+  public boolean isReadQuorum(int replicas, int requested) {
+    return Integer.bitCount(replicas & currentMask()) >= required(requested);
+  }
+
+  public boolean isWriteQuorum(int replicas, int requested) {
+    int requiredTargets = requested == 0 ? target.size() / 2 + 1 : requested;
+    return isReadQuorum(replicas, requested)
+        && Integer.bitCount(replicas & targetMask) >= requiredTargets;
+  }
+}

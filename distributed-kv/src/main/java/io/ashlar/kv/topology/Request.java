@@ -1,0 +1,115 @@
+package io.ashlar.kv.topology;
+
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.placement.Host;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import org.jspecify.annotations.Nullable;
+
+/** A change of the topology that an application or an operator asks for. Each is idempotent. */
+public sealed interface Request {
+  /** The first byte of a request. The order is that of the format. */
+  enum Kind {
+    DEFINE,
+    DROP,
+    CHANGE
+  }
+
+  void write(ByteOutput out);
+
+  static Request read(ByteInput in) {
+    return switch (Fields.readEnum(in, Kind.values())) {
+      case DEFINE ->
+          new Define(
+              Fields.readText(in),
+              Fields.readEnum(in, Model.values()),
+              Fields.readBoolean(in) ? Fields.readEnum(in, BucketStorage.values()) : null,
+              Fields.readInt(in),
+              StoredType.read(in),
+              StoredType.read(in));
+      case DROP -> new Drop(Fields.readInt(in));
+      case CHANGE ->
+          new Change(
+              Fields.readBoolean(in) ? Topology.readHost(in) : null,
+              Fields.readText(in),
+              in.readText());
+    };
+  }
+
+  /**
+   * Creates a bucket, or adds a version of its value's type.
+   *
+   * @param storage null for that of the existing bucket, or the default
+   * @param replicas 0 for those of the existing bucket, or the default
+   */
+  record Define(
+      String name,
+      Model model,
+      @Nullable BucketStorage storage,
+      int replicas,
+      StoredType key,
+      StoredType value)
+      implements Request {
+    /** Throws a {@link KvException} if the existing bucket cannot be opened like this. */
+    public void requireCompatible(BucketDefinition bucket) {
+      StoredType stored = bucket.values().get(0);
+      require(model == bucket.model(), "the consistency", bucket.model(), model);
+      require(storage == null || storage == bucket.storage(), "the storage", bucket.storage(), storage);
+      require(replicas == 0 || replicas == bucket.replicas(), "the replication factor", bucket.replicas(), replicas);
+      require(key.isVersionOf(bucket.key()), "keys of", bucket.key(), key);
+      require(key.equals(bucket.key()), "keys of", "one structure", "one with other components");
+      require(value.isVersionOf(stored), "values of", stored, value);
+    }
+
+    private void require(boolean isSame, String property, Object stored, @Nullable Object wanted) {
+      if (!isSame) {
+        throw new KvException(
+            "the bucket %s has %s %s, not %s: open it as it was created, or copy it to a bucket with another name"
+                .formatted(name, property, stored, wanted));
+      }
+    }
+
+    @Override
+    public void write(ByteOutput out) {
+      Fields.writeEnum(out, Kind.DEFINE);
+      out.writeText(name);
+      Fields.writeEnum(out, model);
+      Fields.writeBoolean(out, storage != null);
+      if (storage != null) {
+        Fields.writeEnum(out, storage);
+      }
+      out.writeVarint(replicas);
+      key.write(out);
+      value.write(out);
+    }
+  }
+
+  /** Deletes a bucket with all its data. */
+  record Drop(int bucket) implements Request {
+    @Override
+    public void write(ByteOutput out) {
+      Fields.writeEnum(out, Kind.DROP);
+      out.writeVarint(bucket);
+    }
+  }
+
+  /**
+   * Adds a member, removes one, or both.
+   *
+   * @param address of the member that joins; otherwise empty
+   */
+  record Change(@Nullable Host joins, String address, @Nullable String leaves) implements Request {
+    @Override
+    public void write(ByteOutput out) {
+      Fields.writeEnum(out, Kind.CHANGE);
+      Fields.writeBoolean(out, joins != null);
+      if (joins != null) {
+        Topology.writeHost(out, joins);
+      }
+      out.writeText(address);
+      out.writeText(leaves);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.ashlar.kv.topology;
+
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+
+/**
+ * The type of keys or values, as a bucket remembers it.
+ *
+ * @param family the name of a JDK class, or a fixed string for all classes of the application, which
+ *     may be renamed
+ * @param codec the id of the codec
+ * @param description the codec's description of the type, in Base64
+ */
+public record StoredType(String family, int codec, String description) {
+  /** Returns whether a decoder of one type may be able to resolve values of the other. */
+  boolean isVersionOf(StoredType other) {
+    return family.equals(other.family) && codec == other.codec;
+  }
+
+  public void write(ByteOutput out) {
+    out.writeText(family);
+    out.writeVarint(codec);
+    out.writeText(description);
+  }
+
+  public static StoredType read(ByteInput in) {
+    return new StoredType(Fields.readText(in), Fields.readInt(in), Fields.readText(in));
+  }
+
+  @Override
+  public String toString() {
+    return family + " with codec " + codec;
+  }
+}

@@ -1,0 +1,190 @@
+package io.ashlar.kv.version;
+
+import io.ashlar.loadbalancer.hash.Murmur3;
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * Everything that a replica stores for one key: a view of bytes that it does not own.
+ *
+ * <pre>
+ * offset    size  field; numbers are big-endian
+ *      0       1  flags: 1 tombstone, 2 expires, 4 siblings
+ *      1       8  counter: a logical number, or a hybrid timestamp if the last write wins
+ *      9       8  writer: its member id in 16 bits, and its incarnation; 0 for siblings
+ *     17  0 or 8  milliseconds since 1970 at which the value expires
+ * 17, 25          payload: the version of the value's type in one byte, then the value;
+ *                 or a {@link SiblingSet}
+ * </pre>
+ *
+ * <p>Counter and writer are the <i>tag</i> of a write. No two writes have the same tag.
+ */
+public final class Cell {
+  /** The expiry of a value without a time to live. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /** The size of flags and tag. */
+  public static final int HEADER_SIZE = 17;
+
+  /** The position of the member id in a writer. */
+  public static final int MEMBER_SHIFT = 48;
+
+  /** Leaves enough counters above any that is accepted. */
+  static final long MAX_COUNTER = 1L << 62;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final int TOMBSTONE = 1;
+  private static final int EXPIRES = 2;
+  private static final int SIBLINGS = 4;
+  private static final int COUNTER = 1;
+  private static final int WRITER = 9;
+
+  public final byte[] array;
+  public final int offset;
+  public final int length;
+
+  /** Creates a view of bytes that are known to be a cell. */
+  public Cell(byte[] array, int offset, int length) {
+    this.array = array;
+    this.offset = offset;
+    this.length = length;
+  }
+
+  /** Returns a view of a whole array that is known to be a cell. */
+  public static Cell of(byte[] array) {
+    return new Cell(array, 0, array.length);
+  }
+
+  /**
+   * Returns a view of bytes from another process.
+   *
+   * @throws CodecException if they are no cell
+   */
+  public static Cell checked(byte[] array, int offset, int length) {
+    Cell cell = new Cell(array, offset, length);
+    if (length < HEADER_SIZE
+        || (array[offset] & ~(TOMBSTONE | EXPIRES | SIBLINGS)) != 0
+        || length < cell.headerSize() + (cell.isTombstone() ? 0 : 1)
+        || cell.counter() < 0
+        || cell.counter() > MAX_COUNTER) {
+      throw new CodecException("a cell of " + length + " bytes is malformed");
+    }
+    return cell;
+  }
+
+  /** Returns a cell without a tag, with a copy of a value. */
+  public static Cell value(byte[] value, long expiresAtMillis) {
+    int start = HEADER_SIZE + (expiresAtMillis == NEVER ? 0 : Long.BYTES) + 1;
+    byte[] bytes = new byte[start + value.length];
+    if (expiresAtMillis != NEVER) {
+      bytes[0] = EXPIRES;
+      LONGS.set(bytes, HEADER_SIZE, expiresAtMillis);
+    }
+    System.arraycopy(value, 0, bytes, start, value.length);
+    return of(bytes);
+  }
+
+  /** Returns a tombstone without a tag. */
+  public static Cell tombstone() {
+    byte[] bytes = new byte[HEADER_SIZE];
+    bytes[0] = TOMBSTONE;
+    return of(bytes);
+  }
+
+  /** Returns a cell with siblings, which is a tombstone if there are none. */
+  public static Cell siblings(long counter, SiblingSet set) {
+    ByteOutput out = new ByteOutput(128);
+    out.writeByte(SIBLINGS | (set.values().isEmpty() ? TOMBSTONE : 0));
+    out.writeLong(counter);
+    out.writeLong(0);
+    set.write(out);
+    return of(out.toByteArray());
+  }
+
+  /** Sets the tag of a new cell, and the version of its value's type. */
+  public Cell stamp(long counter, long writer, int type) {
+    LONGS.set(array, offset + COUNTER, counter);
+    LONGS.set(array, offset + WRITER, writer);
+    if (!isTombstone()) {
+      array[payloadOffset()] = (byte) type;
+    }
+    return this;
+  }
+
+  /** Returns the tombstone that replaces this value when it has expired. It has the same tag. */
+  public Cell expired() {
+    return tombstone().stamp(counter(), writer(), 0);
+  }
+
+  public int flags() {
+    return array[offset];
+  }
+
+  public long counter() {
+    return (long) LONGS.get(array, offset + COUNTER);
+  }
+
+  public long writer() {
+    return (long) LONGS.get(array, offset + WRITER);
+  }
+
+  public boolean isTombstone() {
+    return (flags() & TOMBSTONE) != 0;
+  }
+
+  public boolean hasSiblings() {
+    return (flags() & SIBLINGS) != 0;
+  }
+
+  /** Returns milliseconds since 1970, or {@link #NEVER}. */
+  public long expiresAt() {
+    return (flags() & EXPIRES) == 0 ? NEVER : (long) LONGS.get(array, offset + HEADER_SIZE);
+  }
+
+  /** Returns whether there is a value that has not expired. */
+  public boolean isLive(long nowMillis) {
+    return !isTombstone() && expiresAt() > nowMillis;
+  }
+
+  private int headerSize() {
+    return HEADER_SIZE + ((flags() & EXPIRES) == 0 ? 0 : Long.BYTES);
+  }
+
+  private int payloadOffset() {
+    return offset + headerSize();
+  }
+
+  /** Returns a reader of the payload. */
+  public ByteInput payload() {
+    return new ByteInput(array, payloadOffset(), length - headerSize());
+  }
+
+  /** Orders two cells by their tags. */
+  public int compareTags(Cell other) {
+    int order = Long.compare(counter(), other.counter());
+    return order != 0 ? order : Long.compareUnsigned(writer(), other.writer());
+  }
+
+  /** Returns a number that differs between the cells of one key, with near certainty. */
+  public long digest() {
+    return hasSiblings()
+        ? Murmur3.hash64(array, offset, offset + length)
+        : Murmur3.hash64(2 * counter() + (isTombstone() ? 1 : 0)) ^ writer();
+  }
+
+  /** Returns a copy of the bytes. */
+  public byte[] toByteArray() {
+    return Arrays.copyOfRange(array, offset, offset + length);
+  }
+
+  /** Returns a cell that outlives the viewed bytes. */
+  public Cell copy() {
+    return of(toByteArray());
+  }
+}

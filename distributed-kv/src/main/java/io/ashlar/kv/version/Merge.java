@@ -1,0 +1,53 @@
+package io.ashlar.kv.version;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what remains when two replicas have different cells for one key. Merging is commutative,
+ * associative and idempotent, so replicas converge in whatever order cells arrive.
+ *
+ * <p>Each side comes with its <i>purge floor</i>. A replica has seen every write up to its floor.
+ * So if it lacks such a write, the write was replaced, even though no tombstone says so any more.
+ * This is why an old copy of a directory revives nothing.
+ */
+@SuppressWarnings("ReferenceEquality") // the identity of the result shows that nothing has changed
+public final class Merge {
+  private Merge() {}
+
+  /**
+   * Merges two cells of one key, each of which may be absent.
+   *
+   * @return the object {@code stored} if the other side adds nothing
+   */
+  public static @Nullable Cell of(
+      @Nullable Cell stored, long storedFloor, @Nullable Cell incoming, long incomingFloor) {
+    if ((stored != null && stored.hasSiblings()) || (incoming != null && incoming.hasSiblings())) {
+      return ofSiblings(stored, storedFloor, incoming, incomingFloor);
+    } else if (incoming != null && (stored == null || incoming.compareTags(stored) > 0)) {
+      return incoming.counter() > storedFloor ? incoming : stored;
+    } else if (stored != null && (incoming == null || incoming.compareTags(stored) < 0)) {
+      return stored.counter() > incomingFloor ? stored : incoming;
+    }
+    // The same write, which may have expired on one side.
+    return stored != null && incoming != null && incoming.isTombstone() && !stored.isTombstone()
+        ? incoming
+        : stored;
+  }
+
+  /** Returns whether a merge has produced anything but the stored cell. */
+  public static boolean changes(@Nullable Cell stored, @Nullable Cell merged) {
+    return stored != merged;
+  }
+
+  private static @Nullable Cell ofSiblings(
+      @Nullable Cell stored, long storedFloor, @Nullable Cell incoming, long incomingFloor) {
+    SiblingSet set = SiblingSet.of(stored).merge(storedFloor, SiblingSet.of(incoming), incomingFloor);
+    long counter =
+        Math.max(stored == null ? 0 : stored.counter(), incoming == null ? 0 : incoming.counter());
+    if (set.values().isEmpty() && counter <= Math.max(storedFloor, incomingFloor)) {
+      return null;
+    }
+    Cell merged = Cell.siblings(counter, set);
+    return stored != null && stored.digest() == merged.digest() ? stored : merged;
+  }
+}

@@ -1,0 +1,238 @@
+package io.ashlar.kv;
+
+import io.ashlar.testkit.history.HistoryRecorder;
+import io.ashlar.testkit.history.KeyValueModel;
+import io.ashlar.testkit.history.LinearizabilityChecker;
+import io.ashlar.testkit.history.Reply;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.simulation.Simulation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.SimulatedNodes.Incarnation;
+/**
+ * Callers that use all kinds of buckets through any process, and the checks of what they see.
+ *
+ * <p>Most calls go to two hot keys, where they overlap. The others go to cold keys, whose values stay
+ * long enough to be lost, and whose tombstones long enough to be purged.
+ */
+final class Workload {
+  static final String REVIVAL = "a caller reads a value, deletes it, reads nothing, and reads the value again";
+
+  private static final int CALLERS = 3;
+  private static final int HOT_KEYS = 2;
+  private static final int KEYS = 14;
+
+  /** A call never ends if its process dies. */
+  private static final long PATIENCE_SECONDS = 7;
+
+  private final Simulation simulation;
+  private final SimulatedNodes nodes;
+  private final SeededRandom random;
+  private final HistoryRecorder<KeyValueModel.Input, Reply<String>> history;
+  private final Calls timestamped = new Calls(SimulatedNodes.MAX_SKEW.multipliedBy(2));
+  private final SiblingWrites siblings = new SiblingWrites();
+
+  /** Reads of some time ago, for slow writers. */
+  private final Map<String, Versions<String>> oldReads = new HashMap<>();
+
+  private @Nullable String violation;
+  private boolean isCalling = true;
+  private int written;
+  private int calls;
+  private int successes;
+
+  Workload(Simulation simulation, SimulatedNodes nodes) {
+    this.simulation = simulation;
+    this.nodes = nodes;
+    this.random = simulation.random("callers");
+    this.history = HistoryRecorder.timedBy(this::now);
+  }
+
+  void start() {
+    IntStream.range(0, CALLERS).forEach(caller -> callLater());
+  }
+
+  void stop() {
+    isCalling = false;
+  }
+
+  private long now() {
+    return simulation.elapsed().toNanos();
+  }
+
+  private void callLater() {
+    simulation.executor().schedule(this::call, random.nextInt(150), TimeUnit.MILLISECONDS);
+  }
+
+  private void call() {
+    if (violation != null) {
+      throw new AssertionError(violation);
+    } else if (!isCalling) {
+      return;
+    }
+    List<String> members = nodes.members();
+    String name = members.isEmpty() || random.nextInt(4) == 0 ? SimulatedNodes.CLIENT : members.get(random.nextInt(members.size()));
+    Incarnation at = nodes.incarnation(name);
+    if (at == null) {
+      callLater();
+      return;
+    }
+    String key = "k" + random.nextInt(random.nextInt(3) == 0 ? KEYS : HOT_KEYS);
+    CompletableFuture<Object> ended = new CompletableFuture<>();
+    Future<?> patience = simulation.executor().schedule(() -> ended.complete(null), PATIENCE_SECONDS, TimeUnit.SECONDS);
+    ended.thenRun(() -> {
+      patience.cancel(false);
+      callLater();
+    });
+    nodes.execute(name, () -> anyCall(at, key).whenComplete((result, failure) -> ended.complete(null)));
+  }
+
+  private CompletableFuture<?> anyCall(Incarnation at, String key) {
+    return switch (random.nextInt(16)) {
+      case 0, 1, 2, 3 -> write(at, key, "v" + ++written);
+      case 4 -> write(at, key, null);
+      case 5, 6, 7 -> read(at, key);
+      case 8, 9 -> readDeleteRead(at, key);
+      case 10, 11 -> writeTimestamped(at, key);
+      case 12 -> readTimestamped(at, key);
+      default -> readSiblings(at, key).thenCompose(read -> replaceSiblings(at, key, read));
+    };
+  }
+
+  /** Counts the outcome of a call. */
+  private <T> CompletableFuture<T> counted(String kind, CompletableFuture<T> call) {
+    calls++;
+    return call.whenComplete((result, failure) -> {
+      successes += failure == null ? 1 : 0;
+      simulation.reached(failure == null ? kind : causeOf(failure).getClass().getSimpleName());
+      if (failure != null && !(causeOf(failure) instanceof KvException known && known.getClass() != KvException.class)) {
+        violation = "a call has failed with " + failure;
+      }
+    });
+  }
+
+  private static Throwable causeOf(Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  private static boolean hadNoEffect(@Nullable Throwable failure) {
+    return failure != null && !(causeOf(failure) instanceof UnknownWriteOutcomeException);
+  }
+
+  // Linearizable
+
+  private CompletableFuture<?> write(Incarnation at, String key, @Nullable String value) {
+    var call = history.invoke(history.newProcess(), value == null ? new KeyValueModel.Delete(key) : new KeyValueModel.Put(key, value));
+    return counted("write", value == null ? at.linear().deleteAsync(key) : at.linear().putAsync(key, value))
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            call.ok(Reply.done());
+          } else if (hadNoEffect(failure)) {
+            call.fail();
+          } else {
+            call.unknown();
+          }
+        });
+  }
+
+  private CompletableFuture<String> read(Incarnation at, String key) {
+    var call = history.invoke(history.newProcess(), new KeyValueModel.Get(key));
+    return counted("read", at.linear().getAsync(key))
+        .thenApply(value -> Objects.toString(value, ""))
+        .whenComplete((value, failure) -> {
+          if (failure == null) {
+            call.ok(Reply.value(value));
+          } else {
+            call.fail();
+          }
+        });
+  }
+
+  /** With one write of another caller, this is a history of five calls that a second stamp breaks. */
+  private CompletableFuture<?> readDeleteRead(Incarnation at, String key) {
+    return read(at, key).thenCompose(first ->
+        write(at, key, null)
+            .thenCompose(done -> read(at, key))
+            .thenCompose(second ->
+                read(at, key).thenAccept(third -> {
+                  if (!first.isEmpty() && second.isEmpty() && third.equals(first)) {
+                    violation = REVIVAL + ": " + key + "=" + first;
+                  }
+                })));
+  }
+
+  // Last write wins
+
+  private CompletableFuture<?> writeTimestamped(Incarnation at, String key) {
+    String value = random.nextInt(3) == 0 ? null : "t" + ++written;
+    Calls.Call call = timestamped.begin(key, true, value, now());
+    return counted("timestamped write", value == null ? at.last().deleteAsync(key) : at.last().putAsync(key, value))
+        .whenComplete((done, failure) -> {
+          call.end = failure == null ? now() : Calls.NEVER;
+          call.rejected = hadNoEffect(failure);
+        });
+  }
+
+  private CompletableFuture<?> readTimestamped(Incarnation at, String key) {
+    Calls.Call call = timestamped.begin(key, false, null, now());
+    return counted("timestamped read", at.last().getAsync(key)).thenAccept(value -> {
+      call.value = value;
+      call.end = now();
+    });
+  }
+
+  // Siblings
+
+  private CompletableFuture<Versions<String>> readSiblings(Incarnation at, String key) {
+    long start = now();
+    return counted("read of siblings", at.all().getAsync(key)).thenApply(versions -> {
+      if (versions.values().size() > 1) {
+        simulation.reached("siblings");
+      }
+      violation = violation != null ? violation : siblings.violation(key, versions.values(), start);
+      return versions;
+    });
+  }
+
+  private CompletableFuture<?> replaceSiblings(Incarnation at, String key, Versions<String> fresh) {
+    Versions<String> used = random.nextInt(5) == 0 ? oldReads.getOrDefault(key, fresh) : fresh;
+    if (random.nextInt(4) == 0) {
+      oldReads.put(key, fresh);
+    }
+    Context context = Context.parse(used.context().token());
+    String value = random.nextInt(3) == 0 ? null : "s" + ++written;
+    SiblingWrites.Write write = siblings.begin(key, value, used.values(), now());
+    return counted("write of siblings", value == null ? at.all().deleteAsync(key, context) : at.all().putAsync(key, value, context))
+        .whenComplete((done, failure) -> {
+          write.end = failure == null ? now() : Calls.NEVER;
+          write.rejected = hadNoEffect(failure);
+        });
+  }
+
+  /** Reads all keys of a healthy cluster, and checks the whole history. */
+  void check() {
+    CompletableFuture<?> reads =
+        nodes.call(nodes.members().get(0), at ->
+            CompletableFuture.allOf(
+                IntStream.range(0, KEYS)
+                    .mapToObj(i -> "k" + i)
+                    .flatMap(key -> Stream.of(read(at, key), readTimestamped(at, key), readSiblings(at, key)))
+                    .toArray(CompletableFuture<?>[]::new)));
+    assertThat(violation).isNull();
+    assertThat(reads).isCompleted();
+    assertThat(timestamped.violation()).isNull();
+    LinearizabilityChecker.ofDefaults(new KeyValueModel()).assertLinearizable(history.history());
+    assertThat(successes).as("calls that have succeeded").isGreaterThan(calls / 10);
+  }
+}
