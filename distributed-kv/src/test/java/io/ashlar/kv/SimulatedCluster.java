@@ -122,6 +122,7 @@ final class SimulatedCluster {
         .budget(new FaultBudget(MAX_NODES, 0, 200, Duration.ofSeconds(1), Duration.ZERO))
         .unleash(new Swarm(swarm.conditions(), intervals), FAULTS);
     repeat(this::drawDelays, 6_000);
+    repeat(this::stopLeavers, 8_000);
     repeat(this::destroyData, 12_000);
     repeat(this::changeMembers, 20_000);
     if (setting.hasWrongClock) {
@@ -173,6 +174,15 @@ final class SimulatedCluster {
       simulation.node(name).crash(CrashKind.POWER_LOSS);
     }
     later(random.nextInt(2_000), () -> restart(name));
+  }
+
+  private void stopLeavers() {
+    List<String> members = nodes.members();
+    for (String name : started) {
+      if (!nodes.founders.contains(name) && !members.contains(name) && nodes.state(name) == NodeState.NOT_A_MEMBER) {
+        simulation.node(name).crash(CrashKind.PROCESS_KILL);
+      }
+    }
   }
 
   private void restart(String name) {

@@ -1,5 +1,12 @@
 package io.ashlar.kv;
 
+import io.ashlar.raft.RaftNodeBuilder;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+import io.ashlar.raft.engine.EngineObserver;
+import io.ashlar.raft.engine.Internals;
+import io.ashlar.raft.engine.Tuning;
 import io.ashlar.kv.node.Machine;
 import io.ashlar.kv.node.Server;
 import io.ashlar.kv.storage.Shard;
@@ -63,6 +70,8 @@ final class SimulatedNodes implements NodeProgram {
 
   /** A dead process closes nothing, but this JVM must let go of its directories. */
   private final List<LsmStore> stores = new ArrayList<>();
+
+  private boolean isReopening;
 
   /** Changes the options of the processes that start from now on. */
   Consumer<KvStoreBuilder<?>> options = builder -> {};
@@ -168,12 +177,30 @@ final class SimulatedNodes implements NodeProgram {
         .random(node.random())
         .machine(
             new Machine(
-                node::executor,
+                purpose -> purpose.equals("kv-group") ? task -> node.executor().execute(() -> reopenGroup(task)) : node.executor(purpose),
                 () -> "boot " + boots.getOrDefault(node.name(), 0),
                 (path, lsm) -> open(path, lsm, node),
-                group -> group.executors(node::executor)));
+                group -> tuned(group, node)));
     options.accept(builder);
     return builder;
+  }
+
+  /** Ticks less often and with smaller files, which makes a run several times cheaper. */
+  private RaftNodeBuilder tuned(RaftNodeBuilder group, SimulatedNode node) {
+    Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 14, 1 << 20, 1 << 20, Long.MAX_VALUE);
+    Internals.get().instrument(group, tuning, EngineObserver.NONE);
+    return group.executors(purpose -> task -> (isReopening ? (Executor) Runnable::run : node.executor(purpose)).execute(task));
+  }
+
+  /** Closing a member waits for its threads, which cannot run meanwhile in a simulation. */
+  private void reopenGroup(Runnable task) {
+    simulation.reached("metadata group replaced");
+    isReopening = true;
+    try {
+      task.run();
+    } finally {
+      isReopening = false;
+    }
   }
 
   private LsmStore open(Path path, LsmOptionsBuilder lsm, SimulatedNode node) {

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class Controller {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
 
-  /** How long all members must show that the group is lost, before it is founded again. */
-  private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(3);
+  /** How long all members must be connected without a leader, before the group is founded again. */
+  private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   /** The node around a controller. */
   public interface Environment {
@@ -56,6 +56,7 @@ public final class Controller {
 
   private boolean isProposing;
   private long lastIntactNanos;
+  private long patienceNanos = LOST_NANOS;
 
   public Controller(Set<String> configured, Links links, Group group, Environment environment, long now) {
     this.configured = configured;
@@ -80,35 +81,35 @@ public final class Controller {
     if (member != null && topology.exists()) {
       voters.adjust(member, topology, now);
     }
-    if (!isGroupLost(topology)) {
+    if (!isLeaderless(topology)) {
       lastIntactNanos = now;
-    } else if (now - lastIntactNanos > LOST_NANOS) {
-      LOG.warn("most voters of the metadata group have lost their logs. {} founds it again from version {} of the topology",
+    } else if (now - lastIntactNanos > patienceNanos) {
+      LOG.warn("the metadata group elects no leader although all nodes are connected. {} founds it again from version {} of the topology",
           links.self().name, topology.version());
       lastIntactNanos = now;
+      patienceNanos *= 2; // Very slow disks need time to elect a leader, too.
       environment.adopt(Draft.nextGeneration(topology));
     }
+    patienceNanos = topology.founders().isEmpty() ? LOST_NANOS : patienceNanos;
     step();
   }
 
   /**
-   * Returns whether this node has to replace the group. That needs no vote: all members are present,
-   * have the same topology, and too few of them have a log to ever commit again.
+   * Returns whether this node has to replace the group, because most voters may have lost their logs.
+   * That takes the consent of all members instead of a vote. The new group commits nothing before all
+   * have left the old one with the same topology, and until then any commit of the old one prevails.
    */
-  private boolean isGroupLost(Topology topology) {
-    if (!topology.exists() || !topology.members().get(0).name().equals(links.self().name)) {
-      return false;
-    }
-    int logs = 0;
-    for (Member member : topology.members()) {
-      Heartbeat heartbeat = links.heartbeatOf(member.name());
-      if (heartbeat == null || heartbeat.leads() || heartbeat.version() != topology.version()) {
-        return false;
-      }
-      logs += heartbeat.keepsLog() ? 1 : 0;
-    }
-    long founders = topology.members().stream().filter(member -> member.role() != Member.Role.JOINING).count();
-    return logs <= Math.min(founders, Topology.MAX_VOTERS) / 2;
+  private boolean isLeaderless(Topology topology) {
+    return topology.exists()
+        && topology.members().get(0).name().equals(links.self().name)
+        && doAllFollow(topology)
+        && links.all().stream().map(Neighbour::heartbeat).noneMatch(heartbeat -> heartbeat != null && heartbeat.leads());
+  }
+
+  private boolean doAllFollow(Topology topology) {
+    return topology.members().stream()
+        .map(member -> links.heartbeatOf(member.name()))
+        .allMatch(heartbeat -> heartbeat != null && heartbeat.version() == topology.version() && heartbeat.generation() == topology.generation());
   }
 
   private @Nullable RaftNode leadingMember() {
@@ -118,11 +119,11 @@ public final class Controller {
 
   /** Proposes the next topology, if one is due. */
   public void step() {
+    Topology topology = environment.topology();
     RaftNode member = leadingMember();
     if (member == null) {
       requests.clear();
-    } else if (!isProposing) {
-      Topology topology = environment.topology();
+    } else if (!isProposing && (topology.founders().isEmpty() || doAllFollow(topology))) {
       Draft draft = topology.exists() ? next(member, topology) : first();
       if (draft != null && draft.isChanged()) {
         propose(member, draft.build());
@@ -150,7 +151,7 @@ public final class Controller {
   }
 
   private Draft next(RaftNode leader, Topology topology) {
-    Draft draft = new Draft(topology);
+    Draft draft = topology.founders().isEmpty() ? new Draft(topology) : new Draft(topology).confirm();
     for (Member member : topology.members()) {
       Heartbeat heartbeat = links.heartbeatOf(member.name());
       if (heartbeat == null) {

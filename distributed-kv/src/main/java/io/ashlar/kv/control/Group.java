@@ -1,5 +1,7 @@
 package io.ashlar.kv.control;
 
+import java.util.concurrent.Executor;
+
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Progress;
 import io.ashlar.kv.topology.Topology;
@@ -32,6 +34,7 @@ public final class Group {
   private final UnaryOperator<RaftNodeBuilder> options;
   private final Consumer<Topology> onCommit;
   private final Runnable onLeader;
+  private final Executor blocking;
 
   /** Held while a member is opened or closed, which blocks. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -45,12 +48,14 @@ public final class Group {
    * Starts the member.
    *
    * @param known the stored topology, if any
+   * @param blocking runs tasks that block
    * @param onCommit receives each topology, in the thread of the state machine
    * @param onLeader is called in any thread when this node becomes the leader
    */
-  public Group(Peers peers, Topology known, UnaryOperator<RaftNodeBuilder> options, Consumer<Topology> onCommit, Runnable onLeader) {
+  public Group(Peers peers, Topology known, Executor blocking, UnaryOperator<RaftNodeBuilder> options, Consumer<Topology> onCommit, Runnable onLeader) {
     this.peers = peers;
     this.options = options;
+    this.blocking = blocking;
     this.onCommit = onCommit;
     this.onLeader = onLeader;
     open(known);
@@ -58,7 +63,7 @@ public final class Group {
 
   private void open(Topology topology) {
     Stream<String> founders =
-        topology.generation() > 0
+        topology.exists()
             ? topology.founders().stream()
             : peers.cluster().members().keySet().stream().limit(Topology.MAX_VOTERS);
     RaftNodeBuilder builder =
@@ -77,14 +82,12 @@ public final class Group {
     return peers.cluster().directory().isEmpty();
   }
 
-  /** Replaces a member that has failed, or that belongs to an earlier generation. Does not block. */
+  /** Replaces a member that has failed, or that belongs to another generation. Does not block. */
   void follow(Topology topology) {
     RaftNode present = node;
-    boolean isFit = present != null && present.failure().isEmpty() && generation >= topology.generation();
+    boolean isFit = present != null && present.failure().isEmpty() && generation == topology.generation();
     if (!isFit && isReopening.compareAndSet(false, true)) {
-      Thread thread = new Thread(null, () -> reopen(topology), peers.cluster().self() + "-kv-group", 0, false);
-      thread.setDaemon(true);
-      thread.start();
+      blocking.execute(() -> reopen(topology));
     }
   }
 
@@ -122,11 +125,9 @@ public final class Group {
     RaftNode present = member(topology);
     NodeStatus status = present == null ? null : present.status();
     boolean votes = status != null && status.isVoter();
-    // A voter that has restarted from its disk knows only after an election that it votes.
-    boolean keepsLog = votes || (!isInMemory() && (status == null || status.lastIndex() > 0));
     Cluster cluster = peers.cluster();
     return new Heartbeat(millis, run, Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
-        topology.version(), status != null && status.isLeader(), votes, keepsLog, hasFailed, progress);
+        topology.version(), status == null ? -1 : topology.generation(), status != null && status.isLeader(), votes, hasFailed, progress);
   }
 
   /** Returns the first line of the member's description. Called in the event loop. */

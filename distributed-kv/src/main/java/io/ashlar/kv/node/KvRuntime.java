@@ -288,7 +288,7 @@ public final class KvRuntime {
       if (mayBlock()) {
         stop();
       } else {
-        Machine.daemon(this::stop, settings.name() + "-kv-close").start();
+        settings.machine().occasional(settings.name(), "kv-close").execute(this::stop);
       }
     }
   }

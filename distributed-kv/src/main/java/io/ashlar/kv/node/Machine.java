@@ -39,6 +39,11 @@ public record Machine(
     }
   }
 
+  /** Returns an executor for rare tasks that block, which needs no shutdown. */
+  Executor occasional(String node, String purpose) {
+    return threads != null ? threads.apply(purpose) : task -> daemon(task, node + "-" + purpose).start();
+  }
+
   /** Returns a daemon thread that inherits no thread-locals. */
   static Thread daemon(Runnable work, String name) {
     Thread thread = new Thread(null, work, name, 0, false);

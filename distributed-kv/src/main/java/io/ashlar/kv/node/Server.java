@@ -98,7 +98,7 @@ public final class Server implements Controller.Environment {
     RandomGenerator random = new SplittableRandom(settings.random().nextLong());
     try {
       group =
-          new Group(peers, storedTopology(),
+          new Group(peers, storedTopology(), settings.machine().occasional(settings.name(), "kv-group"),
               builder -> settings.machine().groupOptions().apply(builder.ticker(settings.ticker()).random(new SplittableRandom(random.nextLong()))),
               topology -> loop.execute(() -> loop.adopt(topology)),
               () -> loop.execute(this::announce));

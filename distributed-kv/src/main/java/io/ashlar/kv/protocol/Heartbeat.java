@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param run a random number that identifies this start of its process
  * @param address its configured address
  * @param version of its topology; 0 if it has none
+ * @param generation of the metadata group in which it takes part; -1 if it takes part in none
  * @param leads whether it leads the metadata group
  * @param votes whether the group counts its vote
- * @param keepsLog whether it may still have the log and the identity of a voter
  * @param hasFailed whether its disk has failed
  */
 public record Heartbeat(
@@ -22,9 +22,9 @@ public record Heartbeat(
     long run,
     String address,
     long version,
+    int generation,
     boolean leads,
     boolean votes,
-    boolean keepsLog,
     boolean hasFailed,
     Progress progress) {
   /** The time between two heartbeats. */
@@ -40,9 +40,9 @@ public record Heartbeat(
     out.writeLong(run);
     out.writeText(address);
     out.writeVarint(version);
+    out.writeSigned(generation);
     Fields.writeBoolean(out, leads);
     Fields.writeBoolean(out, votes);
-    Fields.writeBoolean(out, keepsLog);
     Fields.writeBoolean(out, hasFailed);
     out.writeVarint(progress.incarnation());
     out.writeVarint(progress.layout());
@@ -57,7 +57,7 @@ public record Heartbeat(
         in.readLong(),
         Fields.readText(in),
         in.readVarint(),
-        Fields.readBoolean(in),
+        (int) in.readSigned(),
         Fields.readBoolean(in),
         Fields.readBoolean(in),
         Fields.readBoolean(in),

@@ -140,6 +140,7 @@ public final class DiskStore implements ShardStore {
   /** Stores a topology with the next commit. */
   public void putTopology(byte[] topology) {
     batch.put(TOPOLOGY, topology);
+    needsSync = true;
   }
 
   @Override

@@ -61,11 +61,17 @@ public final class Draft {
     return draft;
   }
 
-  /** Returns the first topology of a metadata group that replaces a lost one. */
+  /** Returns the same topology for a group that replaces a lost one. Any committed change beats it. */
   public static Topology nextGeneration(Topology last) {
     List<String> founders =
         last.members().stream().map(Member::name).limit(Topology.MAX_VOTERS).toList();
-    return new Draft(last).build(last.generation() + 1, founders);
+    return new Draft(last).build(last.version(), last.generation() + 1, founders);
+  }
+
+  /** Makes this the first topology that a new generation of the group commits. */
+  public Draft confirm() {
+    isChanged = true;
+    return this;
   }
 
   public boolean isChanged() {
@@ -73,16 +79,16 @@ public final class Draft {
   }
 
   public Topology build() {
-    return isChanged ? build(base.generation(), base.founders()) : base;
+    return isChanged ? build(base.version() + 1, base.generation(), List.of()) : base;
   }
 
-  private Topology build(int generation, List<String> founders) {
+  private Topology build(long version, int generation, List<String> founders) {
     long epoch = base.epoch() + (hasNewEpoch || hasNewLayout ? 1 : 0);
     return new Topology(
         base.clusterId(),
         generation,
         founders,
-        base.version() + 1,
+        version,
         epoch,
         hasNewLayout ? epoch : base.layout(),
         base.partitions(),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId random, chosen when the cluster is founded
  * @param generation counts how often the metadata group was founded again
- * @param founders of the present generation of the group; empty for the first one
+ * @param founders of a new generation of the group, until it has committed its first topology
  * @param version rises with each change
  * @param epoch rises when partitions move and when a node starts. A replica rejects calls of
  *     another epoch, so a quorum never mixes acknowledgements from before and after such an event
@@ -54,7 +54,7 @@ public record Topology(
   }
 
   public boolean isNewerThan(Topology other) {
-    return generation != other.generation ? generation > other.generation : version > other.version;
+    return version != other.version ? version > other.version : generation > other.generation;
   }
 
   public @Nullable Member member(String name) {
