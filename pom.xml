@@ -40,6 +40,7 @@
     <module>raft</module>
     <module>raft/tool</module>
     <module>distributed-kv</module>
+    <module>distributed-kv/tool</module>
     <module>coordination</module>
     <module>capacity</module>
     <module>spring-boot</module>

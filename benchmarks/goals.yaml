@@ -687,6 +687,31 @@ raft:
       - {kind: absolute, floor: 0, target: 0}
 
 kv:
+  client:
+    mixed-64:
+      - {kind: ratio, peer: hazelcast, floor: 2.0, target: 5.0}
+  in-memory:
+    put-linearizable:
+      - {kind: ratio, peer: hazelcast, floor: 3.0, target: 6.0}
+    put-last-write-wins:
+      - {kind: ratio, peer: hazelcast, floor: 6.0, target: 12.0}
+    put-16k:
+      - {kind: ratio, peer: hazelcast, floor: 2.0, target: 4.0}
+    get-16k:
+      - {kind: ratio, peer: hazelcast, floor: 2.0, target: 4.0}
+  catch-up:
+    bytes:
+      - {kind: absolute, floor: 20, target: 2}
+    time:
+      - {kind: absolute, floor: 5, target: 1}
+  join:
+    bytes-over-ideal:
+      - {kind: absolute, floor: 1.15, target: 1.02}
+    failed:
+      - {kind: absolute, floor: 0, target: 0}
+    time:
+      - {kind: experiment}
+  # The goals of the next cases are for buckets in which the last write wins.
   # A median of 0.6 times the peer's is a ratio of 1.67, 0.9 times is 1.11, 0.3 times is 3.33.
   closed-loop:
     put-64:

@@ -1,5 +1,7 @@
 package io.ashlar.kv;
 
+import java.util.HashSet;
+
 import io.ashlar.kv.topology.Member;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
@@ -67,6 +69,7 @@ final class SimulatedCluster {
   private final SeededRandom random;
   private final SimulatedNodes nodes;
   private final List<String> started = new ArrayList<>();
+  private final Set<String> returning = new HashSet<>();
   private boolean isOperating = true;
 
   private SimulatedCluster(Simulation simulation, Setting setting) {
@@ -179,7 +182,7 @@ final class SimulatedCluster {
   private void stopLeavers() {
     List<String> members = nodes.members();
     for (String name : started) {
-      if (!nodes.founders.contains(name) && !members.contains(name) && nodes.state(name) == NodeState.NOT_A_MEMBER) {
+      if (!returning.contains(name) && !nodes.founders.contains(name) && !members.contains(name) && nodes.state(name) == NodeState.NOT_A_MEMBER) {
         simulation.node(name).crash(CrashKind.PROCESS_KILL);
       }
     }
@@ -219,7 +222,8 @@ final class SimulatedCluster {
     simulation.reached(replaces ? "replace" : "join");
     String member = SimulatedNodes.member(joiner);
     nodes.request(asked, replaces ? ClusterChange.replace(any(staying), member) : ClusterChange.join(member));
-    if (!outside.isEmpty() && !nodes.members().contains(joiner)) {
+    if (!outside.isEmpty()) {
+      returning.add(joiner);
       simulation.node(joiner).crash(CrashKind.PROCESS_KILL); // for its new configuration
       restart(joiner);
     }

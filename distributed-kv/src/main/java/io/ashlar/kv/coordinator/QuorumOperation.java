@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> {
   /** After this time a query also asks the replicas that it has spared. */
-  private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

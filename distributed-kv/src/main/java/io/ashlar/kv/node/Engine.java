@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Engine implements Links.Listener, Coordinator.Environment, Server.Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
-  private static final long TICK_MILLIS = 10;
+  private static final long TICK_MILLIS = 20;
 
   /** The most calls that one turn begins. The replicas work on these while the next ones begin. */
   private static final int CALLS_PER_TURN = 64;

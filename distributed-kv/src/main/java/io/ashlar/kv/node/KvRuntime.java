@@ -1,5 +1,7 @@
 package io.ashlar.kv.node;
 
+import java.util.List;
+
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.MovePlan;
@@ -45,6 +47,7 @@ public final class KvRuntime {
   private final long timeoutNanos;
   private final long startNanos;
   private final long startupEndNanos;
+  private volatile long firstHeardNanos;
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
@@ -218,13 +221,23 @@ public final class KvRuntime {
   public Topology awaitTopology() {
     long start = settings.nanos();
     long left = timeLeftNanos(start, timeoutNanos);
-    while (!topology().exists() || !query(() -> topology().members().stream().anyMatch(member -> engine.links.heartbeatOf(member.name()) != null))) {
+    while (!topology().exists() || !hasHeardMembers()) {
       if (settings.nanos() - start > left) {
         throw new NotEnoughReplicasException(1, 0, "the cluster is not available. " + describe());
       }
       pause();
     }
     return topology();
+  }
+
+  /** A client that has just started would otherwise report nodes as unreachable that it is still dialling. */
+  private boolean hasHeardMembers() {
+    List<ClusterStatus.Node> nodes = status().nodes();
+    long heard = nodes.stream().filter(node -> node.state() != NodeState.UNREACHABLE).count();
+    if (heard > 0 && firstHeardNanos == 0) {
+      firstHeardNanos = settings.nanos();
+    }
+    return heard == nodes.size() || (heard > 0 && settings.nanos() - firstHeardNanos > TimeUnit.SECONDS.toNanos(1));
   }
 
   /** Waits for a moment, between two looks at a slow process. */

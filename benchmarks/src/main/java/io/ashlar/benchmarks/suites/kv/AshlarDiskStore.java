@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Ashlar on disk: a write is acknowledged when two operating systems have it. */
+/** Ashlar on disk: the last write wins, and a write is acknowledged when two operating systems have it. */
 public final class AshlarDiskStore implements StoreSystem {
   /** Called by name. */
   public AshlarDiskStore() {}
@@ -16,10 +16,10 @@ public final class AshlarDiskStore implements StoreSystem {
     TemporaryFolder folder = TemporaryFolder.create();
     return new Node(
         folder,
-        new AshlarStore.Node(
+        AshlarStore.Node.of(
             KvNode.builder(
                     AshlarStore.cluster(index, ports).withDirectory(folder.path().resolve("node")))
-                .build()));
+                .build(), "entries", AshlarStore.LAST_WRITE_WINS));
   }
 
   /**

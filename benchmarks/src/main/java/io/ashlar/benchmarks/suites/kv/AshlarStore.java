@@ -1,16 +1,25 @@
 package io.ashlar.benchmarks.suites.kv;
 
 import io.ashlar.kv.Bucket;
+import io.ashlar.kv.BucketOptions;
+import io.ashlar.kv.Consistency;
+import io.ashlar.kv.KvClient;
 import io.ashlar.kv.KvNode;
+import io.ashlar.kv.KvStore;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.network.Cluster;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Ashlar in memory, with its defaults: three copies, of which two take part in each call. */
+/** Ashlar in memory, with its defaults: linearizable, with majorities of three replicas. */
 public final class AshlarStore implements StoreSystem {
+  static final BucketOptions LAST_WRITE_WINS = BucketOptions.ofDefaults().withConsistency(Consistency.LAST_WRITE_WINS);
+
   private static final long POLL_NANOS = 1_000_000;
 
   /** Called by name. */
@@ -18,39 +27,55 @@ public final class AshlarStore implements StoreSystem {
 
   @Override
   public StoreNode start(int index, List<Integer> ports) {
-    return new Node(KvNode.builder(cluster(index, ports)).build());
+    return Node.of(KvNode.builder(cluster(index, ports)).serveClients().build(), "entries", BucketOptions.ofDefaults());
+  }
+
+  @Override
+  public StoreNode connect(List<Integer> ports) {
+    return Node.of(KvClient.connect(Cluster.ofClient(members(ports))), "entries", BucketOptions.ofDefaults());
   }
 
   static Cluster cluster(int index, List<Integer> ports) {
-    String[] members = new String[ports.size()];
-    for (int member = 0; member < ports.size(); member++) {
-      members[member] = "node-" + member + "=127.0.0.1:" + ports.get(member);
+    return Cluster.of("node-" + index, members(ports));
+  }
+
+  static String[] members(List<Integer> ports) {
+    return IntStream.range(0, ports.size()).mapToObj(member -> "node-" + member + "=127.0.0.1:" + ports.get(member)).toArray(String[]::new);
+  }
+
+  /** Waits for a condition. */
+  static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      LockSupport.parkNanos(POLL_NANOS);
     }
-    return Cluster.of("node-" + index, members);
   }
 
   /**
-   * A node.
+   * A node or a client.
    *
-   * @param node the node
    * @param bucket the bucket with all entries
    */
-  record Node(KvNode node, Bucket<byte[], byte[]> bucket) implements StoreNode {
-    Node(KvNode node) {
-      this(node, node.bucket("entries", byte[].class, byte[].class));
+  record Node(KvStore store, Bucket<byte[], byte[]> bucket) implements StoreNode {
+    static Node of(KvStore store, String name, BucketOptions options) {
+      return new Node(store, store.bucket(name, byte[].class, byte[].class, options));
     }
 
     @Override
     public void awaitAll() {
-      boolean complete = false;
-      while (!complete) {
-        try {
-          bucket.withQuorums(3, 3).put(Entries.key(0), Entries.value(0));
-          complete = true;
-        } catch (NotEnoughReplicasException e) {
-          LockSupport.parkNanos(POLL_NANOS);
-        }
+      await(this::isHealthy);
+    }
+
+    private boolean isHealthy() {
+      try {
+        return store.status().isHealthy();
+      } catch (NotEnoughReplicasException e) {
+        return false;
       }
+    }
+
+    @Override
+    public Optional<StoreNode> lastWriteWins() {
+      return Optional.of(of(store, "timestamped", LAST_WRITE_WINS));
     }
 
     @Override
@@ -75,7 +100,7 @@ public final class AshlarStore implements StoreSystem {
 
     @Override
     public void close() {
-      node.close();
+      store.close();
     }
   }
 }

@@ -8,6 +8,11 @@ import java.util.concurrent.ThreadLocalRandom;
 final class Entries {
   static final int COUNT = 100_000;
 
+  /** The first entries get this value in the cases with large values. */
+  static final byte[] LARGE_VALUE = new byte[16 << 10];
+
+  static final int LARGE_COUNT = 2_000;
+
   private static final int KEY_BYTES = 16;
   private static final int VALUE_BYTES = 100;
   private static final byte[][] KEYS = new byte[COUNT][];
@@ -15,6 +20,7 @@ final class Entries {
 
   static {
     SplittableRandom random = new SplittableRandom(34);
+    random.nextBytes(LARGE_VALUE);
     for (int number = 0; number < COUNT; number++) {
       KEYS[number] =
           ByteBuffer.allocate(KEY_BYTES).putLong(random.nextLong()).putLong(number).array();

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.suites.kv;
 
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.JoinConfig;
@@ -47,22 +49,31 @@ public final class HazelcastStore implements StoreSystem {
     join.getTcpIpConfig().setEnabled(true);
     ports.forEach(port -> join.getTcpIpConfig().addMember("127.0.0.1:" + port));
     HazelcastInstance instance = Hazelcast.newHazelcastInstance(config);
-    return new Node(instance, instance.getMap(MAP), ports.size());
+    return new Node(instance, instance.getMap(MAP), ports.size(), false);
+  }
+
+  /** Returns the default client, which sends each key to the member that owns it. */
+  @Override
+  public StoreNode connect(List<Integer> ports) {
+    ClientConfig config = new ClientConfig().setClusterName("bench-" + ports.get(0)).setProperty("hazelcast.logging.type", "none");
+    ports.forEach(port -> config.getNetworkConfig().addAddress("127.0.0.1:" + port));
+    HazelcastInstance client = HazelcastClient.newHazelcastClient(config);
+    return new Node(client, client.getMap(MAP), ports.size(), true);
   }
 
   /**
-   * A member.
+   * A member or a client.
    *
    * @param instance the member
    * @param map the map with all entries
    * @param size how many members there will be
    */
-  private record Node(HazelcastInstance instance, IMap<byte[], byte[]> map, int size)
+  private record Node(HazelcastInstance instance, IMap<byte[], byte[]> map, int size, boolean isClient)
       implements StoreNode {
     @Override
     public void awaitAll() {
       while (instance.getCluster().getMembers().size() < size
-          || !instance.getPartitionService().isClusterSafe()) {
+          || (!isClient && !instance.getPartitionService().isClusterSafe())) {
         LockSupport.parkNanos(POLL_NANOS);
       }
     }

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.suites.kv;
 
+import java.util.stream.Stream;
+
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Subject;
@@ -32,13 +34,14 @@ public final class KvSuite {
         NAME,
         "replicated stores with three nodes and three copies of 100,000 entries",
         new KvSuite(versions).cases(),
-        LOOPS,
+        "client",
         Set.of());
   }
 
   private List<Case> cases() {
-    Contender ours = ours("Ashlar, R = W = 2", AshlarStore.class);
+    Contender ours = ours("Ashlar, majorities of three replicas", AshlarStore.class);
     Contender onDisk = ours("Ashlar on disk, OS_BUFFERED, W = 2", AshlarDiskStore.class);
+    Contender timestamped = ours("Ashlar, last write wins, R = W = 2", AshlarTimestampedStore.class);
     Contender hazelcast =
         new Contender(
             Subject.peer(
@@ -58,6 +61,18 @@ public final class KvSuite {
     Metric puts = Metric.higherIsBetter(LoopFigures.PUT_64, "calls/s");
     String oneProcess = "; 16 + 100 bytes, three nodes in one process";
     return List.of(
+        counted("client", "calls a second of an outside client with 64 in flight, half of them puts; 16 + 100 bytes, in memory, three nodes in three processes",
+            ClientRate.class, List.of(Metric.higherIsBetter(ClientRate.MIXED, "calls/s")), List.of(ours, hazelcast)),
+        counted("in-memory", "calls a second with 64 in flight, with values of 100 bytes and of 16 KiB; in memory, three nodes in one process",
+            MemoryRates.class,
+            Stream.of(MemoryRates.PUT, MemoryRates.PUT_LAST_WRITE_WINS, MemoryRates.PUT_LARGE, MemoryRates.GET_LARGE)
+                .map(name -> Metric.higherIsBetter(name, "calls/s")).toList(),
+            List.of(ours, hazelcast)),
+        counted("catch-up", "a node returns to 5 million keys on disk, and has missed 1,000 writes" + oneProcess, CatchUpCost.class,
+            List.of(Metric.lowerIsBetter(CatchUpCost.BYTES, "MB"), Metric.lowerIsBetter(CatchUpCost.TIME, "s")), List.of(onDisk)),
+        counted("join", "a fourth node joins 1 million keys on disk, under load" + oneProcess, JoinCost.class,
+            List.of(Metric.lowerIsBetter(JoinCost.OVERHEAD, "times"), Metric.lowerIsBetter(JoinCost.FAILED, "calls"), Metric.lowerIsBetter(JoinCost.TIME, "s")),
+            List.of(onDisk)),
         counted(
             LOOPS,
             "calls a second with 64 in flight, asynchronous or by waiting threads, and the median"
@@ -70,7 +85,7 @@ public final class KvSuite {
                 Metric.lowerIsBetter(LoopFigures.PUT_P50, "us"),
                 Metric.lowerIsBetter(LoopFigures.GET_P50, "us"),
                 Metric.lowerIsBetter(LoopFigures.TCP_P50, "us")),
-            List.of(ours, hazelcast, infinispan)),
+            List.of(timestamped, hazelcast, infinispan)),
         counted(
             "put-on-disk",
             "puts a second with 64 in flight, ours on disk, the peer's in memory" + oneProcess,
@@ -86,7 +101,7 @@ public final class KvSuite {
                 List.of(
                     Metric.lowerIsBetter(PutLatency.P999, "us"),
                     Metric.lowerIsBetter(PutLatency.P50, "us")),
-                List.of(ours, hazelcast)),
+                List.of(timestamped, hazelcast)),
             0.5),
         counted(
             "node-loss",
@@ -96,7 +111,7 @@ public final class KvSuite {
             List.of(
                 Metric.lowerIsBetter(NodeLoss.PAUSE, "ms"),
                 Metric.lowerIsBetter(NodeLoss.FAILED, "%")),
-            List.of(ours, hazelcast)));
+            List.of(timestamped, hazelcast)));
   }
 
   private Contender ours(String title, Class<? extends StoreSystem> adapter) {

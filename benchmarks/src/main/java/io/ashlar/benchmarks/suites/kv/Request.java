@@ -1,40 +1,50 @@
 package io.ashlar.benchmarks.suites.kv;
 
+import java.util.concurrent.ThreadLocalRandom;
+
 import java.util.concurrent.CompletableFuture;
 
 /** A kind of request. Each one is about any entry. */
 enum Request {
-  PUT {
-    @Override
-    CompletableFuture<?> begin(StoreNode node) {
-      int number = Entries.any();
-      return node.put(Entries.key(number), Entries.value(number));
-    }
+  PUT(1, false),
+  GET(0, false),
+  MIXED(0.5, false),
+  PUT_LARGE(1, true),
+  GET_LARGE(0, true);
 
-    @Override
-    void make(StoreNode node) {
-      int number = Entries.any();
-      node.putAndWait(Entries.key(number), Entries.value(number));
-    }
-  },
+  private final double shareOfPuts;
+  private final boolean isLarge;
 
-  GET {
-    @Override
-    CompletableFuture<?> begin(StoreNode node) {
-      return node.get(Entries.key(Entries.any()));
-    }
-
-    @Override
-    void make(StoreNode node) {
-      if (node.getAndWait(Entries.key(Entries.any())) == null) {
-        throw new AssertionError("an entry is missing");
-      }
-    }
-  };
+  Request(double shareOfPuts, boolean isLarge) {
+    this.shareOfPuts = shareOfPuts;
+    this.isLarge = isLarge;
+  }
 
   /** Starts the request. */
-  abstract CompletableFuture<?> begin(StoreNode node);
+  CompletableFuture<?> begin(StoreNode node) {
+    int number = anyEntry();
+    return isPut() ? node.put(Entries.key(number), value(number)) : node.get(Entries.key(number));
+  }
 
   /** Makes the request and waits for its end. */
-  abstract void make(StoreNode node);
+  void make(StoreNode node) {
+    int number = anyEntry();
+    if (isPut()) {
+      node.putAndWait(Entries.key(number), value(number));
+    } else if (node.getAndWait(Entries.key(number)) == null) {
+      throw new AssertionError("an entry is missing");
+    }
+  }
+
+  private boolean isPut() {
+    return ThreadLocalRandom.current().nextDouble() < shareOfPuts;
+  }
+
+  private int anyEntry() {
+    return isLarge ? Entries.any() % Entries.LARGE_COUNT : Entries.any();
+  }
+
+  private byte[] value(int number) {
+    return isLarge ? Entries.LARGE_VALUE : Entries.value(number);
+  }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.suites.kv;
 
+import java.util.Optional;
+
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,11 @@ public interface StoreNode extends AutoCloseable {
 
   /** Starts to read an entry. */
   CompletableFuture<byte @Nullable []> get(byte[] key);
+
+  /** Returns the entries of a map in which the last write wins, if the system has that as a choice. */
+  default Optional<StoreNode> lastWriteWins() {
+    return Optional.empty();
+  }
 
   /** Writes an entry and waits for that. */
   default void putAndWait(byte[] key, byte[] value) {

@@ -17,4 +17,9 @@ public interface StoreSystem {
    * @param ports the ports of all nodes on the loopback interface
    */
   StoreNode start(int index, List<Integer> ports);
+
+  /** Starts a client that holds no data. */
+  default StoreNode connect(List<Integer> ports) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no client");
+  }
 }

@@ -33,6 +33,7 @@ class KvSuiteTest {
   @ValueSource(
       classes = {
         AshlarStore.class,
+        AshlarTimestampedStore.class,
         AshlarDiskStore.class,
         HazelcastStore.class,
         InfinispanStore.class
@@ -55,6 +56,21 @@ class KvSuiteTest {
     assertThat(figures).containsOnlyKeys(metrics("closed-loop"));
     assertThat(figures.values()).allSatisfy(value -> assertThat(value).isPositive());
     assertThat(new PutRate(MOMENT).count(ASHLAR)).containsOnlyKeys(metrics("put-on-disk"));
+  }
+
+  @Test
+  void countsSmallAndLargeValuesAndAnOutsideClient() {
+    assertThat(new MemoryRates(MOMENT).count(ASHLAR)).containsOnlyKeys(metrics("in-memory"));
+    assertThat(new ClientRate(MOMENT).count(ASHLAR)).containsOnlyKeys(metrics("client"));
+  }
+
+  @Test
+  void countsTheBytesOfACatchUpAndOfAJoin() {
+    assertThat(new CatchUpCost(2_000).count(ASHLAR)).containsOnlyKeys(metrics("catch-up"));
+
+    Map<String, Double> join = new JoinCost(2_000).count(ASHLAR);
+    assertThat(join).containsOnlyKeys(metrics("join"));
+    assertThat(join.get(JoinCost.OVERHEAD)).isPositive();
   }
 
   @Test

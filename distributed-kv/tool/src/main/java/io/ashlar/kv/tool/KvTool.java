@@ -1,0 +1,177 @@
+package io.ashlar.kv.tool;
+
+import io.ashlar.kv.Bucket;
+import io.ashlar.kv.ClusterChange;
+import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.KvClient;
+import io.ashlar.kv.KvNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** The command line. Exit codes: 0 success, 1 failure or nothing found, 2 wrong usage. */
+@Command(
+    name = "kv",
+    mixinStandardHelpOptions = true,
+    scope = CommandLine.ScopeType.INHERIT,
+    description = "Runs, uses and administers a replicated key-value store.")
+public final class KvTool {
+  private static final String BUCKET = "A linearizable bucket of strings. Default: default.";
+  private static final String PLAN = "Prints what would move, and changes nothing.";
+  private static final String MEMBER = "NAME=HOST:PORT";
+
+  private final PrintWriter out;
+
+  private KvTool(PrintWriter out) {
+    this.out = out;
+  }
+
+  /**
+   * Runs a command and exits.
+   *
+   * @param arguments see {@code --help}
+   */
+  public static void main(String[] arguments) {
+    Properties system = System.getProperties();
+    system.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
+    system.putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", List.of(arguments).indexOf("server") == 0 ? "info" : "error");
+    System.exit(run(new PrintWriter(System.out, true, UTF_8), new PrintWriter(System.err, true, UTF_8), arguments));
+  }
+
+  static int run(PrintWriter out, PrintWriter err, String... arguments) {
+    // The JVM puts this character in place of bytes that it cannot decode.
+    if (Stream.of(arguments).anyMatch(argument -> argument.contains(Character.toString(0xFFFD)))) {
+      err.println("the locale cannot decode an argument, which would be stored wrongly: set LC_ALL=C.UTF-8");
+      return CommandLine.ExitCode.USAGE;
+    }
+    CommandLine line = new CommandLine(new KvTool(out)).setExpandAtFiles(false).setOut(out).setErr(err);
+    line.setExecutionExceptionHandler((failure, command, parsed) -> {
+      err.println(failure instanceof IOException ? failure : failure.getMessage());
+      return failure instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : 1;
+    });
+    return line.execute(arguments);
+  }
+
+  @Command(description = "Runs a node until the process is stopped.")
+  @SuppressWarnings("try") // the probes only need to be closed
+  void server(@Option(names = "--config", required = true, description = "A properties file.") Path file) throws IOException {
+    ServerConfig config = new ServerConfig(file, System.getenv());
+    Optional<InetSocketAddress> http = config.http();
+    try (KvNode node = config.builder().build();
+        Probes unused = http.isPresent() ? new Probes(node, http.get()) : null) {
+      Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Command(description = "Prints a value.")
+  int get(
+      @Mixin ClientOptions cluster,
+      @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
+      @Parameters(paramLabel = "KEY") String key) {
+    try (KvClient client = cluster.connect()) {
+      // Opening a bucket with a mistyped name would create it.
+      String value = client.status().buckets().contains(bucket) ? strings(client, bucket).get(key) : null;
+      Optional.ofNullable(value).ifPresent(out::println);
+      return value == null ? 1 : 0;
+    }
+  }
+
+  @Command(description = "Sets a value.")
+  void put(
+      @Mixin ClientOptions cluster,
+      @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
+      @Parameters(paramLabel = "KEY") String key,
+      @Parameters(paramLabel = "VALUE") String value) {
+    try (KvClient client = cluster.connect()) {
+      strings(client, bucket).put(key, value);
+    }
+  }
+
+  @Command(description = "Deletes a key.")
+  void delete(
+      @Mixin ClientOptions cluster,
+      @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
+      @Parameters(paramLabel = "KEY") String key) {
+    try (KvClient client = cluster.connect()) {
+      if (client.status().buckets().contains(bucket)) {
+        strings(client, bucket).delete(key);
+      }
+    }
+  }
+
+  private static Bucket<String, String> strings(KvClient client, String bucket) {
+    return client.bucket(bucket, String.class, String.class);
+  }
+
+  @Command(description = "Prints the nodes. Exits with 1 unless all serve and nothing moves.")
+  int status(@Mixin ClientOptions cluster) {
+    try (KvClient client = cluster.connect()) {
+      ClusterStatus status = client.status();
+      out.println(status);
+      return status.isHealthy() ? 0 : 1;
+    }
+  }
+
+  @Command(description = "Adds a node, and waits until its partitions have moved.")
+  void join(
+      @Mixin ClientOptions cluster,
+      @Option(names = "--plan", description = PLAN) boolean isPlan,
+      @Option(names = "--replace", paramLabel = "NAME", description = "A node that leaves in the same move.") Optional<String> replaced,
+      @Option(names = "--zone", defaultValue = "", description = "The zone of the node.") String zone,
+      @Option(names = "--weight", defaultValue = "1", description = "Its share of the data. Default: 1.") double weight,
+      @Parameters(paramLabel = MEMBER) String member) {
+    ClusterChange change = replaced.map(name -> ClusterChange.replace(name, member)).orElseGet(() -> ClusterChange.join(member));
+    change(cluster, change.withPlacement(zone, weight), isPlan);
+  }
+
+  @Command(description = "Removes a node, and waits until its partitions have moved.")
+  void leave(@Mixin ClientOptions cluster, @Option(names = "--plan", description = PLAN) boolean isPlan, @Parameters(paramLabel = "NAME") String name) {
+    change(cluster, ClusterChange.leave(name), isPlan);
+  }
+
+  private void change(ClientOptions cluster, ClusterChange change, boolean isPlan) {
+    try (KvClient client = cluster.connect()) {
+      out.println(client.plan(change));
+      if (!isPlan) {
+        client.change(change);
+        out.println(client.status());
+      }
+    }
+  }
+
+  @Command(description = "Writes all buckets to a file.")
+  void backup(@Mixin ClientOptions cluster, @Parameters(paramLabel = "FILE") Path file) {
+    try (KvClient client = cluster.connect()) {
+      out.println(client.backup(file) + " values written to " + file);
+    }
+  }
+
+  @Command(description = "Creates the buckets of a backup.")
+  void restore(@Mixin ClientOptions cluster, @Parameters(paramLabel = "FILE") Path file) {
+    try (KvClient client = cluster.connect()) {
+      out.println(client.restore(file) + " values restored");
+    }
+  }
+
+  @Command(description = "Starts processes on this machine, and kills, empties, adds and removes them under load.")
+  int demo() throws IOException {
+    try (LocalProcesses processes = new LocalProcesses(3)) {
+      return new Demo(processes, out).run() ? 0 : 1;
+    }
+  }
+}

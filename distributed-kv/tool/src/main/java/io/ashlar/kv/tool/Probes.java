@@ -1,0 +1,54 @@
+package io.ashlar.kv.tool;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.ashlar.kv.KvMetrics;
+import io.ashlar.kv.KvNode;
+import io.ashlar.kv.NodeState;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** The HTTP endpoints of a server. */
+final class Probes implements AutoCloseable {
+  private static final int THREADS = 4;
+
+  private final HttpServer server;
+  private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+
+  Probes(KvNode node, InetSocketAddress address) throws IOException {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    new KvMetrics(node).bindTo(registry);
+    server = HttpServer.create(address, 0);
+    server.setExecutor(threads);
+    server.createContext("/", exchange -> {
+      switch (exchange.getRequestURI().getPath()) {
+        case "/metrics" -> respond(exchange, 200, registry.scrape());
+        // A missing quorum is no reason to restart a node, and would restart all of them.
+        case "/health" -> respond(exchange, node.state() == NodeState.FAILED ? 503 : 200, node.describe() + "\n");
+        case "/ready" -> respond(exchange, node.isReady() ? 200 : 503, node.state() + "\n");
+        default -> respond(exchange, 404, "known are /metrics, /health and /ready\n");
+      }
+    });
+    server.start();
+  }
+
+  private static void respond(HttpExchange exchange, int status, String text) throws IOException {
+    try (exchange) {
+      byte[] body = text.getBytes(UTF_8);
+      exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+      exchange.sendResponseHeaders(status, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    threads.shutdown();
+  }
+}

@@ -1,0 +1,102 @@
+package io.ashlar.kv.tool;
+
+import io.ashlar.kv.KvNode;
+import io.ashlar.kv.KvNodeBuilder;
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.Tls;
+import java.io.IOException;
+import java.io.Reader;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The file of {@code server --config}: Java properties, in which {@code ${NAME}} is an environment variable. */
+final class ServerConfig {
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
+  private static final Pattern SIZE = Pattern.compile("(\\d{1,9})\\s*([KMG]iB)?");
+  private static final SortedSet<String> KEYS =
+      new TreeSet<>(List.of("self", "members", "cluster", "directory", "listen", "http", "partitions", "memory", "store-memory",
+          "repair-rate", "tls-certificate", "tls-key", "tls-authority", "administrators"));
+
+  private final Path file;
+  private final Map<String, String> values = new HashMap<>();
+
+  ServerConfig(Path file, Map<String, String> environment) throws IOException {
+    this.file = file;
+    Properties properties = new Properties();
+    try (Reader in = Files.newBufferedReader(file)) {
+      properties.load(in);
+    }
+    for (String key : properties.stringPropertyNames()) {
+      if (!KEYS.contains(key)) {
+        throw invalid("the key " + key + " is unknown; known are " + KEYS);
+      }
+      values.put(key, VARIABLE.matcher(properties.getProperty(key).strip()).replaceAll(name -> {
+        String value = environment.get(name.group(1));
+        if (value == null) {
+          throw invalid("the environment variable " + name.group(1) + " of " + key + " is not set");
+        }
+        return Matcher.quoteReplacement(value);
+      }));
+    }
+  }
+
+  private IllegalArgumentException invalid(String problem) {
+    return new IllegalArgumentException(file + ": " + problem);
+  }
+
+  private Optional<String> optional(String key) {
+    return Optional.ofNullable(values.get(key));
+  }
+
+  private String required(String key) {
+    return optional(key).filter(value -> !value.isEmpty()).orElseThrow(() -> invalid(key + " is required"));
+  }
+
+  private Optional<Long> number(String key) {
+    return optional(key).map(value -> {
+      Matcher size = SIZE.matcher(value);
+      if (!size.matches()) {
+        throw invalid(key + "=" + value + ", must be a whole number, for a size with KiB, MiB or GiB");
+      }
+      return Long.parseLong(size.group(1)) << (size.group(2) == null ? 0 : 10 * (1 + "KMG".indexOf(size.group(2).charAt(0))));
+    });
+  }
+
+  /** Returns the address of {@code /metrics}, {@code /health} and {@code /ready}, if there is one. */
+  Optional<InetSocketAddress> http() {
+    return optional("http").map(Addresses::parse).map(address -> new InetSocketAddress(address.getHostString(), address.getPort()));
+  }
+
+  /** A server keeps its data on disk unless the file says otherwise, so a forgotten key loses nothing. */
+  private Cluster cluster() {
+    Cluster cluster = Cluster.of(required("self"), required("members")).withName(optional("cluster").orElse("default"));
+    cluster = required("directory").equals("none") ? cluster : cluster.withDirectory(Path.of(required("directory")));
+    cluster = optional("listen").map(cluster::withListenAddress).orElse(cluster);
+    if (values.keySet().stream().anyMatch(key -> key.startsWith("tls-"))) {
+      Tls identity = Tls.ofIdentity(Path.of(required("tls-certificate")), Path.of(required("tls-key")));
+      return cluster.withTls(identity.withTrust(Path.of(required("tls-authority"))));
+    }
+    return cluster;
+  }
+
+  KvNodeBuilder builder() {
+    KvNodeBuilder builder = KvNode.builder(cluster()).serveClients();
+    number("partitions").ifPresent(count -> builder.partitions((int) Math.min(count, Integer.MAX_VALUE)));
+    number("memory").ifPresent(builder::memoryBytes);
+    number("store-memory").ifPresent(builder::storeMemoryBytes);
+    number("repair-rate").ifPresent(builder::repairBytesPerSecond);
+    optional("administrators").ifPresent(names -> builder.administrators(names.split("\\s*,\\s*", -1)));
+    return builder;
+  }
+}

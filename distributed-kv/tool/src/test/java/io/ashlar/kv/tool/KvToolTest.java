@@ -1,0 +1,166 @@
+package io.ashlar.kv.tool;
+
+import io.ashlar.conventions.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The commands, against servers in threads of this JVM. */
+class KvToolTest {
+  @TempDir Path directory;
+
+  private final List<Thread> servers = new ArrayList<>();
+  private final String a = "a=localhost:" + FreePorts.next();
+  private final String b = "b=localhost:" + FreePorts.next();
+  private String output = "";
+
+  private int kv(String... arguments) {
+    StringWriter out = new StringWriter();
+    int code = KvTool.run(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+    output = out.toString();
+    return code;
+  }
+
+  private int client(String command, String... arguments) {
+    return kv(Stream.concat(Stream.of(command, "--members", a), Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  private Path config(String... lines) throws IOException {
+    return Files.write(Files.createTempFile(directory, "kv", ".properties"), List.of(lines));
+  }
+
+  private void serve(String... lines) throws IOException {
+    String file = config(lines).toString();
+    PrintWriter out = new PrintWriter(System.out, true, UTF_8);
+    Thread server = new Thread(() -> KvTool.run(out, out, "server", "--config", file));
+    servers.add(server);
+    server.start();
+  }
+
+  @AfterEach
+  void stopServers() throws InterruptedException {
+    for (Thread server : servers) {
+      server.interrupt();
+      server.join();
+    }
+  }
+
+  private static HttpResponse<String> http(int port, String path) throws Exception {
+    HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + port + path)).build();
+    return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static void awaitReady(int port) {
+    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> http(port, "/ready").statusCode() == 200);
+  }
+
+  @Test
+  void storesValuesBacksThemUpAndMovesThemToAnotherNode() throws Exception {
+    int port = FreePorts.next();
+    serve("self=a", "members=" + a, "directory=none", "http=localhost:" + port, "partitions=4", "memory=64MiB", "repair-rate=1 MiB");
+    awaitReady(port);
+
+    assertThat(client("put", "France", "Paris")).as(output).isZero();
+    assertThat(client("get", "France")).isZero();
+    assertThat(output).isEqualToIgnoringNewLines("Paris");
+    assertThat(client("get", "--bucket", "typo", "France")).isOne();
+    assertThat(client("delete", "--bucket", "typo", "France")).isZero();
+    assertThat(http(port, "/metrics").body()).contains("ashlar_kv_readable");
+    assertThat(http(port, "/health").body()).contains("a is serving");
+    assertThat(http(port, "/other").statusCode()).isEqualTo(404);
+
+    String backup = directory.resolve("backup").toString();
+    assertThat(client("backup", backup)).isZero();
+    assertThat(client("delete", "France")).isZero();
+    assertThat(client("get", "France")).isOne();
+    assertThat(client("restore", backup)).as(output).isZero();
+
+    assertThat(client("join", "--plan", b)).isZero();
+    assertThat(output).contains("b gains 4");
+    serve("self=b", "members=" + a + "," + b, "directory=none");
+    assertThat(client("join", "--replace", "a", b)).as(output).isZero();
+    assertThat(kv("get", "--members", b, "France")).as(output).isZero();
+  }
+
+  @Test
+  void nodeJoinsAndLeaves() throws Exception {
+    serve("self=a", "members=" + a, "directory=" + directory.resolve("a"), "store-memory=8MiB");
+    serve("self=b", "members=" + a + "," + b, "directory=" + directory.resolve("b"), "administrators=ops, root");
+
+    assertThat(client("join", b)).as(output).isZero();
+    assertThat(client("status")).as(output).isZero();
+    assertThat(output).contains("2 nodes");
+    assertThat(client("leave", "c")).isOne();
+    assertThat(output).contains("c is not among the members [a, b]");
+    assertThat(client("leave", "b")).as(output).isZero();
+    assertThat(output).contains("1 nodes");
+  }
+
+  @Test
+  @Tag("ci")
+  void firstPodIsReadyBeforeTheSecondOneStarts() throws Exception {
+    int first = FreePorts.next();
+    int second = FreePorts.next();
+
+    serve("self=a", "members=" + a + "," + b, "directory=none", "http=localhost:" + first);
+    awaitReady(first);
+    assertThat(http(first, "/ready").body()).contains("STARTING");
+    serve("self=b", "members=" + a + "," + b, "directory=none", "http=localhost:" + second);
+    awaitReady(second);
+
+    assertThat(client("put", "k", "v")).as(output).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "memroy=1 | the key memroy is unknown",
+    "memory=1GB | memory=1GB, must be a whole number",
+    "memory=1 | memoryBytes=1, must be >=",
+    "directory= | directory is required",
+    "tls-key=a.key | tls-certificate is required",
+    "listen=${NOWHERE_DEFINED} | NOWHERE_DEFINED of listen is not set"
+  })
+  void mistakeInTheConfigurationIsNamed(String line, String message) throws IOException {
+    Path file = config("self=a", "members=" + a, "directory=none", line);
+
+    assertThat(kv("server", "--config", file.toString())).isEqualTo(2);
+    assertThat(output).contains(message);
+  }
+
+  @Test
+  void configurationReadsTheEnvironment() throws IOException {
+    ServerConfig config = new ServerConfig(config("http=${POD_IP}:8080"), Map.of("POD_IP", "127.0.0.1"));
+
+    assertThat(config.http()).contains(new InetSocketAddress("127.0.0.1", 8080));
+  }
+
+  @Test
+  void wrongUsageIsReported() {
+    assertThat(kv("server", "--config", directory.resolve("missing").toString())).isOne();
+    assertThat(output).contains("NoSuchFileException");
+    assertThat(client("put", "k", Character.toString(0xFFFD))).isEqualTo(2);
+    assertThat(client("status", "--tls", "no.crt", "no.key", "no.pem")).isNotZero();
+    assertThat(output).contains("no.");
+  }
+}

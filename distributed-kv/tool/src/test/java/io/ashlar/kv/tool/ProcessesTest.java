@@ -1,0 +1,74 @@
+package io.ashlar.kv.tool;
+
+import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.NodeState;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Servers in processes of their own. */
+@Tag("ci")
+class ProcessesTest {
+  private static final int ROUNDS = Integer.getInteger("ashlar.kv.rounds", 30);
+
+  @Test
+  void demoLosesNothing() {
+    StringWriter out = new StringWriter();
+
+    int code = KvTool.run(new PrintWriter(out), new PrintWriter(out), "demo");
+
+    System.out.println(out);
+    assertThat(code).as(out.toString()).isZero();
+    assertThat(out.toString()).containsPattern("n1 leaves .* 0 +0\\R").contains("3 nodes");
+  }
+
+  /** In each round one node joins, one is killed during that move, one leaves, and one returns empty. */
+  @Seeds(1)
+  @Tag("soak")
+  void fiveProcessesLoseAndReviveNothingInThirtyRounds(SeededRandom random) throws IOException {
+    try (LocalProcesses processes = new LocalProcesses(5)) {
+      processes.await(ClusterStatus::isHealthy);
+      try (Load load = new Load(processes.client)) {
+        for (int round = 1; round <= ROUNDS; round++) {
+          joinAndKill(processes, random);
+          String leaver = any(processes, random);
+          processes.client.leave(leaver);
+          processes.retire(leaver);
+          String emptied = any(processes, random);
+          processes.kill(emptied);
+          processes.wipe(emptied);
+          processes.start(emptied);
+          processes.await(ClusterStatus::isHealthy);
+
+          Load.Counts counts = load.verify();
+          System.out.println("round " + round + ": " + counts + ", longest call " + load.takeLongestCall().toMillis() + " ms");
+          assertThat(counts.lost()).isZero();
+          assertThat(counts.revived()).isZero();
+        }
+      }
+    }
+  }
+
+  private static void joinAndKill(LocalProcesses processes, SeededRandom random) throws IOException {
+    String victim = any(processes, random);
+    String joiner = processes.startNew();
+    CompletableFuture<Void> join = CompletableFuture.runAsync(() -> processes.client.join(processes.member(joiner)));
+    processes.await(status ->
+        join.isDone() || status.nodes().stream().anyMatch(node -> node.isJoining() && node.state() != NodeState.UNREACHABLE));
+    System.out.println(victim + " is killed " + (processes.client.status().isMoving() ? "during" : "after") + " the move");
+    processes.kill(victim);
+    processes.start(victim);
+    join.join();
+    processes.await(ClusterStatus::isHealthy);
+  }
+
+  private static String any(LocalProcesses processes, SeededRandom random) {
+    return processes.names().get(random.nextInt(processes.names().size()));
+  }
+}
