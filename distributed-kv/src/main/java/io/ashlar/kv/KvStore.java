@@ -1,5 +1,7 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.placement.Host;
+
 import io.ashlar.kv.bucket.Backup;
 import io.ashlar.kv.bucket.BucketAccess;
 import io.ashlar.kv.bucket.QuorumBucket;
@@ -184,7 +186,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * administrator}.
    *
    * @param change the change
-   * @throws KvException if the change is not possible, or if the move makes no progress for a minute
+   * @throws KvException if the change is not possible, if a later one cancels it, or if the move makes no progress for a minute
    */
   public final void change(ClusterChange change) {
     MovePlan unused = plan(change);
@@ -201,6 +203,12 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
         throw new KvException(change + " has made no progress for a minute. It continues when the missing nodes run; to cancel it, request the opposite change. " + status);
       }
       runtime.pause();
+    }
+    Topology result = runtime.topology();
+    Host joins = change.request.joins();
+    String leaves = change.request.leaves();
+    if ((joins != null && result.member(joins.name()) == null) || (leaves != null && result.member(leaves) != null)) {
+      throw new KvException(change + " was cancelled by a later change");
     }
   }
 

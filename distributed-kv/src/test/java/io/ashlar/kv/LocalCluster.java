@@ -1,5 +1,9 @@
 package io.ashlar.kv;
 
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import static org.awaitility.Awaitility.await;
+
 import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
 import java.nio.file.Path;
@@ -11,8 +15,11 @@ import java.util.function.UnaryOperator;
 
 /** Nodes in this JVM that talk over loopback, at ports that were free a moment ago. */
 final class LocalCluster implements AutoCloseable {
+  /** The timeout of calls, which no test waits for. */
+  static final Duration PATIENCE = Duration.ofMinutes(1);
+
   final Map<String, String> members = new TreeMap<>();
-  private final List<KvNode> nodes = new ArrayList<>();
+  private final List<KvStore> nodes = new ArrayList<>();
   private final UnaryOperator<KvNodeBuilder> options;
   private Path directory;
 
@@ -21,6 +28,10 @@ final class LocalCluster implements AutoCloseable {
     for (String name : names) {
       members.put(name, freeAddress());
     }
+  }
+
+  static LocalCluster inMemory(String... names) {
+    return new LocalCluster(UnaryOperator.identity(), names);
   }
 
   static String freeAddress() {
@@ -42,20 +53,49 @@ final class LocalCluster implements AutoCloseable {
   }
 
   KvNodeBuilder builder(String name) {
-    return options.apply(KvNode.builder(cluster(name)));
+    return options.apply(KvNode.builder(cluster(name)).partitions(8).timeout(PATIENCE).serveClients());
   }
 
   KvNode start(String name) {
     return add(builder(name).build());
   }
 
-  KvNode add(KvNode node) {
+  /** Starts all nodes, and waits until they serve. */
+  List<KvNode> startAll() {
+    List<KvNode> started = members.keySet().stream().map(this::start).toList();
+    started.forEach(LocalCluster::awaitServing);
+    started.forEach(node -> eventually(() -> node.status().isHealthy()));
+    return started;
+  }
+
+  static KvNode awaitServing(KvNode node) {
+    eventually(node::isReadable);
+    return node;
+  }
+
+  /** Waits for a condition, for as long as a very busy machine may need. */
+  static void eventually(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(2)).until(condition);
+  }
+
+  /** Adds a node to the configuration, and returns it as {@code name=host:port}. */
+  String configure(String name) {
+    members.put(name, freeAddress());
+    return name + "=" + members.get(name);
+  }
+
+  KvClient connect() {
+    String[] addresses = members.entrySet().stream().map(Object::toString).toArray(String[]::new);
+    return add(KvClient.builder(Cluster.ofClient(addresses)).timeout(PATIENCE).build());
+  }
+
+  <T extends KvStore> T add(T node) {
     nodes.add(node);
     return node;
   }
 
   @Override
   public void close() {
-    nodes.forEach(KvNode::close);
+    nodes.forEach(KvStore::close);
   }
 }

@@ -15,16 +15,22 @@ final class LoggedLines implements AutoCloseable {
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
   LoggedLines(Class<?> source) {
+    this(source.getName());
+  }
+
+  LoggedLines(String source) {
     logger = (Logger) LoggerFactory.getLogger(source);
     before = logger.getLevel();
     lines.start();
     logger.setLevel(Level.WARN);
+    logger.setAdditive(false);
     logger.addAppender(lines);
   }
 
   /** Waits for a line that contains a string, and returns all such lines. */
   List<String> await(String part) {
     return Awaitility.await()
+        .atMost(LocalCluster.PATIENCE)
         .until(
             () ->
                 List.copyOf(lines.list).stream()
@@ -34,9 +40,14 @@ final class LoggedLines implements AutoCloseable {
             found -> !found.isEmpty());
   }
 
+  List<String> all() {
+    return List.copyOf(lines.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
   @Override
   public void close() {
     logger.detachAppender(lines);
+    logger.setAdditive(true);
     logger.setLevel(before);
   }
 }

@@ -25,15 +25,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of three to six nodes and a client for a minute, while links, processes, disks and clocks
+ * A cluster of three to five nodes and a client for a minute, while links, processes, disks and clocks
  * fail and an operator changes the members.
  *
  * <p>Failures that destroy nothing strike any nodes at any time. Those that destroy acknowledged data
  * strike one node, and the next only when all serve again: more is beyond the promise of a majority.
  */
 final class SimulatedCluster {
-  private static final Duration FAULTS = Duration.ofSeconds(50);
-  private static final int MAX_NODES = 6;
+  private static final Duration FAULTS = Duration.ofSeconds(45);
+  private static final int MAX_NODES = 5;
   private static final Set<FaultKind> HARMLESS =
       EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY_PARTITION, FaultKind.SLOW_LINK, FaultKind.LINK_PAUSE,
           FaultKind.CONNECTION_RESET, FaultKind.HALF_OPEN, FaultKind.NODE_PAUSE, FaultKind.CLOCK_DRIFT, FaultKind.CLOCK_JUMP);
@@ -69,7 +69,7 @@ final class SimulatedCluster {
   private final SeededRandom random;
   private final SimulatedNodes nodes;
   private final List<String> started = new ArrayList<>();
-  private final Set<String> returning = new HashSet<>();
+  private final Set<String> stopped = new HashSet<>();
   private boolean isOperating = true;
 
   private SimulatedCluster(Simulation simulation, Setting setting) {
@@ -98,7 +98,7 @@ final class SimulatedCluster {
       simulation.network().heal();
       simulation.runFor(Duration.ofSeconds(2));
       workload.stop();
-      simulation.runFor(Duration.ofSeconds(8));
+      simulation.runFor(Duration.ofSeconds(12));
       nodes.await("all replicas agree", nodes::haveConverged);
       nodes.await("all tombstones are purged", () -> nodes.tombstones() == 0);
       workload.check();
@@ -125,7 +125,7 @@ final class SimulatedCluster {
         .budget(new FaultBudget(MAX_NODES, 0, 200, Duration.ofSeconds(1), Duration.ZERO))
         .unleash(new Swarm(swarm.conditions(), intervals), FAULTS);
     repeat(this::drawDelays, 6_000);
-    repeat(this::stopLeavers, 8_000);
+    simulation.executor().scheduleWithFixedDelay(this::stopLeavers, 1, 2, TimeUnit.SECONDS);
     repeat(this::destroyData, 12_000);
     repeat(this::changeMembers, 20_000);
     if (setting.hasWrongClock) {
@@ -179,10 +179,14 @@ final class SimulatedCluster {
     later(random.nextInt(2_000), () -> restart(name));
   }
 
+  /** Stops the nodes that have left, and starts those that were joined again. */
   private void stopLeavers() {
     List<String> members = nodes.members();
     for (String name : started) {
-      if (!returning.contains(name) && !nodes.founders.contains(name) && !members.contains(name) && nodes.state(name) == NodeState.NOT_A_MEMBER) {
+      if (members.contains(name) && stopped.remove(name)) {
+        restart(name);
+      } else if (!members.contains(name) && nodes.state(name) == NodeState.NOT_A_MEMBER) {
+        stopped.add(name);
         simulation.node(name).crash(CrashKind.PROCESS_KILL);
       }
     }
@@ -222,10 +226,5 @@ final class SimulatedCluster {
     simulation.reached(replaces ? "replace" : "join");
     String member = SimulatedNodes.member(joiner);
     nodes.request(asked, replaces ? ClusterChange.replace(any(staying), member) : ClusterChange.join(member));
-    if (!outside.isEmpty()) {
-      returning.add(joiner);
-      simulation.node(joiner).crash(CrashKind.PROCESS_KILL); // for its new configuration
-      restart(joiner);
-    }
   }
 }

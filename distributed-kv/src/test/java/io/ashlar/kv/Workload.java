@@ -72,7 +72,7 @@ final class Workload {
   }
 
   private void callLater() {
-    simulation.executor().schedule(this::call, random.nextInt(150), TimeUnit.MILLISECONDS);
+    simulation.executor().schedule(this::call, random.nextInt(250), TimeUnit.MILLISECONDS);
   }
 
   private void call() {

@@ -1,0 +1,124 @@
+package io.ashlar.kv;
+
+import io.ashlar.conventions.SourcePatch;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+
+/**
+ * Mistakes that replicated stores have made, as patches of the production code, and the check that
+ * finds each: a script, or the random simulation with the seed that is tried first.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // records of immutable values
+enum Mutant {
+  REPAIR_OVERWRITES_NEWER_DATA(
+      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, ""),
+      "version/Merge",
+      "return stored.counter() > incomingFloor ? stored : incoming;",
+      "return incoming == null ? stored : incoming;"),
+  STAMPS_A_WRITE_TWICE(
+      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, Workload.REVIVAL),
+      "coordinator/WriteOperation",
+      "      succeed(null);\n    } else {",
+      // After its quorum, the write overtakes any newer one.
+      "      if (high == -1 || !isLinearizable()) succeed(null); else startRound(Round.QUERY, 0, 0);\n"
+          + "    } else if (isStamped) {\n"
+          + "      if (high <= cell.counter()) succeed(null);\n"
+          + "      else { stamp(coordinator.nextCounter(high)); high = -1; resume(); }\n"
+          + "    } else {"),
+  REMOVES_A_TOMBSTONE_TOO_EARLY(
+      scripted(BucketStorage.SYNC, Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing, "while a replica is away"),
+      "replica/Purge",
+      "    long synced = held.synced();",
+      "    long synced = held.synced();\n    shard.raise(0, 0, shard.sealed());\n    shard.raise(0, high, 0);"),
+  IGNORES_THE_PURGE_FLOOR_OF_A_SOURCE(
+      scripted(BucketStorage.SYNC, Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing, "all agree"),
+      "replica/Pull",
+      "return floor > shard.purged() ? floor : 0;",
+      "return 0;"),
+  ACCEPTS_A_WRITE_BELOW_THE_FLOOR(
+      scripted(BucketStorage.MEMORY, Scripts::delayedWriteBelowThePurgeFloorIsRejected, "below the floor"),
+      "replica/CallServer",
+      "if (isDelayed(shard, stored, cell)) {",
+      "if (false) {"),
+  EQUAL_CHANGES_CANCEL_OUT_IN_THE_TREE(
+      new Check(seed -> Scripts.oppositeChangesOfTwoKeysChangeTheTree(), 1, "the root"),
+      "storage/MerkleTree",
+      "Murmur3.hash64(keyHash + cell.digest())",
+      "keyHash + cell.digest()"),
+  MISSES_A_WRITE_BETWEEN_COPY_AND_SWITCH(
+      scripted(BucketStorage.MEMORY, Scripts::writeBetweenCopyAndSwitchReachesTheNewReplica, "new replicas lacks"),
+      "topology/ReplicaSet",
+      "Integer.bitCount(replicas & targetMask) >= requiredTargets",
+      "true"),
+  OLD_REPLICAS_FORM_A_QUORUM_AFTER_THE_SWITCH(
+      scripted(BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
+      "replica/CallServer",
+      "epoch == holdings.topology.epoch()",
+      "true"),
+  NEW_REPLICA_ANSWERS_TOO_EARLY(
+      scripted(BucketStorage.MEMORY, Scripts::newReplicaServesOnlyAfterItsCopy, "at the switch"),
+      "replica/CatchUp",
+      "toCopy.add(held);",
+      ""),
+  CLEAN_UP_DELETES_WHAT_THE_NODE_OWNS_AGAIN(
+      scripted(BucketStorage.OS_BUFFERED, Scripts::cancelledMoveDeletesNothing, "n2"),
+      "replica/Holdings",
+      "all.stream().map(",
+      "all.stream().filter(held -> held.replicas.target().contains(self)).map("),
+  READS_WITHOUT_A_WRITE_BACK(
+      scripted(BucketStorage.MEMORY, Scripts::readAfterAReadSeesNoOlderValue, "the second read"),
+      "coordinator/ReadOperation",
+      "!replicas.isWriteQuorum(holders, 0)",
+      "false"),
+  COUNTS_A_LOST_INCARNATION(
+      scripted(BucketStorage.MEMORY, Scripts::acknowledgementOfALostIncarnationStopsCounting, "is missing"),
+      "topology/Draft",
+      "hasNewEpoch || hasNewLayout ? 1 : 0",
+      "hasNewLayout ? 1 : 0"),
+  TRUSTS_A_NODE_WITHOUT_ITS_DATA(
+      scripted(BucketStorage.MEMORY, Scripts::replicaWithoutItsDataJoinsNoQuorum, "the state of n0"),
+      "replica/Holdings",
+      "store.completeSince(bucket.storage()) >= registered.served()",
+      "true"),
+  ACKNOWLEDGES_BEFORE_THE_SYNC(
+      simulated(new SimulatedCluster.Setting(BucketStorage.SYNC, false, true), 0, ""),
+      "storage/DiskStore",
+      "needsSync |= isSynced;",
+      ""),
+  KEEPS_THE_SIBLINGS_THAT_WERE_READ(
+      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, "was replaced"),
+      "replica/CallServer",
+      "SiblingSet.of(stored).merge(0, context, 0)",
+      "SiblingSet.of(stored)");
+
+  /**
+   * A way to find a mistake.
+   *
+   * @param attempt throws for some number below {@code attempts}
+   * @param symptom a part of its message
+   */
+  record Check(IntConsumer attempt, int attempts, String symptom) {}
+
+  final Check check;
+  final SourcePatch patch;
+
+  Mutant(Check check, String file, String original, String replacement) {
+    this.check = check;
+    this.patch = new SourcePatch("io.ashlar.kv", file, original, replacement);
+  }
+
+  private static Check scripted(BucketStorage storage, Consumer<Scripts> script, String symptom) {
+    return new Check(attempt -> Scripts.run(storage, script), 1, symptom);
+  }
+
+  private static Check simulated(SimulatedCluster.Setting setting, int killer, String symptom) {
+    IntConsumer attempt =
+        number -> {
+          Throwable failure = setting.check().run(KvSimulationTest.FIRST + killer + number).failure();
+          if (failure != null) {
+            throw new AssertionError("seed " + (killer + number) + ": " + failure, failure);
+          }
+        };
+    return new Check(attempt, Integer.getInteger("ashlar.kv.search", 20), symptom);
+  }
+}

@@ -1,0 +1,295 @@
+package io.ashlar.kv;
+
+import io.ashlar.kv.replica.Replica;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** The procedures of {@code docs/operations.md}, on nodes in this JVM. */
+class OperationsTest {
+  private static final Map<Integer, String> ENTRIES =
+      IntStream.range(0, 300).boxed().collect(Collectors.toMap(key -> key, key -> "value " + key));
+
+  @TempDir Path directory;
+
+  private static Bucket<Integer, String> data(KvStore store) {
+    return store.bucket("data", Integer.class, String.class);
+  }
+
+  private static void assertComplete(KvStore store) {
+    assertThat(data(store).getAll(ENTRIES.keySet())).isEqualTo(ENTRIES);
+  }
+
+  private LocalCluster onDisk(String... names) {
+    return LocalCluster.onDisk(directory, UnaryOperator.identity(), names);
+  }
+
+  private static void delete(Path path) throws IOException {
+    try (Stream<Path> files = Files.walk(path)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private static void restartOneByOne(LocalCluster cluster, List<KvNode> nodes) {
+    for (int i = 0; i < nodes.size(); i++) {
+      nodes.get(i).close();
+      nodes.set(i, LocalCluster.awaitServing(cluster.start(nodes.get(i).name())));
+    }
+  }
+
+  @Test
+  void rollingRestartKeepsAClusterWithoutDirectories() {
+    try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
+      List<KvNode> nodes = new ArrayList<>(cluster.startAll());
+      KvClient client = cluster.connect();
+      data(client).putAll(ENTRIES);
+
+      restartOneByOne(cluster, nodes);
+
+      assertComplete(nodes.get(0));
+      assertComplete(client);
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void rollingRestartKeepsBucketsInMemoryBesideThoseOnDisk() {
+    try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
+      List<KvNode> nodes = new ArrayList<>(cluster.startAll());
+      nodes.get(0).bucket("accounts", Integer.class, String.class).putAll(ENTRIES);
+      nodes.get(0).bucket("data", Integer.class, String.class, BucketOptions.ofDefaults().withStorage(BucketStorage.MEMORY)).putAll(ENTRIES);
+
+      restartOneByOne(cluster, nodes);
+
+      assertComplete(nodes.get(0));
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void twoOfThreeNodesServeAfterAllHaveStopped() {
+    try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
+      List<KvNode> nodes = cluster.startAll();
+      data(nodes.get(0)).putAll(ENTRIES);
+      nodes.forEach(KvNode::close);
+
+      cluster.members.put("cyd", LocalCluster.freeAddress()); // It also has another address.
+      List<KvNode> restarted = List.of(cluster.start("bob"), cluster.start("cyd"));
+      restarted.forEach(LocalCluster::awaitServing);
+
+      assertComplete(restarted.get(1));
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void nodeWithoutItsDiskAndNodeWithAnOldCopyCatchUp() throws IOException {
+    try (LocalCluster cluster = onDisk("ada", "bob", "cyd");
+        LoggedLines log = new LoggedLines(Replica.class)) {
+      List<KvNode> nodes = cluster.startAll();
+      data(nodes.get(0)).put(1, "old");
+      nodes.get(1).close();
+      SimulatedNodes.copy(directory.resolve("bob"), directory.resolve("copy"));
+      KvNode bob = LocalCluster.awaitServing(cluster.start("bob"));
+      data(nodes.get(0)).putAll(ENTRIES);
+
+      bob.close();
+      delete(directory.resolve("bob"));
+      Files.move(directory.resolve("copy"), directory.resolve("bob"));
+      bob = LocalCluster.awaitServing(cluster.start("bob"));
+      nodes.get(2).close();
+      delete(directory.resolve("cyd"));
+      LocalCluster.awaitServing(cluster.start("cyd"));
+      nodes.get(0).close();
+
+      assertComplete(bob);
+      log.await("bob has an older copy of its directory");
+      log.await("cyd has an empty directory");
+    }
+  }
+
+  @Test
+  void nodeJoinsAndAnotherLeavesUnderLoad() {
+    try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
+      KvNode ada = cluster.startAll().get(0);
+      KvClient store = cluster.connect();
+      data(store).putAll(ENTRIES);
+      AtomicBoolean isRunning = new AtomicBoolean(true);
+      CompletableFuture<?> load = CompletableFuture.runAsync(() -> {
+        for (int key = 0; isRunning.get(); key = (key + 1) % ENTRIES.size()) {
+          data(store).put(key, ENTRIES.get(key));
+        }
+      }, task -> new Thread(task).start());
+      String dee = cluster.configure("dee");
+      cluster.start("dee");
+
+      // snippet: join
+      System.out.println(store.plan(ClusterChange.join(dee))); // dee is "dee=host4:7000"
+      store.join(dee); // returns when its partitions have moved
+      store.leave("ada");
+      // end
+      isRunning.set(false);
+
+      assertThat(load).succeedsWithin(LocalCluster.PATIENCE);
+      LocalCluster.eventually(() -> ada.state() == NodeState.NOT_A_MEMBER);
+      assertThat(ada.describe()).contains("is not a member");
+      ada.close();
+      assertComplete(store);
+      assertThat(store.status().nodes()).extracting(ClusterStatus.Node::name).containsExactly("bob", "cyd", "dee");
+      assertThatThrownBy(() -> store.leave("bob")).hasMessageContaining("need 3 nodes, and 2 would remain");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void deadNodeIsReplaced() {
+    try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
+      List<KvNode> nodes = cluster.startAll();
+      data(nodes.get(0)).putAll(ENTRIES);
+      nodes.get(2).close();
+      String member = cluster.configure("dee");
+      KvNode dee = cluster.start("dee");
+
+      MovePlan plan = nodes.get(0).plan(ClusterChange.replace("cyd", member));
+      nodes.get(0).replace("cyd", member);
+      nodes.get(0).close();
+
+      assertThat(plan.toString()).contains("cyd gains 0 and loses 8", "dee gains 8 and loses 0");
+      assertComplete(dee);
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void joinOfANodeThatNeverStartsIsCancelled() {
+    try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
+      KvNode ada = cluster.startAll().get(0);
+      data(ada).putAll(ENTRIES);
+      CompletableFuture<?> join = CompletableFuture.runAsync(() -> ada.join(cluster.configure("dee")), task -> new Thread(task).start());
+      LocalCluster.eventually(() -> ada.status().isMoving());
+      assertThat(ada.status().toString()).contains("UNREACHABLE", "joining");
+      assertComplete(ada);
+
+      ada.leave("dee");
+
+      assertThat(ada.status().nodes()).hasSize(3);
+      assertThatThrownBy(join::join).hasMessageContaining("was cancelled");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void oneNodeGrowsToThreeAndItsBucketsGainReplicas() {
+    try (LocalCluster cluster = LocalCluster.inMemory("ada")) {
+      KvNode ada = cluster.startAll().get(0);
+      data(ada).putAll(ENTRIES);
+      List<KvNode> added = new ArrayList<>();
+      for (String name : List.of("bob", "cyd")) {
+        String member = cluster.configure(name);
+        added.add(cluster.start(name));
+        ada.change(ClusterChange.join(member).withPlacement("zone of " + name, 1));
+      }
+
+      ada.close();
+
+      assertComplete(added.get(0));
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void clusterContinuesAfterMostNodesInMemoryHaveRestartedAtOnce() {
+    try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
+      List<KvNode> nodes = cluster.startAll();
+      data(nodes.get(2)).withQuorums(3, 3).putAll(ENTRIES);
+
+      nodes.get(0).close();
+      nodes.get(1).close();
+      List<KvNode> restarted = List.of(cluster.start("ada"), cluster.start("bob"));
+      restarted.forEach(LocalCluster::awaitServing);
+
+      assertComplete(restarted.get(0));
+      restarted.get(0).bucket("new", String.class, String.class).put("k", "v");
+    }
+  }
+
+  @Test
+  void backupIsRestoredIntoAnotherCluster() throws IOException {
+    Path file = directory.resolve("backup");
+    try (LocalCluster cluster = onDisk("ada", "bob")) {
+      KvNode ada = cluster.startAll().get(0);
+      data(ada).putAll(ENTRIES);
+      data(ada).put(-1, "expires", Duration.ofDays(1));
+      SiblingBucket<String, String> notes = ada.siblingBucket("notes", String.class, String.class);
+      Stream.of("one", "two").forEach(value -> notes.put("k", value, notes.emptyContext("k")));
+
+      assertThat(ada.backup(file)).isEqualTo(303);
+      assertThatThrownBy(() -> ada.restore(file)).hasMessageContaining("drop it first");
+      assertThatThrownBy(() -> ada.backup(directory.resolve("missing/backup"))).isInstanceOf(UncheckedIOException.class);
+    }
+
+    InstantSource later = InstantSource.offset(InstantSource.system(), Duration.ofDays(2));
+    try (LocalCluster cluster = new LocalCluster(builder -> builder.clock(later), "zoe")) {
+      KvNode zoe = cluster.startAll().get(0);
+      byte[] bytes = Files.readAllBytes(file);
+      for (int position : new int[] {0, 9, bytes.length / 2, bytes.length - 1}) {
+        byte[] flipped = bytes.clone();
+        flipped[position] ^= 1;
+        for (byte[] broken : List.of(flipped, Arrays.copyOf(bytes, position))) {
+          Path copy = Files.write(directory.resolve("broken"), broken);
+          assertThatThrownBy(() -> zoe.restore(copy)).isInstanceOf(KvException.class);
+        }
+      }
+      assertThat(zoe.status().buckets()).isEmpty();
+      assertThatThrownBy(() -> zoe.restore(directory.resolve("missing"))).isInstanceOf(UncheckedIOException.class);
+
+      assertThat(zoe.restore(file)).isEqualTo(302);
+
+      assertComplete(zoe);
+      assertThat(zoe.siblingBucket("notes", String.class, String.class).get("k").values()).containsExactlyInAnyOrder("one", "two");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void statefulSetStartsInOrderAndRollsOnlyOverServingPods() {
+    try (LocalCluster cluster = LocalCluster.inMemory("kv-0", "kv-1", "kv-2")) {
+      List<KvNode> pods = new ArrayList<>();
+      for (String name : cluster.members.keySet()) {
+        pods.add(cluster.start(name));
+        LocalCluster.eventually(pods.get(pods.size() - 1)::isReady);
+      }
+      pods.forEach(LocalCluster::awaitServing);
+      data(pods.get(0)).putAll(ENTRIES);
+
+      for (int ordinal = 2; ordinal >= 0; ordinal--) {
+        pods.get(ordinal).close();
+        pods.set(ordinal, cluster.start("kv-" + ordinal));
+        LocalCluster.eventually(pods.get(ordinal)::isReady);
+      }
+
+      assertComplete(pods.get(0));
+    }
+  }
+}
