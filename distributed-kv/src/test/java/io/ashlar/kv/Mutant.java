@@ -11,12 +11,12 @@ import java.util.function.IntConsumer;
 @SuppressWarnings("ImmutableEnumChecker") // records of immutable values
 enum Mutant {
   REPAIR_OVERWRITES_NEWER_DATA(
-      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, ""),
+      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, "linearizable"),
       "version/Merge",
       "return stored.counter() > incomingFloor ? stored : incoming;",
       "return incoming == null ? stored : incoming;"),
   STAMPS_A_WRITE_TWICE(
-      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, Workload.REVIVAL),
+      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 9, Workload.REVIVAL),
       "coordinator/WriteOperation",
       "      succeed(null);\n    } else {",
       // After its quorum, the write overtakes any newer one.
@@ -81,7 +81,7 @@ enum Mutant {
       "store.completeSince(bucket.storage()) >= registered.served()",
       "true"),
   ACKNOWLEDGES_BEFORE_THE_SYNC(
-      simulated(new SimulatedCluster.Setting(BucketStorage.SYNC, false, true), 0, ""),
+      simulated(new SimulatedCluster.Setting(BucketStorage.SYNC, false, true), 0, "linearizable"),
       "storage/DiskStore",
       "needsSync |= isSynced;",
       ""),

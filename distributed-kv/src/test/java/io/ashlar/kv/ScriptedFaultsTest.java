@@ -126,6 +126,7 @@ class ScriptedFaultsTest {
       }
       script.nodes.restoreBackup("n0");
       script.start("n0");
+      script.runFor(100);
 
       script.call("n0", at -> at.all().putAsync("k", "new", nothing));
 
@@ -201,7 +202,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void nodeWithAFullDiskReportsItAndContinuesWhenThereIsSpace() {
+  void nodeWithAFullDiskReportsItAndCatchesUpAfterARestart() {
     try (LoggedLines log = new LoggedLines("io.ashlar")) {
       Scripts.run(BucketStorage.SYNC, script -> {
         CrashFileSystem disk = (CrashFileSystem) script.simulation.node("n2").fileSystem();
@@ -214,6 +215,7 @@ class ScriptedFaultsTest {
         assertThat(script.get("n2", "k")).isEqualTo("v");
 
         disk.clearFaults();
+        script.restart("n2", CrashKind.PROCESS_KILL);
         script.nodes.await("all agree", script.nodes::haveConverged);
       });
       log.await("n2 cannot write to its disk");

@@ -101,9 +101,9 @@ final class Scripts {
     nodes.await("the move has begun", () -> nodes.state("n3") == NodeState.SERVING);
   }
 
-  /** Throttles nodes that start from now on, so that a move or a catch-up takes minutes. */
+  /** Throttles nodes that start from now on, so that a move or a catch-up takes half a minute. */
   void slowDownRepairs() {
-    nodes.options = builder -> ((KvNodeBuilder) builder).repairBytesPerSecond(1 << 14);
+    nodes.options = builder -> ((KvNodeBuilder) builder).repairBytesPerSecond(1 << 16);
   }
 
   /** A replica is away for a month, and another one returns from an old backup. */
@@ -207,7 +207,7 @@ final class Scripts {
   /** A write reaches two old replicas after the new one has copied its partition. */
   void writeBetweenCopyAndSwitchReachesTheNewReplica() {
     nodes.add(SimulatedNodes.CLIENT, nodes.founders);
-    putAll("n0", 0, 2_000, "v".repeat(100));
+    putAll("n0", 0, 2_000, "v".repeat(1_000));
     slowDownRepairs();
     beginReplacement();
     simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n1", "n3"));
@@ -238,7 +238,7 @@ final class Scripts {
 
   /** The new replica copies slowly, and an old one that stays has missed all writes. */
   void newReplicaServesOnlyAfterItsCopy() {
-    putAll("n0", 0, 2_000, "v".repeat(100));
+    putAll("n0", 0, 2_000, "v".repeat(1_000));
     slowDownRepairs();
     beginReplacement();
 
@@ -249,7 +249,7 @@ final class Scripts {
 
   /** The node that leaves changes its mind, so it is to keep what it was about to give up. */
   void cancelledMoveDeletesNothing() {
-    putAll("n0", 0, 2_000, "v".repeat(100));
+    putAll("n0", 0, 2_000, "v".repeat(1_000));
     slowDownRepairs();
     beginReplacement();
     long copied = nodes.server("n2").stats.repairedCells.sum();

@@ -22,11 +22,15 @@ final class Callbacks {
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final Executor threads;
 
+  /** In place of a worker that has not begun yet. It is not replaced, however long that takes. */
+  private static final long STARTING = -1;
+
+  private final AtomicLong numbers = new AtomicLong();
+
   /** The number of the worker that is in charge, or 0. A worker that was replaced ends. */
   private final AtomicLong worker = new AtomicLong();
 
-  // The following are confined to the event loop.
-  private long lastWorker;
+  /** Confined to the event loop. */
   private @Nullable Runnable lastHead;
 
   Callbacks(String name, Machine machine) {
@@ -57,23 +61,24 @@ final class Callbacks {
   @SuppressWarnings("ReferenceEquality")
   void check() {
     Runnable head = queue.peek();
-    if (head != null && head == lastHead) {
+    if (head != null && head == lastHead && worker.get() != STARTING) {
       replaceWorker();
     }
     lastHead = head;
   }
 
   private void replaceWorker() {
-    long number = ++lastWorker;
-    worker.set(number);
+    worker.set(STARTING);
     try {
-      threads.execute(() -> drain(number));
+      threads.execute(this::drain);
     } catch (RejectedExecutionException e) {
       worker.set(0); // All threads are blocked. The next check tries again.
     }
   }
 
-  private void drain(long number) {
+  private void drain() {
+    long number = numbers.incrementAndGet();
+    worker.set(number);
     while (worker.get() == number) {
       Runnable next = queue.poll();
       if (next != null) {
@@ -85,7 +90,7 @@ final class Callbacks {
     }
   }
 
-  /** Hands each remaining callback to a thread, because no further check will follow. */
+  /** Hands the remaining callbacks to a thread that is not blocked, because no check will follow. */
   void close() {
     replaceWorker();
     if (threads instanceof ThreadPoolExecutor pool) {

@@ -222,16 +222,13 @@ final class DiskLane implements Outbox {
     outputs = new ArrayList<>();
     try {
       store.commit();
-      if (writeFailure != null) {
-        LOG.info("{} can write to its disk again", name);
-      }
       writeFailure = null;
     } catch (RuntimeException e) {
       if (writeFailure == null) {
-        LOG.error("{} cannot write to its disk, and rejects requests until it can", name, e);
+        LOG.error("{} cannot write to its disk, and rejects requests", name, e);
         released = List.of(); // Later turns produce only rejections.
       }
-      writeFailure = "cannot write to its disk: free space, or restart it (" + e.getMessage() + ")";
+      writeFailure = "cannot write to its disk: free space, and restart it (" + e.getMessage() + ")";
     }
     replica.setWritable(writeFailure == null);
     State last = state;

@@ -101,10 +101,16 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   private void start() {
     thread = Thread.currentThread();
-    if (server != null) {
-      adopt(server.storedTopology());
+    try {
+      links.open(server == null || server.servesClients());
+      if (server != null) {
+        adopt(server.storedTopology());
+      }
+    } catch (IllegalStateException e) {
+      LOG.warn("{} cannot start: {}", settings.name(), e.getMessage());
+      closed();
+      return;
     }
-    links.open(server == null || server.servesClients());
     long period = Heartbeat.INTERVAL.toMillis();
     heartbeats = executor.scheduleWithFixedDelay(() -> turn(this::heartbeat), 0, period, TimeUnit.MILLISECONDS);
     started.complete(true);
