@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * or until the caller's {@link io.ashlar.resilience.Deadline}. The asynchronous ones fail their
  * future with the same exceptions. Thread-safe.
  *
+ * <p>Asynchronous calls are concurrent until their futures complete, even if one thread makes them. So
+ * of two open writes of one key, either may win.
+ *
  * <p>A fake for tests needs only the abstract methods.
  *
  * @param <K> the type of the keys

@@ -48,7 +48,7 @@ public final class KvMetrics implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     Cluster cluster = runtime.settings.cluster();
-    Tags tags = Tags.of("name", cluster.isClient() ? "client" : cluster.self(), "cluster", cluster.name());
+    Tags tags = freeTags(registry, cluster);
     runtime.onClose(() -> remove(registry, tags));
     for (OperationKind kind : OperationKind.values()) {
       bindCalls(registry, tags.and("call", lowerCase(kind)), kind);
@@ -66,6 +66,15 @@ public final class KvMetrics implements MeterBinder {
       counter(registry, tags, "antientropy.bytes", "Bytes exchanged to compare and copy", r -> r.server().stats.repairBytes.sum());
       counter(registry, tags, "antientropy.cells", "Cells taken from other replicas", r -> r.server().stats.repairedCells.sum());
     }
+  }
+
+  /** Clients have no names, so the second one of a cluster is {@code client-2}. */
+  private static Tags freeTags(MeterRegistry registry, Cluster cluster) {
+    Tags tags = Tags.of("name", cluster.isClient() ? "client" : cluster.self(), "cluster", cluster.name());
+    for (int number = 2; cluster.isClient() && registry.find(PREFIX + "inflight").tags(tags).gauge() != null; number++) {
+      tags = tags.and("name", "client-" + number);
+    }
+    return tags;
   }
 
   private void gauge(MeterRegistry registry, Tags tags, String name, String description, ToDoubleFunction<KvRuntime> value) {

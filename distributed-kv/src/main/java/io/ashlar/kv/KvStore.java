@@ -74,7 +74,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * its types.
    *
    * <p>The cluster stores a description of both types. The type of the keys can never change. That of
-   * the values may gain, lose and reorder components, which are matched by name.
+   * the values may lose and reorder components, which are matched by name, and gain components with a
+   * {@link io.ashlar.network.codec.Default}.
    *
    * <p>A bucket can be opened before the cluster is available. Its calls then wait for the cluster,
    * and throw what this method would have thrown.
@@ -87,7 +88,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <V> the type of the values
    * @throws KvException if the bucket exists with another consistency, storage, number of replicas
    *     or type
-   * @throws IllegalArgumentException if a type cannot be encoded, or an option is not possible
+   * @throws IllegalArgumentException if a type cannot be encoded, a key contains a set or a map, or an option is not possible
    */
   public final <K, V> Bucket<K, V> bucket(String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
     return new QuorumBucket<>(open(name, options.model(), keys, values, options), options.readQuorum, options.writeQuorum, options.timeToLive);
@@ -243,9 +244,9 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
 
   /**
    * Writes all buckets to one file while the cluster runs. The file has each key as it was at some
-   * moment during this call. It is not a snapshot of one moment.
+   * moment during this call. It is not a snapshot of one moment. A client can back up and restore only values of up to 1 MB.
    *
-   * @param file is created or replaced atomically
+   * @param file is created or replaced atomically, and only its owner can read it
    * @return the number of values
    * @throws UncheckedIOException if the file cannot be written
    */

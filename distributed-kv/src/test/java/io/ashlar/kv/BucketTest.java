@@ -186,6 +186,22 @@ class BucketTest {
     assertThatThrownBy(() -> ada.bucket("by order", NewOrder.class, String.class)).hasMessageContaining("other components");
   }
 
+  record Tagged(List<Map<String, Integer>> tags) {}
+
+  record Named(String name) {}
+
+  @Test
+  void keysWithoutFaithfulBytesAreRejected() {
+    assertThatIllegalArgumentException().isThrownBy(() -> ada.bucket("tagged", Tagged.class, String.class)).withMessageContaining("contains a Map");
+    assertThatIllegalArgumentException().isThrownBy(() -> ada.bucket("n\ud83d", String.class, String.class));
+    Bucket<Named, String> named = ada.bucket("named", Named.class, String.class);
+
+    named.put(new Named("a?\ud83d\ude00"), "\ud83d\ude00");
+
+    assertThatIllegalArgumentException().isThrownBy(() -> named.put(new Named("a\ud83d"), "v")).withMessageContaining("surrogate");
+    assertThatIllegalArgumentException().isThrownBy(() -> named.put(new Named("a"), "\ude00v"));
+  }
+
   @Test
   void genericTypesAndOtherCodecsAreStored() {
     DataType<List<NewOrder>> orders = new DataType<>() {};

@@ -1,5 +1,10 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.node.Server;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+
 import io.ashlar.kv.placement.Host;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
@@ -72,6 +77,63 @@ class EverydayTroubleTest {
       assertThatThrownBy(() -> KvNode.builder(other).build()).isInstanceOf(KvException.class).hasMessageContaining("belongs to the node ada");
 
       assertThat(capitals(cluster.start("ada")).get("France")).isEqualTo("Paris");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void nodeThatGainsADirectoryFailsAndIsNotReady() {
+    try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd");
+        LoggedLines log = new LoggedLines(Server.class)) {
+      cluster.startAll().get(0).close();
+
+      KvNode ada = cluster.add(KvNode.builder(cluster.cluster("ada").withDirectory(directory)).build());
+
+      LocalCluster.eventually(() -> ada.state() == NodeState.FAILED);
+      log.await("its cluster was founded without");
+      assertThat(ada.isReady()).isFalse();
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void nodeThatItsPeersRejectIsNotReady() {
+    AtomicLong skipped = new AtomicLong();
+    try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob")) {
+      cluster.add(cluster.builder("bob").partitions(9).build());
+      KvNode ada = cluster.add(cluster.builder("ada").ticker(() -> System.nanoTime() + skipped.get()).build());
+      LocalCluster.eventually(() -> ada.describe().contains("9 partitions"));
+
+      skipped.set(Duration.ofMinutes(1).toNanos());
+
+      LocalCluster.eventually(() -> !ada.isReady());
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void dropFreesTheDiskAndAClientRejectsABackupWithLargeValues() throws IOException {
+    try (LocalCluster cluster = LocalCluster.onDisk(directory, builder -> builder.storeMemoryBytes(8 << 20), "ada")) {
+      KvNode ada = cluster.startAll().get(0);
+      Bucket<Integer, byte[]> files = ada.bucket("files", Integer.class, byte[].class);
+      byte[] value = new byte[1 << 20];
+      for (int key = 0; key < 12; key++) {
+        new Random(key).nextBytes(value);
+        files.put(key, value);
+      }
+      Path backup = directory.resolve("backup");
+      ada.backup(backup);
+
+      files.drop();
+
+      await().atMost(LocalCluster.PATIENCE).ignoreExceptions().until(() -> tableBytes(directory.resolve("ada/kv")) < 1 << 20);
+      assertThatThrownBy(() -> cluster.connect().restore(backup)).hasMessageContaining("through a node");
+    }
+  }
+
+  private static long tableBytes(Path store) throws IOException {
+    try (Stream<Path> files = Files.list(store)) {
+      return files.filter(file -> file.toString().endsWith(".sst")).mapToLong(file -> file.toFile().length()).sum();
     }
   }
 
@@ -196,6 +258,11 @@ class EverydayTroubleTest {
       KvNode second = cluster.startAll().get(0);
       new KvMetrics(second).bindTo(registry);
       new KvMetrics(cluster.connect()).bindTo(registry);
+      try (KvClient other = cluster.connect()) {
+        new KvMetrics(other).bindTo(registry);
+        assertThat(registry.get("ashlar.kv.inflight").gauges()).hasSize(3);
+      }
+      assertThat(registry.get("ashlar.kv.inflight").gauges()).hasSize(2);
 
       capitals(second).put("France", "Paris");
 

@@ -1,5 +1,7 @@
 package io.ashlar.kv;
 
+import static org.awaitility.Awaitility.await;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.resilience.ResilienceException;
@@ -27,8 +29,9 @@ class MemoryTest {
             .arguments(Stream.concat(Stream.of(scenario), Stream.of(arguments)).toArray(String[]::new))
             .timeLimit(Duration.ofMinutes(30))
             .start()) {
-      assertThat(child.awaitExit()).isZero();
+      int code = child.awaitExit();
       child.acknowledged().forEach(System.out::println);
+      assertThat(code).isZero();
     }
   }
 
@@ -83,6 +86,10 @@ class MemoryTest {
     private Scenarios() {}
 
     public static void main(String[] arguments) throws Exception {
+      Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+        failure.printStackTrace(System.out);
+        Runtime.getRuntime().halt(1);
+      });
       switch (arguments[0]) {
         case "reads" -> readLargeValues(Path.of(arguments[1]));
         case "stopped" -> writeBesideAStoppedMember();
@@ -103,7 +110,7 @@ class MemoryTest {
               .toList();
 
       assertThat(reads).allMatch(CompletableFuture::join);
-      assertThat(files.get(0)).hasSize(1 << 20);
+      await().atMost(LocalCluster.PATIENCE).ignoreExceptionsInstanceOf(OverloadedException.class).until(() -> files.get(0).length == 1 << 20);
     }
 
     private static void writeBesideAStoppedMember() {

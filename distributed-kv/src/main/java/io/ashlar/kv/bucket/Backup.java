@@ -1,5 +1,7 @@
 package io.ashlar.kv.bucket;
 
+import io.ashlar.kv.protocol.Message;
+
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
@@ -72,9 +74,10 @@ public final class Backup {
 
   /** Writes a file, and returns the number of values in it. */
   public long write(Path file) throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + ".tmp");
+    // Only the owner can read a temporary file, and a backup has all data of the cluster.
+    Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".tmp");
     long values = 0;
-    try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+    try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
       DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
       out.writeLong(MAGIC);
       for (BucketDefinition bucket : runtime.awaitTopology().buckets()) {
@@ -118,11 +121,7 @@ public final class Backup {
   }
 
   private static Collection<byte[]> payloadsOf(Cell cell) {
-    return cell.hasSiblings() ? SiblingSet.of(cell).values() : List.of(rest(cell.payload()));
-  }
-
-  private static byte[] rest(ByteInput in) {
-    return Arrays.copyOfRange(in.array(), in.position(), in.position() + in.remaining());
+    return cell.hasSiblings() ? SiblingSet.of(cell).values() : List.of(Fields.rest(cell.payload()));
   }
 
   private static void writeRecord(DataOutputStream out, Kind kind, Consumer<ByteOutput> writer) throws IOException {
@@ -145,7 +144,7 @@ public final class Backup {
   public long restore(Path file) throws IOException {
     Topology topology = runtime.awaitTopology();
     Map<String, BucketDefinition> buckets = new LinkedHashMap<>();
-    read(file, bucket -> buckets.put(bucket.name(), bucket), value -> {});
+    read(file, bucket -> buckets.put(bucket.name(), bucket), this::requireSendable);
     for (BucketDefinition bucket : buckets.values()) {
       if (topology.bucket(bucket.name()) != null && new Scanner(runtime, binding(bucket, bucket.values().get(0), false)).size() > 0) {
         throw new KvException(
@@ -166,12 +165,18 @@ public final class Backup {
             long expiresAt = Cell.NEVER - value.readVarint();
             Binding binding = types.get(value.readByte());
             if (expiresAt > runtime.settings.clock().millis()) {
-              byte[] bytes = rest(value);
+              byte[] bytes = Fields.rest(value);
               window.<@Nullable Void>add(() -> writing(binding, key, bytes, expiresAt), done -> values[0]++);
             }
           });
     }
     return values[0];
+  }
+
+  private void requireSendable(ByteInput value) {
+    if (runtime.settings.cluster().isClient() && value.remaining() > Message.MAX_CLIENT_BODY) {
+      throw new KvException("the backup has a value above 1 MB, which a client cannot write: restore it through a node. Nothing was restored");
+    }
   }
 
   /** Keeps the storage and the replicas, unless the bucket exists or the cluster cannot have them. */

@@ -55,6 +55,8 @@ public final class BucketAccess<K, V> {
   public BucketAccess(KvRuntime runtime, String name, Model model, @Nullable BucketStorage storage, int replicas,
       Encoding<K> keys, Encoding<V> values) {
     runtime.requireOpen();
+    Encoding.requireUnicode("the name of the bucket", name);
+    keys.requireStableOrder();
     this.runtime = runtime;
     this.keys = keys;
     this.values = values;
@@ -75,7 +77,7 @@ public final class BucketAccess<K, V> {
   <T extends @Nullable Object> CompletableFuture<T> begin(Supplier<Operation<T>> call) {
     try {
       return runtime.begin(call.get());
-    } catch (RuntimeException e) {
+    } catch (Throwable e) { // A codec runs the application's code.
       return CompletableFuture.failedFuture(e);
     }
   }
@@ -91,6 +93,7 @@ public final class BucketAccess<K, V> {
   /** Returns bytes of the call's own. */
   byte[] key(K key) {
     byte[] encoded = keys.encode(Objects.requireNonNull(key, "key"));
+    keys.requireFaithfulKey(key, encoded);
     requireSize("key", encoded.length, MAX_KEY);
     return key instanceof byte[] ? encoded.clone() : encoded;
   }
@@ -98,6 +101,9 @@ public final class BucketAccess<K, V> {
   /** Returns bytes that may be the caller's own array. */
   byte[] value(V value) {
     byte[] encoded = values.encode(Objects.requireNonNull(value, "value"));
+    if (value instanceof String text) {
+      Encoding.requireUnicode("the value", text);
+    }
     requireSize("value", encoded.length, runtime.settings.cluster().isClient() ? MAX_CLIENT_VALUE : MAX_VALUE);
     return encoded;
   }
@@ -109,14 +115,19 @@ public final class BucketAccess<K, V> {
   }
 
   K decodeKey(byte[] stored) {
-    return keys.decode(Fields.input(KeyLayout.encoded(stored)), keys.stored());
+    return keys.decode(KeyLayout.encoded(stored), keys.stored());
   }
 
   /** Reads the version of a value's type, and then the value. */
   V decodeValue(ByteInput payload) {
+    int version = payload.readByte();
+    return decodeValue(version, Fields.rest(payload));
+  }
+
+  /** Decodes bytes that the result may keep. */
+  V decodeValue(int version, byte[] bytes) {
     try {
-      StoredType written = typeOf(payload.readByte());
-      return values.decode(payload, written);
+      return values.decode(bytes, typeOf(version));
     } catch (CodecException e) {
       throw new KvException("a value of " + name() + " cannot be read as this release's type: " + e.getMessage(), e);
     }

@@ -1,5 +1,12 @@
 package io.ashlar.kv.bucket;
 
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.topology.StoredType;
 import io.ashlar.network.bytes.ByteInput;
@@ -26,6 +33,7 @@ public final class Encoding<T> {
   /** Null for arrays of bytes, which are stored as they are. */
   private final @Nullable Format<Object> format;
 
+  private final Type type;
   private final StoredType stored;
   private final Map<StoredType, Decoder<Object>> decoders = new ConcurrentHashMap<>();
 
@@ -35,6 +43,7 @@ public final class Encoding<T> {
    * @throws IllegalArgumentException if the codec does not support it
    */
   public Encoding(Type type, Codec codec) {
+    this.type = type;
     format = type.equals(byte[].class) ? null : codec.format(type);
     stored =
         format == null ? BYTES : new StoredType(familyOf(type), codec.id(), Base64.getEncoder().encodeToString(format.description()));
@@ -46,6 +55,55 @@ public final class Encoding<T> {
     return name.startsWith("java.") ? name : "a class of the application";
   }
 
+  /** Rejects a type of keys whose equal values can have different bytes. */
+  void requireStableOrder() {
+    requireStableOrder(type, new HashSet<>());
+  }
+
+  private void requireStableOrder(Type part, Set<Type> seen) {
+    if (seen.add(part)) {
+      if (part instanceof Class<?> plain && (Set.class.isAssignableFrom(plain) || Map.class.isAssignableFrom(plain))) {
+        throw new IllegalArgumentException(
+            "the key type %s contains a %s, whose order can differ between equal keys: use a sorted List"
+                .formatted(type.getTypeName(), plain.getSimpleName()));
+      }
+      partsOf(part).forEach(next -> requireStableOrder(next, seen));
+    }
+  }
+
+  private static Stream<? extends Type> partsOf(Type type) {
+    if (type instanceof ParameterizedType generic) {
+      return Stream.concat(Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()));
+    } else if (!(type instanceof Class<?> plain) || plain.isEnum() || plain.getName().startsWith("java.")) {
+      return Stream.of();
+    } else {
+      Stream<Type> fields =
+          Stream.of(plain.getDeclaredFields())
+              .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+              .map(Field::getGenericType);
+      Stream<Type> relatives = Stream.<Type>of(plain.getComponentType(), plain.getGenericSuperclass()).filter(Objects::nonNull);
+      return Stream.concat(Stream.concat(fields, relatives), plain.isSealed() ? Stream.of(plain.getPermittedSubclasses()) : Stream.of());
+    }
+  }
+
+  /** Rejects a key that would collide with others, because a codec writes a lone surrogate as {@code ?}. */
+  void requireFaithfulKey(T key, byte[] encoded) {
+    for (int i = 0; format != null && i < encoded.length; i++) {
+      if (encoded[i] == '?') {
+        requireUnicode("the key", String.valueOf(key));
+        return;
+      }
+    }
+  }
+
+  static void requireUnicode(String subject, String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i)) && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
+        throw new IllegalArgumentException(subject + " has half of a surrogate pair at index " + (i - 1) + ", which UTF-8 cannot store");
+      }
+    }
+  }
+
   StoredType stored() {
     return stored;
   }
@@ -55,16 +113,16 @@ public final class Encoding<T> {
     return format == null ? (byte[]) value : format.encode(value);
   }
 
-  /** Reads a value that was written as any version of the type. */
+  /** Reads a value that was written as any version of the type. It may keep the bytes. */
   @SuppressWarnings("unchecked") // the format is that of T
-  T decode(ByteInput in, StoredType written) {
+  T decode(byte[] bytes, StoredType written) {
     if (format == null) {
-      return (T) Arrays.copyOfRange(in.array(), in.position(), in.position() + in.remaining());
+      return (T) bytes;
     }
     Decoder<Object> decoder =
         written.equals(stored)
             ? format
-            : decoders.computeIfAbsent(written, type -> format.decoderOf(Base64.getDecoder().decode(type.description())));
-    return (T) Fields.present(decoder.read(in));
+            : decoders.computeIfAbsent(written, other -> format.decoderOf(Base64.getDecoder().decode(other.description())));
+    return (T) Fields.present(decoder.decode(bytes));
   }
 }

@@ -45,16 +45,17 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
 
   @Override
   public CompletableFuture<@Nullable V> getAsync(K key) {
-    return access.<@Nullable Cell>begin(() -> reading(key)).thenApply(this::valueOf);
+    return access.begin(() -> reading(key)).thenApply(this::valueOf);
   }
 
   private ReadOperation reading(K key) {
     return access.read(access.key(key), readQuorum);
   }
 
-  private @Nullable V valueOf(@Nullable Cell cell) {
+  private @Nullable V valueOf(ReadOperation.Result result) {
+    Cell cell = result.cell();
     boolean isLive = cell != null && !cell.isTombstone() && (cell.expiresAt() == Cell.NEVER || cell.isLive(access.millis()));
-    return isLive ? access.decodeValue(Objects.requireNonNull(cell).payload()) : null;
+    return isLive ? access.decodeValue(Objects.requireNonNull(cell).payload().readByte(), result.value()) : null;
   }
 
   @Override
@@ -62,8 +63,8 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
     Map<K, V> found = new LinkedHashMap<>();
     try (Window window = new Window(access.runtime)) {
       for (K key : keys) {
-        window.<@Nullable Cell>add(() -> reading(key), cell -> {
-          V value = valueOf(cell);
+        window.add(() -> reading(key), result -> {
+          V value = valueOf(result);
           if (value != null) {
             found.put(key, value);
           }

@@ -41,13 +41,13 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   @Override
   public Versions<V> get(K key) {
     byte[] encoded = access.key(key);
-    return versions(encoded, access.runtime.call(access.read(encoded, readQuorum)));
+    return versions(encoded, access.runtime.call(access.read(encoded, readQuorum)).cell());
   }
 
   @Override
   public CompletableFuture<Versions<V>> getAsync(K key) {
     return CompletableFuture.supplyAsync(() -> access.key(key), Runnable::run)
-        .thenCompose(encoded -> access.runtime.begin(access.read(encoded, readQuorum)).thenApply(cell -> versions(encoded, cell)));
+        .thenCompose(encoded -> access.runtime.begin(access.read(encoded, readQuorum)).thenApply(result -> versions(encoded, result.cell())));
   }
 
   private Versions<V> versions(byte[] encodedKey, @Nullable Cell cell) {

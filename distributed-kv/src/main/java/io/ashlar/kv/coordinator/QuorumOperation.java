@@ -178,6 +178,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     int serving = 0;
     int suspected = 0;
     int local = 0;
+    int addressed = 0;
     for (int position = 0; position < replicas.size(); position++) {
       int member = replicas.member(position);
       Neighbour replica = coordinator.neighbour(member);
@@ -187,6 +188,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
         serving |= coordinator.isServing(member) ? bit : 0;
         suspected |= replica.isSuspected() ? bit : 0;
         local |= replica.isSelf ? bit : 0;
+        addressed |= replica.hasBatches() ? bit : 0;
       }
     }
     if (effects == 0 && !isAvailable(serving | answered)) {
@@ -200,6 +202,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
       ask(reachable);
     } else {
       ask(serving & local);
+      ask(serving & addressed & ~suspected);
       ask(serving & ~suspected);
       ask(serving);
     }

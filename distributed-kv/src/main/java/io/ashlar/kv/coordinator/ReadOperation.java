@@ -18,7 +18,18 @@ import org.jspecify.annotations.Nullable;
  * a quorum has it already (H. Attiya, A. Bar-Noy and D. Dolev, <i>Sharing Memory Robustly in
  * Message-Passing Systems</i>, JACM 1995).
  */
-public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
+public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
+  /**
+   * The newest cell of a key. Its value is kept apart, so that it is copied only once.
+   *
+   * @param cell null if the key is absent; without its value, unless it has siblings
+   * @param value empty for a tombstone and for siblings
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Result(@Nullable Cell cell, byte[] value) {}
+
+  private static final byte[] NO_VALUE = {};
+
   private final byte[] encodedKey;
   private final int readQuorum;
 
@@ -28,6 +39,7 @@ public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
   private boolean hasRequestedCell;
   private boolean isStale;
   private @Nullable Cell merged;
+  private byte[] value = NO_VALUE;
   private long floor;
 
   /** The digest of each replica's cell, or 0. */
@@ -61,6 +73,7 @@ public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
   @Override
   void resume() {
     merged = null;
+    value = NO_VALUE;
     floor = 0;
     digests = new long[replicas.size()];
     digestOnly = 0;
@@ -79,7 +92,7 @@ public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
   }
 
   private void store(Neighbour replica, long call) {
-    Cell cell = Objects.requireNonNull(merged);
+    Cell cell = Objects.requireNonNull(merged).withValue(value);
     Message.write(to(replica, cell.length), MessageType.STORE, call, key, 1, cell);
   }
 
@@ -98,7 +111,20 @@ public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
     Cell next = Merge.of(merged, floor, cell, response.number);
     floor = Math.max(floor, response.number);
     if (next != merged && (next == null || reserve(next.length))) {
-      merged = next != null && next == cell ? next.copy() : next;
+      merged = next;
+      value = NO_VALUE;
+      if (cell != null && next == cell) {
+        keep(cell);
+      }
+    }
+  }
+
+  private void keep(Cell view) {
+    if (view.isTombstone() || view.hasSiblings()) {
+      merged = view.copy();
+    } else {
+      merged = view.copyWithoutValue();
+      value = view.copyValue();
     }
   }
 
@@ -106,7 +132,7 @@ public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
   void onQuorum() {
     Cell cell = merged;
     if (round == Round.UPDATE) {
-      succeed(cell);
+      succeed(new Result(cell, value));
       return;
     }
     long digest = cell == null ? 0 : cell.digest();
@@ -118,14 +144,14 @@ public final class ReadOperation extends QuorumOperation<@Nullable Cell> {
       wantsAllCells = true;
       resume();
     } else if (cell == null || cell.counter() <= floor) {
-      succeed(cell); // All replicas have everything up to the purge floor.
+      succeed(new Result(cell, value)); // All replicas have everything up to the purge floor.
     } else if (bound.bucket().model() == Model.LINEARIZABLE && !replicas.isWriteQuorum(holders, 0)) {
       coordinator.stats.addRepair();
       startRound(Round.UPDATE, 0, holders);
     } else {
       repair(answered & ~holders);
       coordinator.observe(bound, cell);
-      succeed(cell);
+      succeed(new Result(cell, value));
     }
   }
 

@@ -41,6 +41,7 @@ public final class Links implements Outbox, PeerHandler {
   private static final String CHANNEL = "kv";
   private static final String ADMIN_CHANNEL = "kv-admin";
   private static final Lane[] LANES = Lane.values();
+  private static final int MAX_SPARES = 12;
   private static final int FIRST_CAPACITY = 1 << 10;
 
   /** The connection of a client is closed at 4 MiB. */
@@ -256,8 +257,9 @@ public final class Links implements Outbox, PeerHandler {
     } else if (batch != null) {
       send(neighbour, batch);
     }
-    batch =
-        size > BATCH_BYTES || spares.isEmpty() ? new ByteOutput(size + FIRST_CAPACITY) : spares.pop();
+    // Growing a batch for large messages would copy them again.
+    int capacity = size > FIRST_CAPACITY ? Math.max(size, BATCH_BYTES) + FIRST_CAPACITY : FIRST_CAPACITY;
+    batch = size > BATCH_BYTES || spares.isEmpty() ? new ByteOutput(capacity) : spares.pop();
     Fields.writeEnum(batch, lane);
     batch.writeVarint(epoch);
     neighbour.batches[lane.ordinal()] = batch;
@@ -296,7 +298,7 @@ public final class Links implements Outbox, PeerHandler {
   }
 
   private void recycle(ByteOutput batch) {
-    if (batch.array().length <= 2 * BATCH_BYTES && spares.size() < 2 * LANES.length) {
+    if (batch.array().length <= 2 * BATCH_BYTES && spares.size() < MAX_SPARES) {
       batch.clear();
       spares.push(batch);
     }

@@ -84,6 +84,11 @@ public final class Neighbour {
     return isSelf || (isConnected && heartbeat != null);
   }
 
+  /** Returns whether this turn sends to it anyway, so that a further message costs no system call. */
+  public boolean hasBatches() {
+    return hasBatches;
+  }
+
   /** Returns whether its heartbeats are overdue, so that reads prefer other replicas. */
   public boolean isSuspected() {
     return isSuspected;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Callbacks {
   private static final int MAX_THREADS = 512;
+  private static final int CALLBACKS_PER_PAUSE = 64;
   private static final long IDLE_SECONDS = 5;
 
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
@@ -33,7 +34,18 @@ final class Callbacks {
   /** Confined to the event loop. */
   private @Nullable Runnable lastHead;
 
-  Callbacks(String name, Machine machine) {
+  /** The thread of the worker in charge, or null. */
+  private volatile @Nullable Thread thread;
+
+  private final Runnable onPause;
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param onPause is called by the worker after some callbacks, and before it rests
+   */
+  Callbacks(String name, Machine machine, Runnable onPause) {
+    this.onPause = onPause;
     Function<String, Executor> given = machine.threads();
     threads =
         given != null
@@ -46,8 +58,13 @@ final class Callbacks {
     queue.add(callback);
   }
 
-  boolean isEmpty() {
-    return queue.isEmpty();
+  /** Returns whether the caller is a callback, so that {@code onPause} will follow. */
+  boolean isInCallback() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  boolean isIdle() {
+    return worker.get() == 0 && queue.isEmpty();
   }
 
   /** Has the queue drained. */
@@ -80,14 +97,26 @@ final class Callbacks {
     long number = numbers.incrementAndGet();
     worker.set(number);
     while (worker.get() == number) {
-      Runnable next = queue.poll();
-      if (next != null) {
-        next.run();
-        boolean unused = Thread.interrupted(); // must not leak into the next callback
-      } else if (worker.compareAndSet(number, 0) && !queue.isEmpty()) {
+      thread = Thread.currentThread();
+      for (int left = CALLBACKS_PER_PAUSE; left > 0 && worker.get() == number && runNext(); ) {
+        left--;
+      }
+      thread = null;
+      onPause.run();
+      if (queue.isEmpty() && worker.compareAndSet(number, 0) && !queue.isEmpty()) {
         worker.compareAndSet(0, number);
       }
     }
+  }
+
+  private boolean runNext() {
+    Runnable next = queue.poll();
+    if (next == null) {
+      return false;
+    }
+    next.run();
+    boolean unused = Thread.interrupted(); // must not leak into the next callback
+    return true;
   }
 
   /** Hands the remaining callbacks to a thread that is not blocked, because no check will follow. */

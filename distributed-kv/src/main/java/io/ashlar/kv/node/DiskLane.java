@@ -70,6 +70,7 @@ final class DiskLane implements Outbox {
   private final Consumer<List<Output>> onCommit;
   private final ExecutorService ownThread;
   private final Executor thread;
+  private final Executor compactions;
   private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isAwake = new AtomicBoolean();
   private final AtomicBoolean isTickDue = new AtomicBoolean();
@@ -116,6 +117,7 @@ final class DiskLane implements Outbox {
       throw e;
     }
     lsm = opened;
+    compactions = settings.machine().occasional(name, "kv-compaction");
     replica = new Replica(replicaSettings, Lane.DISK, store, this);
     ownThread = Executors.newSingleThreadExecutor(work -> Machine.daemon(work, name + "-kv-disk"));
     Function<String, Executor> given = settings.machine().threads();
@@ -222,6 +224,10 @@ final class DiskLane implements Outbox {
     outputs = new ArrayList<>();
     try {
       store.commit();
+      Runnable compaction = store.takeCompaction();
+      if (compaction != null) {
+        compactions.execute(() -> compact(compaction));
+      }
       writeFailure = null;
     } catch (RuntimeException e) {
       if (writeFailure == null) {
@@ -240,6 +246,14 @@ final class DiskLane implements Outbox {
     if (!released.isEmpty() || !state.progress.hasSameEffect(last.progress)) {
       released.forEach(output -> budget.addQueued(output.batch.size()));
       onCommit.accept(released);
+    }
+  }
+
+  private void compact(Runnable compaction) {
+    try {
+      compaction.run();
+    } catch (RuntimeException e) {
+      LOG.info("{} frees the space of deleted partitions later: {}", name, e.getMessage());
     }
   }
 

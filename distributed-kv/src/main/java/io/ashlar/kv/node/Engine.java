@@ -87,7 +87,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     this.budget = budget;
     this.executor = peers.executor();
     long run = settings.random().nextLong() | 1;
-    callbacks = new Callbacks(settings.cluster().isClient() ? "client" : settings.name(), settings.machine());
+    callbacks = new Callbacks(settings.cluster().isClient() ? "client" : settings.name(), settings.machine(), this::wake);
     links = new Links(peers, budget, this);
     requests = new Requests(links, run, this::situation);
     coordinator =
@@ -174,7 +174,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     links.flush();
     callbacks.wake();
     isInTurn = false;
-    if (!isTicking && (coordinator.isBusy() || !callbacks.isEmpty())) {
+    if (!isTicking && (coordinator.isBusy() || !callbacks.isIdle())) {
       isTicking = true;
       Future<?> unused = executor.schedule(() -> turn(this::tick), TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -185,6 +185,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     links.updateUnsent();
     coordinator.tick();
     callbacks.check();
+    wake();
   }
 
   private void heartbeat() {
@@ -199,12 +200,21 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   // Calls
 
-  /** Begins an admitted call. Called by any thread. */
+  /**
+   * Begins an admitted call. Called by any thread. The calls of consecutive callbacks begin together,
+   * which keeps batches large. If a callback blocks instead, the next tick begins them.
+   */
   void submit(Operation<?> operation) {
     submitted.add(operation);
     if (isEnded) {
       rejectSubmitted();
-    } else if (!isAwake.get() && isAwake.compareAndSet(false, true)) {
+    } else if (operation.isAwaited || !callbacks.isInCallback()) {
+      wake();
+    }
+  }
+
+  private void wake() {
+    if (!submitted.isEmpty() && !isAwake.get() && isAwake.compareAndSet(false, true)) {
       execute(this::beginSubmitted);
     }
   }
@@ -259,6 +269,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     boolean isSameCluster = !last.exists() || last.clusterId() == next.clusterId();
     // A cluster in memory gets a new id when all its nodes restart, and its clients follow.
     if (isSameCluster ? !next.isNewerThan(last) : server != null || !next.exists()) {
+      return;
+    }
+    if (server != null && !server.fits(next)) {
       return;
     }
     topology = next;
@@ -394,7 +407,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   public String situation() {
     StringBuilder text = new StringBuilder(settings.name()).append(' ');
     if (server == null) {
-      text.append(topology.exists() ? "knows the cluster" : "knows no cluster yet: its nodes must run with serveClients");
+      text.append(topology.exists() ? "knows the cluster" : "knows no cluster yet");
     } else {
       text.append(server.explainState()).append("\n  metadata group: ").append(server.describeGroup());
     }

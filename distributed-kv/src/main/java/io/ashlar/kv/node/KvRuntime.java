@@ -75,7 +75,7 @@ public final class KvRuntime {
     NodeSettings node = settings.node();
     PeersBuilder builder =
         Peers.builder(settings.cluster())
-            .tcp(options -> options.spinWhile(() -> admission.inFlight() == 1))
+            .tcp(options -> options.spinWhile(() -> admission.inFlight() > 0))
             .administrators(node == null ? new String[0] : node.administrators().toArray(String[]::new))
             .random(new SplittableRandom(settings.random().nextLong()));
     Transport transport = settings.transport();
@@ -208,7 +208,8 @@ public final class KvRuntime {
   /** Asks the cluster for a change of its metadata. The future completes in the event loop. */
   public CompletableFuture<@Nullable Void> requestAsync(Request request) {
     long left = timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS);
-    return inLoop(() -> engine.requests.submit(request, settings.nanos(), left)).thenCompose(future -> future);
+    requireOpen();
+    return CompletableFuture.completedFuture(request).thenComposeAsync(next -> engine.requests.submit(next, settings.nanos(), left), engine::execute);
   }
 
   /** Asks the cluster for a change of its metadata, and waits until this process has it. */

@@ -79,6 +79,10 @@ final class Reports {
 
   /** Returns whether the node only waits for members that an ordered start launches after it. */
   static boolean waitsForLaterMembers(Cluster cluster, Topology topology, Links links) {
+    // A member that responds and rejects this node is not one that has yet to start.
+    if (links.status().stream().anyMatch(peer -> !peer.connected() && !peer.state().startsWith("cannot be reached"))) {
+      return false;
+    }
     boolean isAnyAbsent = false;
     for (String name : cluster.members().keySet()) {
       Heartbeat heartbeat = links.heartbeatOf(name);

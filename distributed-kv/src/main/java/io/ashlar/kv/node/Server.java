@@ -71,6 +71,7 @@ public final class Server implements Controller.Environment {
   private final Controller controller;
 
   private @Nullable Heartbeat sent;
+  private @Nullable String mismatch;
   private boolean isSweeping;
 
   // The following are read by any thread.
@@ -146,6 +147,16 @@ public final class Server implements Controller.Environment {
   @Override
   public void execute(Runnable task) {
     loop.execute(task);
+  }
+
+  /** Returns whether this node can take part in a cluster. If not, it fails. */
+  boolean fits(Topology topology) {
+    if (topology.hasDirectories() != (disk != null) && mismatch == null) {
+      mismatch = (disk == null ? "has no directory, but its cluster keeps data on disk" : "has a directory, but its cluster was founded without")
+          + ": start it as before. To change that, back the cluster up and restore it into a new one";
+      LOG.error("{} {}", settings.name(), mismatch);
+    }
+    return mismatch == null;
   }
 
   /** The engine has adopted a topology. */
@@ -229,7 +240,7 @@ public final class Server implements Controller.Environment {
   }
 
   private @Nullable String failure() {
-    return disk == null ? null : disk.state().failure();
+    return mismatch != null || disk == null ? mismatch : disk.state().failure();
   }
 
   private Heartbeat heartbeat() {

@@ -1,5 +1,7 @@
 package io.ashlar.kv.protocol;
 
+import java.util.Arrays;
+
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
@@ -61,6 +63,11 @@ public final class Fields {
 
   public static byte[] readArray(ByteInput in) {
     return present(in.readArray());
+  }
+
+  /** Returns a copy of the bytes that are left. */
+  public static byte[] rest(ByteInput in) {
+    return Arrays.copyOfRange(in.array(), in.position(), in.position() + in.remaining());
   }
 
   /** Returns a field that must not be null. */

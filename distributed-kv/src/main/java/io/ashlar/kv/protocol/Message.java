@@ -6,8 +6,8 @@ import io.ashlar.network.bytes.ByteOutput;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message at the present position of a batch. One object is reused for all of them, and its body
- * is valid until the next one is read.
+ * The message at the present position of a batch. The object is reused, and its body is a view of the
+ * batch.
  *
  * <p>All messages have the same fields, so a receiver can skip or reject one without understanding
  * it: a type, the number of the call, a key, a number and a body.
@@ -32,7 +32,7 @@ public final class Message {
   /** Reads the next message of a batch, and returns false at its end. */
   public boolean read(ByteInput batch) {
     if (batch.remaining() == 0) {
-      array = NONE;
+      release();
       return false;
     }
     type = Fields.readEnum(batch, TYPES);
@@ -45,6 +45,11 @@ public final class Message {
     offset = batch.position();
     batch.skip(length);
     return true;
+  }
+
+  /** Lets go of the batch, which may be large. */
+  public void release() {
+    array = NONE;
   }
 
   public boolean hasBody() {

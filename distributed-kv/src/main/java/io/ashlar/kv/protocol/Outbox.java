@@ -5,7 +5,7 @@ import io.ashlar.network.bytes.ByteOutput;
 /** Collects messages in batches, which leave at the end of the turn. Confined to one thread. */
 public interface Outbox {
   /** A batch is not extended beyond this size, so that it fits into one frame. */
-  int BATCH_BYTES = 60_000;
+  int BATCH_BYTES = 120_000;
 
   /**
    * Returns the batch for a message. The batch is dropped if the peer is not connected.

@@ -35,6 +35,11 @@ final class Holdings {
   /** The shards of each bucket by partition; null where this node is no replica. */
   private Map<Integer, @Nullable HeldShard[]> buckets = new HashMap<>();
 
+  /** The bucket of the last look-up, which is usually that of the next one. No bucket has the id 0. */
+  private int lastBucket;
+
+  private @Nullable HeldShard @Nullable [] lastShards;
+
   Holdings(ReplicaSettings settings, Lane lane, ShardStore store) {
     this.settings = settings;
     this.lane = lane;
@@ -58,6 +63,8 @@ final class Holdings {
 
     Map<Integer, @Nullable HeldShard[]> earlier = restarts ? Map.of() : buckets;
     buckets = new HashMap<>();
+    lastBucket = 0;
+    lastShards = null;
     all = new ArrayList<>();
     for (BucketDefinition bucket : next.buckets()) {
       if (Lane.of(bucket.storage()) == lane) {
@@ -107,7 +114,11 @@ final class Holdings {
   }
 
   @Nullable HeldShard find(int bucket, int partition) {
-    @Nullable HeldShard[] shards = buckets.get(bucket);
+    if (bucket != lastBucket) {
+      lastBucket = bucket;
+      lastShards = buckets.get(bucket);
+    }
+    @Nullable HeldShard[] shards = lastShards;
     return shards == null || partition >= shards.length ? null : shards[partition];
   }
 

@@ -1,5 +1,12 @@
 package io.ashlar.kv.replica;
 
+import io.ashlar.kv.storage.MerkleTree;
+
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.storage.CellTable;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Outbox;
@@ -23,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
+  private static final int GROUP = 32;
+
   private final Holdings holdings;
   private final Outbox outbox;
   private final CallServer calls;
@@ -30,7 +39,14 @@ public final class Replica {
   private final CatchUp catchUp;
   private final AntiEntropy antiEntropy;
   private final Purge purge;
-  private final Message message = new Message();
+  private final Message[] messages = Stream.generate(Message::new).limit(GROUP).toArray(Message[]::new);
+  private final CellTable[] tables = new CellTable[GROUP];
+  private final MerkleTree[] trees = new MerkleTree[GROUP];
+  private final int[] hashes = new int[GROUP];
+
+  /** Keeps the compiler from removing the reads of {@link #prefetch}. */
+  @SuppressWarnings("UnusedVariable")
+  private int sink;
 
   private @Nullable String readFailure;
   private boolean canWrite = true;
@@ -58,19 +74,54 @@ public final class Replica {
 
   /** Handles a batch of messages that a peer has sent in an epoch. */
   public void receive(String peer, long epoch, ByteInput batch) {
-    while (message.read(batch)) {
-      try {
-        handle(peer, epoch);
-      } catch (StorageException e) {
-        failed(e);
-        reject(peer);
+    while (batch.remaining() > 0) {
+      int count = 0;
+      while (count < GROUP && messages[count].read(batch)) {
+        count++;
+      }
+      prefetch(count);
+      for (int i = 0; i < count; i++) {
+        try {
+          handle(peer, epoch, messages[i]);
+        } catch (StorageException e) {
+          failed(e);
+          reject(peer, messages[i]);
+        }
+        messages[i].release();
       }
     }
   }
 
-  private void handle(String peer, long epoch) {
+  /**
+   * Loads the entries of a group of requests into the processor's cache. Each look-up waits for main
+   * memory several times. In short loops over all keys, the processor overlaps those waits (S. Chen
+   * and others, <i>Improving Hash Join Performance through Prefetching</i>, 2004).
+   */
+  private void prefetch(int count) {
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      byte[] key = messages[i].key;
+      HeldShard held = key.length < KeyLayout.HEADER_SIZE ? null : holdings.find(key);
+      if (held != null) {
+        trees[found] = held.shard.tree;
+        tables[found] = held.shard.tableOf(key);
+        hashes[found++] = KeyLayout.hash(key);
+      }
+    }
+    int sum = 0;
+    for (int i = 0; i < found; i++) {
+      sum += tables[i].touchSlot(hashes[i]) + (int) trees[i].leaf(hashes[i] >>> 24);
+    }
+    for (int i = 0; i < found; i++) {
+      sum += tables[i].touchEntry(hashes[i]);
+    }
+    Arrays.fill(tables, 0, found, null);
+    sink = sum;
+  }
+
+  private void handle(String peer, long epoch, Message message) {
     if (!canWrite) {
-      reject(peer);
+      reject(peer, message);
     } else if (message.type.isCall()) {
       calls.handle(peer, epoch, message);
     } else if (message.type.isResponse()) {
@@ -80,7 +131,7 @@ public final class Replica {
     }
   }
 
-  private void reject(String peer) {
+  private void reject(String peer, Message message) {
     if (!message.type.isResponse()) {
       Lane lane = message.type.isCall() ? Lane.COORDINATOR : holdings.lane;
       Message.reject(outbox.to(peer, lane, 0), message.call, 0, Rejection.STORAGE);

@@ -1,5 +1,7 @@
 package io.ashlar.kv.storage;
 
+import java.util.stream.Stream;
+
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import java.lang.invoke.MethodHandles;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *      8        key, cell, and what is left of a longer cell
  * </pre>
  */
-final class CellTable {
+public final class CellTable {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
   private static final int KEY_LENGTH = 0;
@@ -60,6 +62,22 @@ final class CellTable {
 
   private static Cell cellOf(byte[] entry) {
     return new Cell(entry, endOfKey(entry), (int) INT.get(entry, CELL_LENGTH));
+  }
+
+  /** Reads the first slot of a hash, as a prefetch. The result has no meaning. */
+  public int touchSlot(int hash) {
+    int slot = wrap(hash);
+    return entries[slot] == null ? 0 : hashes[slot];
+  }
+
+  /** Reads the first cache lines of the entry with a hash. */
+  public int touchEntry(int hash) {
+    int slot = wrap(hash);
+    while (hashes[slot] != hash && entries[slot] != null) {
+      slot = wrap(slot + 1);
+    }
+    byte[] entry = entries[slot];
+    return entry == null ? 0 : entry[Math.min(entry.length - 1, 64)] + entry[Math.min(entry.length - 1, 128)];
   }
 
   /** Stores a copy of a cell. */
@@ -121,6 +139,22 @@ final class CellTable {
       }
     }
     return true;
+  }
+
+  /** Returns tables that divide the entries by the first bits of their hashes. */
+  CellTable[] split(int count) {
+    CellTable[] parts = Stream.generate(CellTable::new).limit(count).toArray(CellTable[]::new);
+    for (int slot = 0; slot < entries.length; slot++) {
+      byte[] entry = entries[slot];
+      if (entry != null) {
+        parts[(hashes[slot] >>> 24) * count >>> 8].put(Arrays.copyOfRange(entry, KEY, endOfKey(entry)), cellOf(entry));
+      }
+    }
+    return parts;
+  }
+
+  int size() {
+    return size;
   }
 
   /** Returns an estimate of the table's memory. */

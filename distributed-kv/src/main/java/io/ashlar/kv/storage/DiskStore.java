@@ -46,6 +46,7 @@ public final class DiskStore implements ShardStore {
   /** The memory of a larger batch is not kept for the next one. */
   private static final int MAX_REUSED_BYTES = 1 << 20;
 
+  private static final int MIN_COMPACTED_BYTES = 1 << 22;
   private static final byte[] REMOVED = {};
 
   private final LsmStore store;
@@ -56,6 +57,10 @@ public final class DiskStore implements ShardStore {
   private WriteBatch batch = new WriteBatch();
   private final Map<ByteBuffer, byte[]> uncommitted = new HashMap<>();
   private final List<DiskShard> changed = new ArrayList<>();
+
+  /** The bytes that each bucket has lost, and that no compaction was requested for. */
+  private final Map<Integer, Long> deleted = new TreeMap<>();
+
   private boolean needsSync;
   private boolean hasDeletedShards;
 
@@ -159,6 +164,7 @@ public final class DiskStore implements ShardStore {
         byte[] end = KeyLayout.prefix(KeyLayout.bucket(shard.prefix), KeyLayout.partition(shard.prefix) + 1);
         if (shard.bytes() > 0) {
           batch.deleteRange(shard.prefix, end);
+          deleted.merge(KeyLayout.bucket(shard.prefix), shard.bytes(), Long::sum);
         }
         batch.delete(concat(SHARDS, shard.prefix));
         hasDeletedShards = true;
@@ -223,6 +229,20 @@ public final class DiskStore implements ShardStore {
     }
   }
 
+  /**
+   * Returns a blocking task that frees the space of deleted shards, or null. An idle store would keep
+   * it indefinitely. Call this after a commit.
+   */
+  public @Nullable Runnable takeCompaction() {
+    if (deleted.isEmpty()) {
+      return null;
+    }
+    deleted.values().removeIf(bytes -> bytes < MIN_COMPACTED_BYTES);
+    List<Integer> buckets = List.copyOf(deleted.keySet());
+    deleted.clear();
+    return buckets.isEmpty() ? null : () -> buckets.forEach(id -> store.compactRange(KeyLayout.prefix(id, 0), KeyLayout.prefix(id + 1, 0)));
+  }
+
   private void addJournalEntry() {
     ByteOutput out = new ByteOutput(48 * changed.size());
     out.writeVarint(checkpoint);
@@ -279,6 +299,11 @@ public final class DiskStore implements ShardStore {
 
     DiskShard(byte[] prefix) {
       super(prefix);
+    }
+
+    @Override
+    public CellTable tableOf(byte[] key) {
+      return recent.table();
     }
 
     @Override

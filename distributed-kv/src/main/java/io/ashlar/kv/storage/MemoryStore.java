@@ -1,5 +1,7 @@
 package io.ashlar.kv.storage;
 
+import java.util.stream.Stream;
+
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.memory.Budget;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryStore implements ShardStore {
   /** About the memory of a shard's tree and of its hints for sweeps. */
   private static final int SHARD_BYTES = 2_500;
+
+  private static final int MAX_SINGLE_TABLE = 1_000;
 
   private final Budget budget;
   private final Map<ByteBuffer, MemoryShard> shards = new HashMap<>();
@@ -60,46 +64,57 @@ public final class MemoryStore implements ShardStore {
     complete = incarnation;
   }
 
-  /** One table for each branch of the tree, so that the scan of a leaf reads a small one. */
+  /**
+   * A small shard has one table, which keeps the path to an entry in the processor's cache. A large
+   * one has a table for each branch of its tree, so that the scan of a leaf reads a small one.
+   */
   private final class MemoryShard extends Shard {
-    private final @Nullable CellTable[] tables = new CellTable[MerkleTree.FANOUT];
+    private CellTable[] tables = {new CellTable()};
     private long memory;
 
     MemoryShard(byte[] prefix) {
       super(prefix);
     }
 
+    private CellTable tableOf(int leaf) {
+      return tables[leaf * tables.length / MerkleTree.LEAVES];
+    }
+
+    @Override
+    public CellTable tableOf(byte[] key) {
+      return tableOf(KeyLayout.leaf(key));
+    }
+
     @Override
     public @Nullable Cell get(byte[] key) {
-      CellTable table = tables[KeyLayout.leaf(key) / MerkleTree.FANOUT];
-      return table == null ? null : table.get(key);
+      return tableOf(key).get(key);
     }
 
     @Override
     void set(byte[] key, @Nullable Cell cell) {
-      int branch = KeyLayout.leaf(key) / MerkleTree.FANOUT;
-      CellTable table = tables[branch];
-      long before = table == null ? 0 : table.bytes();
-      if (table == null) {
-        table = new CellTable();
-        tables[branch] = table;
-      }
+      CellTable table = tableOf(key);
+      long before = table.bytes();
       if (cell == null) {
         table.remove(key);
       } else {
         table.put(key, cell);
       }
-      long growth = table.bytes() - before + (memory == 0 ? SHARD_BYTES : 0);
-      if (growth != 0) {
-        memory += growth;
-        budget.addStored(growth);
+      if (tables.length == 1 && table.size() > MAX_SINGLE_TABLE) {
+        tables = table.split(MerkleTree.FANOUT);
+        grow(Stream.of(tables).mapToLong(CellTable::bytes).sum() - before);
+      } else if (table.bytes() != before) {
+        grow(table.bytes() - before + (memory == 0 ? SHARD_BYTES : 0));
       }
+    }
+
+    private void grow(long bytes) {
+      memory += bytes;
+      budget.addStored(bytes);
     }
 
     @Override
     public boolean scan(int leaf, byte[] after, Visitor visitor) {
-      CellTable table = tables[leaf / MerkleTree.FANOUT];
-      return table == null || table.scan(leaf, after, visitor);
+      return tree.leaf(leaf) == 0 || tableOf(leaf).scan(leaf, after, visitor);
     }
   }
 }

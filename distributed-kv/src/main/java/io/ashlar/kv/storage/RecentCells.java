@@ -42,6 +42,10 @@ final class RecentCells {
     }
   }
 
+  CellTable table() {
+    return cells;
+  }
+
   void clear() {
     cells = new CellTable();
   }

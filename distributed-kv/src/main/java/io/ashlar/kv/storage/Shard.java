@@ -51,6 +51,9 @@ public abstract class Shard {
   /** Visits the entries of a leaf after a key, in order. Returns false if the visitor has ended it. */
   public abstract boolean scan(int leaf, byte[] after, Visitor visitor);
 
+  /** Returns the table in which {@link #get} looks first. */
+  public abstract CellTable tableOf(byte[] key);
+
   /** Stores a copy of a cell, or removes the key. */
   abstract void set(byte[] key, @Nullable Cell cell);
 

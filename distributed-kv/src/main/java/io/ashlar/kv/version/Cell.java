@@ -1,5 +1,7 @@
 package io.ashlar.kv.version;
 
+import java.nio.ByteBuffer;
+
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
@@ -176,6 +178,21 @@ public final class Cell {
     return hasSiblings()
         ? Murmur3.hash64(array, offset, offset + length)
         : Murmur3.hash64(2 * counter() + (isTombstone() ? 1 : 0)) ^ writer();
+  }
+
+  /** Returns a copy of a cell with a value that ends after the version of its type. */
+  public Cell copyWithoutValue() {
+    return of(Arrays.copyOfRange(array, offset, payloadOffset() + 1));
+  }
+
+  /** Returns a copy of the value alone. */
+  public byte[] copyValue() {
+    return Arrays.copyOfRange(array, payloadOffset() + 1, offset + length);
+  }
+
+  /** Reverses {@link #copyWithoutValue}. */
+  public Cell withValue(byte[] value) {
+    return of(ByteBuffer.allocate(length + value.length).put(array, offset, length).put(value).array());
   }
 
   /** Returns a copy of the bytes. */

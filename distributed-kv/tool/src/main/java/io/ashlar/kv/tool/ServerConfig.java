@@ -1,5 +1,7 @@
 package io.ashlar.kv.tool;
 
+import java.io.StringReader;
+
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.KvNodeBuilder;
 import io.ashlar.network.Addresses;
@@ -34,9 +36,7 @@ final class ServerConfig {
   ServerConfig(Path file, Map<String, String> environment) throws IOException {
     this.file = file;
     Properties properties = new Properties();
-    try (Reader in = Files.newBufferedReader(file)) {
-      properties.load(in);
-    }
+    properties.load(new StringReader(Files.readString(file).replaceFirst("^\\x{FEFF}", ""))); // a byte order mark
     for (String key : properties.stringPropertyNames()) {
       if (!KEYS.contains(key)) {
         throw invalid("the key " + key + " is unknown; known are " + KEYS);
