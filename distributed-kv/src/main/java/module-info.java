@@ -1,9 +1,9 @@
 /**
  * A replicated key-value store without a leader.
  *
- * <p>{@link io.ashlar.kv} has the nodes, the clients and their buckets. {@link io.ashlar.kv.clock} and {@link
- * io.ashlar.kv.placement} can be used alone. Micrometer is optional: it is needed only by {@link
- * io.ashlar.kv.KvMetrics}.
+ * <p>{@link io.ashlar.kv} has the nodes, the clients and their buckets. {@link io.ashlar.kv.clock}
+ * and {@link io.ashlar.kv.placement} can be used alone. Micrometer is optional: it is needed only
+ * by {@link io.ashlar.kv.KvMetrics}.
  */
 module io.ashlar.kv {
   requires transitive io.ashlar.loadbalancer;

@@ -3,18 +3,17 @@ package io.ashlar.kv;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Stream;
-
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A replicated map with one value for each key.
  *
- * <p>By default each key is linearizable: a read returns the last write that has succeeded, or one in
- * progress. {@link Consistency} describes that and the alternative. There is no compare-and-set, so
- * two callers that read, change and write a key can overwrite each other. A {@link SiblingBucket}
- * keeps both results.
+ * <p>By default each key is linearizable: a read returns the last write that has succeeded, or one
+ * in progress. {@link Consistency} describes that and the alternative. There is no compare-and-set,
+ * so two callers that read, change and write a key can overwrite each other. A {@link
+ * SiblingBucket} keeps both results.
  *
  * <p>Keys are compared by their encoded bytes, not by {@code equals}. A key must not contain a set
  * or a map, whose order can vary.
@@ -23,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * or until the caller's {@link io.ashlar.resilience.Deadline}. The asynchronous ones fail their
  * future with the same exceptions. Thread-safe.
  *
- * <p>Asynchronous calls are concurrent until their futures complete, even if one thread makes them. So
- * of two open writes of one key, either may win.
+ * <p>Asynchronous calls are concurrent until their futures complete, even if one thread makes them.
+ * So of two open writes of one key, either may win.
  *
  * <p>A fake for tests needs only the abstract methods.
  *
@@ -107,8 +106,8 @@ public interface Bucket<K, V> {
   }
 
   /**
-   * Sets the value of a key for a limited time, by the clock of this process. Afterwards reads do not
-   * return it, and the replicas free its space.
+   * Sets the value of a key for a limited time, by the clock of this process. Afterwards reads do
+   * not return it, and the replicas free its space.
    *
    * @param key the key
    * @param value the value
@@ -173,19 +172,25 @@ public interface Bucket<K, V> {
     throw new UnsupportedOperationException(getClass().getName() + " has no scans");
   }
 
-  /** {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream needs them} */
+  /**
+   * {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream
+   * needs them}
+   */
   default Stream<Map.Entry<K, V>> scan() {
     return Page.all(this::scan);
   }
 
-  /** {@return the number of keys with a value} It asks a majority of each partition, and rarely reads values. */
+  /**
+   * {@return the number of keys with a value} It asks a majority of each partition, and rarely
+   * reads values.
+   */
   default long size() {
     return scan().count();
   }
 
   /**
-   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened before
-   * fail from now on. Opening the name again creates an empty bucket. Idempotent.
+   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened
+   * before fail from now on. Opening the name again creates an empty bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
    */

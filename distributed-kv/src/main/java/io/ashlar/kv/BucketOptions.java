@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Consistency, replicas and storage are fixed when the bucket is created. Opening it with others
- * fails; replicas and storage that are not set are those of the existing bucket. The quorums and the
- * time to live apply to the calls of one {@link Bucket} object, and may change with each release.
+ * fails; replicas and storage that are not set are those of the existing bucket. The quorums and
+ * the time to live apply to the calls of one {@link Bucket} object, and may change with each
+ * release.
  */
 public final class BucketOptions {
   private static final BucketOptions DEFAULTS = new BucketOptions(null, 0, 0, 0, null, null);
@@ -31,8 +32,13 @@ public final class BucketOptions {
   final @Nullable BucketStorage storage;
   final @Nullable Duration timeToLive;
 
-  private BucketOptions(@Nullable Consistency consistency, int replicas, int readQuorum, int writeQuorum,
-      @Nullable BucketStorage storage, @Nullable Duration timeToLive) {
+  private BucketOptions(
+      @Nullable Consistency consistency,
+      int replicas,
+      int readQuorum,
+      int writeQuorum,
+      @Nullable BucketStorage storage,
+      @Nullable Duration timeToLive) {
     this.consistency = consistency;
     this.replicas = replicas;
     this.readQuorum = readQuorum;
@@ -42,8 +48,9 @@ public final class BucketOptions {
   }
 
   /**
-   * {@return the default options} A bucket is linearizable, has three replicas, and uses majorities. It
-   * is on disk if the nodes have directories, otherwise in memory. Its values do not expire.
+   * {@return the default options} A bucket is linearizable, has three replicas, and uses
+   * majorities. It is on disk if the nodes have directories, otherwise in memory. Its values do not
+   * expire.
    */
   public static BucketOptions ofDefaults() {
     return DEFAULTS;
@@ -61,8 +68,8 @@ public final class BucketOptions {
   }
 
   /**
-   * Sets the replication factor, known as N. Default: 3. A smaller cluster keeps such a bucket on all
-   * its nodes, and adds replicas as it grows.
+   * Sets the replication factor, known as N. Default: 3. A smaller cluster keeps such a bucket on
+   * all its nodes, and adds replicas as it grows.
    *
    * @param count from 1 to 16, and at most the number of nodes
    * @return changed options
@@ -84,8 +91,8 @@ public final class BucketOptions {
   }
 
   /**
-   * Sets how many replicas must acknowledge each write, known as W. Default: a majority. A write that
-   * fewer have acknowledged can be lost when a node loses its data or leaves.
+   * Sets how many replicas must acknowledge each write, known as W. Default: a majority. A write
+   * that fewer have acknowledged can be lost when a node loses its data or leaves.
    *
    * @param count from 1 to the number of replicas; at least a majority in a linearizable bucket
    * @return changed options
@@ -97,7 +104,8 @@ public final class BucketOptions {
 
   private static void requireCount(String name, int count) {
     if (count < 1 || count > Draft.MAX_REPLICAS) {
-      throw new IllegalArgumentException(name + "=" + count + ", must be from 1 to " + Draft.MAX_REPLICAS);
+      throw new IllegalArgumentException(
+          name + "=" + count + ", must be from 1 to " + Draft.MAX_REPLICAS);
     }
   }
 
@@ -119,7 +127,8 @@ public final class BucketOptions {
    * @return changed options
    */
   public BucketOptions withTimeToLive(Duration duration) {
-    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, storage, QuorumBucket.checked(duration));
+    return new BucketOptions(
+        consistency, replicas, readQuorum, writeQuorum, storage, QuorumBucket.checked(duration));
   }
 
   Model model() {

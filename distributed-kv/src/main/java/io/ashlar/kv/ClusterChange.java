@@ -11,7 +11,9 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** A change of a cluster's members, for {@link KvStore#plan} and {@link KvStore#change}. Immutable. */
+/**
+ * A change of a cluster's members, for {@link KvStore#plan} and {@link KvStore#change}. Immutable.
+ */
 public final class ClusterChange {
   final Request.Change request;
 
@@ -20,8 +22,8 @@ public final class ClusterChange {
   }
 
   /**
-   * {@return the addition of a node, with weight 1 and without a zone} For a node that is leaving, it
-   * cancels that.
+   * {@return the addition of a node, with weight 1 and without a zone} For a node that is leaving,
+   * it cancels that.
    *
    * @param member as {@code name=host:port}
    */
@@ -54,9 +56,13 @@ public final class ClusterChange {
     if (parsed.size() > 1) {
       throw new IllegalArgumentException("member=" + member + ", must be one node");
     } else if (name.equals(leaves)) {
-      throw new IllegalArgumentException(name + " cannot replace itself: start it with an empty directory, and it catches up by itself");
+      throw new IllegalArgumentException(
+          name
+              + " cannot replace itself: start it with an empty directory, and it catches up by itself");
     }
-    return new ClusterChange(new Request.Change(Host.of(name), Addresses.format(Objects.requireNonNull(parsed.get(name))), leaves));
+    return new ClusterChange(
+        new Request.Change(
+            Host.of(name), Addresses.format(Objects.requireNonNull(parsed.get(name))), leaves));
   }
 
   /**
@@ -71,7 +77,9 @@ public final class ClusterChange {
     if (host == null) {
       throw new IllegalStateException("no node joins in " + this);
     }
-    return new ClusterChange(new Request.Change(new Host(host.name(), zone, weight), request.address(), request.leaves()));
+    return new ClusterChange(
+        new Request.Change(
+            new Host(host.name(), zone, weight), request.address(), request.leaves()));
   }
 
   @Override

@@ -25,8 +25,16 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
    * @param shardsToCopy how many partitions of buckets it has yet to copy
    * @param bytes the size of its keys and values, without compression
    */
-  public record Node(String name, String address, NodeState state, boolean isJoining, boolean isLeaving,
-      boolean leadsGroup, int partitions, int shardsToCopy, long bytes) {}
+  public record Node(
+      String name,
+      String address,
+      NodeState state,
+      boolean isJoining,
+      boolean isLeaving,
+      boolean leadsGroup,
+      int partitions,
+      int shardsToCopy,
+      long bytes) {}
 
   /**
    * Copies the lists.
@@ -43,7 +51,9 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
 
   /** {@return whether all members serve and nothing moves, so that one of them may be stopped} */
   public boolean isHealthy() {
-    return !isMoving && !nodes.isEmpty() && nodes.stream().allMatch(node -> node.state == NodeState.SERVING);
+    return !isMoving
+        && !nodes.isEmpty()
+        && nodes.stream().allMatch(node -> node.state == NodeState.SERVING);
   }
 
   @Override
@@ -51,7 +61,15 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
     StringBuilder text = new StringBuilder(nodes.size() + " nodes, buckets " + buckets);
     text.append(isMoving ? ", partitions are moving" : "");
     for (Node node : nodes) {
-      text.append(String.format(Locale.ROOT, "\n  %s (%s) %s, %d partitions, %,d bytes", node.name, node.address, node.state, node.partitions, node.bytes))
+      text.append(
+              String.format(
+                  Locale.ROOT,
+                  "\n  %s (%s) %s, %d partitions, %,d bytes",
+                  node.name,
+                  node.address,
+                  node.state,
+                  node.partitions,
+                  node.bytes))
           .append(node.shardsToCopy > 0 ? ", " + node.shardsToCopy + " shards to copy" : "")
           .append(node.isJoining ? ", joining" : "")
           .append(node.isLeaving ? ", leaving" : "")

@@ -10,9 +10,9 @@ public enum Consistency {
   LINEARIZABLE,
 
   /**
-   * The write with the greatest timestamp wins, and replicas are eventually consistent. A write takes
-   * one round trip, and any quorums can be used. A write can lose to an earlier one from a node whose
-   * clock is ahead, and a read can return an older value than the read before it.
+   * The write with the greatest timestamp wins, and replicas are eventually consistent. A write
+   * takes one round trip, and any quorums can be used. A write can lose to an earlier one from a
+   * node whose clock is ahead, and a read can return an older value than the read before it.
    */
   LAST_WRITE_WINS
 }

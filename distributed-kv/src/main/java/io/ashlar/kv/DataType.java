@@ -28,7 +28,8 @@ public class DataType<T> {
    */
   protected DataType() {
     if (!(getClass().getGenericSuperclass() instanceof ParameterizedType parent)) {
-      throw new IllegalArgumentException("a DataType needs its type: new DataType<List<String>>() {}");
+      throw new IllegalArgumentException(
+          "a DataType needs its type: new DataType<List<String>>() {}");
     }
     this.type = parent.getActualTypeArguments()[0];
     this.codec = CompactCodec.ofDefaults();

@@ -1,11 +1,9 @@
 package io.ashlar.kv;
 
-import io.ashlar.kv.node.KvRuntime;
-import io.ashlar.network.Cluster;
-import java.util.function.ToDoubleFunction;
-
 import io.ashlar.kv.coordinator.KvStats;
 import io.ashlar.kv.coordinator.OperationKind;
+import io.ashlar.kv.node.KvRuntime;
+import io.ashlar.network.Cluster;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -14,8 +12,8 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.search.Search;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Rate, errors and duration of a node's calls, and its state, as Micrometer meters.
@@ -24,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  * new KvMetrics(node).bindTo(registry);
  * }</pre>
  *
- * <p>The names begin with {@code ashlar.kv.}, and {@code docs/metrics.md} lists them. All have the tags
- * {@code name} and {@code cluster}. They are removed when the node or the client is closed.
+ * <p>The names begin with {@code ashlar.kv.}, and {@code docs/metrics.md} lists them. All have the
+ * tags {@code name} and {@code cluster}. They are removed when the node or the client is closed.
  *
  * <p>All meters read at the time of the scrape what is counted anyway. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
@@ -53,36 +51,81 @@ public final class KvMetrics implements MeterBinder {
     for (OperationKind kind : OperationKind.values()) {
       bindCalls(registry, tags.and("call", lowerCase(kind)), kind);
     }
-    gauge(registry, tags, "inflight", "Calls in progress", r -> r.coordinator().admission.inFlight());
+    gauge(
+        registry, tags, "inflight", "Calls in progress", r -> r.coordinator().admission.inFlight());
     gauge(registry, tags, "connected", "Other nodes with a connection", KvRuntime::connected);
     gauge(registry, tags, "members", "Nodes of the cluster", r -> r.topology().members().size());
-    gauge(registry, tags, "moving", "Whether partitions are moving", r -> r.topology().isMoving() ? 1 : 0);
+    gauge(
+        registry,
+        tags,
+        "moving",
+        "Whether partitions are moving",
+        r -> r.topology().isMoving() ? 1 : 0);
     gauge(registry, tags, "memory.used", "Bytes of the memory budget in use", r -> r.budget.used());
     gauge(registry, tags, "memory.limit", "Bytes of the memory budget", r -> r.budget.limit());
     counter(registry, tags, "repairs", "Repairs by reads", r -> r.coordinator().stats.repairs());
     if (!cluster.isClient()) {
-      gauge(registry, tags, "readable", "Whether the node serves", r -> r.state() == NodeState.SERVING ? 1 : 0);
-      gauge(registry, tags, "tombstones", "Tombstones that are not purged yet", r -> r.server().tombstones());
-      counter(registry, tags, "antientropy.bytes", "Bytes exchanged to compare and copy", r -> r.server().stats.repairBytes.sum());
-      counter(registry, tags, "antientropy.cells", "Cells taken from other replicas", r -> r.server().stats.repairedCells.sum());
+      gauge(
+          registry,
+          tags,
+          "readable",
+          "Whether the node serves",
+          r -> r.state() == NodeState.SERVING ? 1 : 0);
+      gauge(
+          registry,
+          tags,
+          "tombstones",
+          "Tombstones that are not purged yet",
+          r -> r.server().tombstones());
+      counter(
+          registry,
+          tags,
+          "antientropy.bytes",
+          "Bytes exchanged to compare and copy",
+          r -> r.server().stats.repairBytes.sum());
+      counter(
+          registry,
+          tags,
+          "antientropy.cells",
+          "Cells taken from other replicas",
+          r -> r.server().stats.repairedCells.sum());
     }
   }
 
   /** Clients have no names, so the second one of a cluster is {@code client-2}. */
   private static Tags freeTags(MeterRegistry registry, Cluster cluster) {
-    Tags tags = Tags.of("name", cluster.isClient() ? "client" : cluster.self(), "cluster", cluster.name());
-    for (int number = 2; cluster.isClient() && registry.find(PREFIX + "inflight").tags(tags).gauge() != null; number++) {
+    Tags tags =
+        Tags.of("name", cluster.isClient() ? "client" : cluster.self(), "cluster", cluster.name());
+    for (int number = 2;
+        cluster.isClient() && registry.find(PREFIX + "inflight").tags(tags).gauge() != null;
+        number++) {
       tags = tags.and("name", "client-" + number);
     }
     return tags;
   }
 
-  private void gauge(MeterRegistry registry, Tags tags, String name, String description, ToDoubleFunction<KvRuntime> value) {
-    Gauge.builder(PREFIX + name, runtime, value).tags(tags).description(description).register(registry);
+  private void gauge(
+      MeterRegistry registry,
+      Tags tags,
+      String name,
+      String description,
+      ToDoubleFunction<KvRuntime> value) {
+    Gauge.builder(PREFIX + name, runtime, value)
+        .tags(tags)
+        .description(description)
+        .register(registry);
   }
 
-  private void counter(MeterRegistry registry, Tags tags, String name, String description, ToDoubleFunction<KvRuntime> value) {
-    FunctionCounter.builder(PREFIX + name, runtime, value).tags(tags).description(description).register(registry);
+  private void counter(
+      MeterRegistry registry,
+      Tags tags,
+      String name,
+      String description,
+      ToDoubleFunction<KvRuntime> value) {
+    FunctionCounter.builder(PREFIX + name, runtime, value)
+        .tags(tags)
+        .description(description)
+        .register(registry);
   }
 
   /** A registry ignores a second meter of the same name, such as that of a restarted node. */

@@ -14,10 +14,10 @@ import java.util.Objects;
  * capitals.put("France", "Paris");
  * }</pre>
  *
- * <p>Each key has several replicas, and a call needs a majority of them. Calls have no leader, so the
- * loss of a node interrupts none (G. DeCandia and others, <i>Dynamo: Amazon's Highly Available
- * Key-value Store</i>, SOSP 2007). A Raft group on up to five nodes agrees on the rest: the members,
- * the partition table, the buckets, and which nodes have all their data.
+ * <p>Each key has several replicas, and a call needs a majority of them. Calls have no leader, so
+ * the loss of a node interrupts none (G. DeCandia and others, <i>Dynamo: Amazon's Highly Available
+ * Key-value Store</i>, SOSP 2007). A Raft group on up to five nodes agrees on the rest: the
+ * members, the partition table, the buckets, and which nodes have all their data.
  */
 public final class KvNode extends KvStore {
   KvNode(KvSettings settings) {
@@ -57,8 +57,8 @@ public final class KvNode extends KvStore {
   }
 
   /**
-   * {@return whether this node is {@linkplain NodeState#SERVING serving}} In a rolling restart, wait
-   * for this before you stop the next node.
+   * {@return whether this node is {@linkplain NodeState#SERVING serving}} In a rolling restart,
+   * wait for this before you stop the next node.
    */
   public boolean isReadable() {
     return state() == NodeState.SERVING;
@@ -66,8 +66,9 @@ public final class KvNode extends KvStore {
 
   /**
    * {@return the result for a readiness probe} It is true while the node serves. It is also true
-   * while no node serves and this one only waits for members whose names come later. So a StatefulSet
-   * can start its pods one after the other, and a rolling update still waits for each catch-up.
+   * while no node serves and this one only waits for members whose names come later. So a
+   * StatefulSet can start its pods one after the other, and a rolling update still waits for each
+   * catch-up.
    */
   public boolean isReady() {
     return runtime.isReady();

@@ -17,7 +17,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
 
   private final SortedMap<String, Host> hosts = new TreeMap<>();
   private int partitions = 256;
-  private long storeMemoryBytes = Math.max(MIN_STORE_BYTES, Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8));
+  private long storeMemoryBytes =
+      Math.max(MIN_STORE_BYTES, Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8));
   private long repairBytesPerSecond = 64 << 20;
   private boolean servesClients;
   private List<String> administrators = List.of();
@@ -25,7 +26,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   KvNodeBuilder(Cluster cluster, @Nullable Peers peers) {
     super(cluster, peers);
     if (cluster.isClient() || cluster.members().size() > Draft.MAX_MEMBERS) {
-      throw new IllegalArgumentException(cluster + " must describe one of at most " + Draft.MAX_MEMBERS + " members");
+      throw new IllegalArgumentException(
+          cluster + " must describe one of at most " + Draft.MAX_MEMBERS + " members");
     }
     cluster.members().keySet().forEach(name -> hosts.put(name, Host.of(name)));
   }
@@ -36,8 +38,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Sets the zone and the weight of a founding member. Default: those of {@link Host#of(String)}. Has
-   * no effect once the cluster has formed; a later node gets them from {@link
+   * Sets the zone and the weight of a founding member. Default: those of {@link Host#of(String)}.
+   * Has no effect once the cluster has formed; a later node gets them from {@link
    * ClusterChange#withPlacement}.
    *
    * @param host has the name of a member; the same on all founders
@@ -45,14 +47,15 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    */
   public KvNodeBuilder host(Host host) {
     if (hosts.replace(host.name(), host) == null) {
-      throw new IllegalArgumentException("host=" + host.name() + ", must be one of the members " + hosts.keySet());
+      throw new IllegalArgumentException(
+          "host=" + host.name() + ", must be one of the members " + hosts.keySet());
     }
     return this;
   }
 
   /**
-   * Sets the number of partitions of a new cluster. Default: 256, enough for a few dozen nodes. Has no
-   * effect once the cluster has formed.
+   * Sets the number of partitions of a new cluster. Default: 256, enough for a few dozen nodes. Has
+   * no effect once the cluster has formed.
    *
    * @param count from 1 to 65,535, the same on all founders
    * @return this builder
@@ -90,8 +93,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Accepts {@linkplain KvClient clients} on the node's port. Without mutual TLS, every process that
-   * reaches the port can read, write and drop buckets. Set it on all nodes.
+   * Accepts {@linkplain KvClient clients} on the node's port. Without mutual TLS, every process
+   * that reaches the port can read, write and drop buckets. Set it on all nodes.
    *
    * @return this builder
    */
@@ -101,8 +104,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Sets the certificates of clients that may change the members from other machines. Default: none,
-   * so that needs loopback.
+   * Sets the certificates of clients that may change the members from other machines. Default:
+   * none, so that needs loopback.
    *
    * @param names their common names or DNS names
    * @return this builder
@@ -120,15 +123,24 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    * Starts the node. It accepts calls immediately, see {@link #startupWait}.
    *
    * @return the node, which must be closed
-   * @throws IllegalArgumentException if the transport has several threads, or no member has a weight
+   * @throws IllegalArgumentException if the transport has several threads, or no member has a
+   *     weight
    * @throws KvException if the directory belongs to another node, or cannot be read
    * @throws java.io.UncheckedIOException if the node's address cannot be used
    */
   public KvNode build() {
     if (hosts.values().stream().allMatch(host -> host.weight() == 0)) {
-      throw new IllegalArgumentException("at least one of " + hosts.keySet() + " needs a weight above 0");
+      throw new IllegalArgumentException(
+          "at least one of " + hosts.keySet() + " needs a weight above 0");
     }
-    return new KvNode(settings(new NodeSettings(List.copyOf(hosts.values()), partitions, storeMemoryBytes,
-        repairBytesPerSecond, servesClients, administrators)));
+    return new KvNode(
+        settings(
+            new NodeSettings(
+                List.copyOf(hosts.values()),
+                partitions,
+                storeMemoryBytes,
+                repairBytesPerSecond,
+                servesClients,
+                administrators)));
   }
 }

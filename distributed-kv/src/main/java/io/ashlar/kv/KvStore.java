@@ -1,13 +1,12 @@
 package io.ashlar.kv;
 
-import io.ashlar.kv.placement.Host;
-
 import io.ashlar.kv.bucket.Backup;
 import io.ashlar.kv.bucket.BucketAccess;
 import io.ashlar.kv.bucket.QuorumBucket;
 import io.ashlar.kv.bucket.QuorumSiblingBucket;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.node.KvSettings;
+import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
@@ -27,8 +26,8 @@ import java.util.function.LongSupplier;
  * {@link KvClient} that holds none. Both send each call directly to the replicas of its key.
  *
  * <p><b>Threads.</b> All methods are thread-safe. Futures complete in a thread for callbacks, where
- * dependent stages may block. A blocking method throws a {@link CallAbandonedException} if its thread
- * is interrupted. All threads are daemons.
+ * dependent stages may block. A blocking method throws a {@link CallAbandonedException} if its
+ * thread is interrupted. All threads are daemons.
  */
 public abstract sealed class KvStore implements AutoCloseable permits KvNode, KvClient {
   /** A move is given up on by its caller if a node that it needs is away for so long. */
@@ -65,17 +64,18 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <V> the type of the values
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
-  public final <K, V> Bucket<K, V> bucket(String name, Class<K> keys, Class<V> values, BucketOptions options) {
+  public final <K, V> Bucket<K, V> bucket(
+      String name, Class<K> keys, Class<V> values, BucketOptions options) {
     return bucket(name, DataType.of(keys), DataType.of(values), options);
   }
 
   /**
-   * {@return a bucket with generic types or other codecs} Keep the result: opening a bucket inspects
-   * its types.
+   * {@return a bucket with generic types or other codecs} Keep the result: opening a bucket
+   * inspects its types.
    *
-   * <p>The cluster stores a description of both types. The type of the keys can never change. That of
-   * the values may lose and reorder components, which are matched by name, and gain components with a
-   * {@link io.ashlar.network.codec.Default}.
+   * <p>The cluster stores a description of both types. The type of the keys can never change. That
+   * of the values may lose and reorder components, which are matched by name, and gain components
+   * with a {@link io.ashlar.network.codec.Default}.
    *
    * <p>A bucket can be opened before the cluster is available. Its calls then wait for the cluster,
    * and throw what this method would have thrown.
@@ -88,14 +88,21 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <V> the type of the values
    * @throws KvException if the bucket exists with another consistency, storage, number of replicas
    *     or type
-   * @throws IllegalArgumentException if a type cannot be encoded, a key contains a set or a map, or an option is not possible
+   * @throws IllegalArgumentException if a type cannot be encoded, a key contains a set or a map, or
+   *     an option is not possible
    */
-  public final <K, V> Bucket<K, V> bucket(String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
-    return new QuorumBucket<>(open(name, options.model(), keys, values, options), options.readQuorum, options.writeQuorum, options.timeToLive);
+  public final <K, V> Bucket<K, V> bucket(
+      String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
+    return new QuorumBucket<>(
+        open(name, options.model(), keys, values, options),
+        options.readQuorum,
+        options.writeQuorum,
+        options.timeToLive);
   }
 
   /**
-   * {@return a bucket with the default options that keeps concurrent values until a reader merges them}
+   * {@return a bucket with the default options that keeps concurrent values until a reader merges
+   * them}
    *
    * @param name the name of the bucket, which is created if it is new
    * @param keys the class of the keys
@@ -104,7 +111,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <V> the type of the values
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
-  public final <K, V> SiblingBucket<K, V> siblingBucket(String name, Class<K> keys, Class<V> values) {
+  public final <K, V> SiblingBucket<K, V> siblingBucket(
+      String name, Class<K> keys, Class<V> values) {
     return siblingBucket(name, keys, values, BucketOptions.ofDefaults());
   }
 
@@ -119,7 +127,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <V> the type of the values
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
-  public final <K, V> SiblingBucket<K, V> siblingBucket(String name, Class<K> keys, Class<V> values, BucketOptions options) {
+  public final <K, V> SiblingBucket<K, V> siblingBucket(
+      String name, Class<K> keys, Class<V> values, BucketOptions options) {
     return siblingBucket(name, DataType.of(keys), DataType.of(values), options);
   }
 
@@ -134,23 +143,46 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <V> the type of the values
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
-  public final <K, V> SiblingBucket<K, V> siblingBucket(String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
+  public final <K, V> SiblingBucket<K, V> siblingBucket(
+      String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
     if (options.timeToLive != null || options.consistency != null) {
-      throw new IllegalArgumentException("the bucket " + name + " keeps siblings, so it has no time to live and no Consistency: " + options);
+      throw new IllegalArgumentException(
+          "the bucket "
+              + name
+              + " keeps siblings, so it has no time to live and no Consistency: "
+              + options);
     }
-    return new QuorumSiblingBucket<>(open(name, Model.SIBLINGS, keys, values, options), options.readQuorum, options.writeQuorum);
+    return new QuorumSiblingBucket<>(
+        open(name, Model.SIBLINGS, keys, values, options), options.readQuorum, options.writeQuorum);
   }
 
-  private <K, V> BucketAccess<K, V> open(String name, Model model, DataType<K> keys, DataType<V> values, BucketOptions options) {
+  private <K, V> BucketAccess<K, V> open(
+      String name, Model model, DataType<K> keys, DataType<V> values, BucketOptions options) {
     Cluster cluster = runtime.settings.cluster();
     if (name.isEmpty() || name.length() > 200) {
       throw new IllegalArgumentException("name=" + name + ", must have from 1 to 200 characters");
-    } else if (options.storage != null && options.storage != BucketStorage.MEMORY && !cluster.isClient() && cluster.directory().isEmpty()) {
-      throw new IllegalArgumentException("storage=" + options.storage + " of the bucket " + name + " needs a node with a directory");
+    } else if (options.storage != null
+        && options.storage != BucketStorage.MEMORY
+        && !cluster.isClient()
+        && cluster.directory().isEmpty()) {
+      throw new IllegalArgumentException(
+          "storage="
+              + options.storage
+              + " of the bucket "
+              + name
+              + " needs a node with a directory");
     }
     BucketDefinition existing = runtime.topology().bucket(name);
-    options.requireQuorums(options.replicas == 0 && existing != null ? existing.replicas() : options.replicas, model);
-    return new BucketAccess<>(runtime, name, model, options.storage, options.replicas, keys.encoding(), values.encoding());
+    options.requireQuorums(
+        options.replicas == 0 && existing != null ? existing.replicas() : options.replicas, model);
+    return new BucketAccess<>(
+        runtime,
+        name,
+        model,
+        options.storage,
+        options.replicas,
+        keys.encoding(),
+        values.encoding());
   }
 
   /**
@@ -173,7 +205,10 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
     Topology topology = runtime.awaitTopology();
     String leaves = change.request.leaves();
     if (leaves != null && topology.member(leaves) == null) {
-      throw new KvException(leaves + " is not among the members " + topology.members().stream().map(Member::name).toList());
+      throw new KvException(
+          leaves
+              + " is not among the members "
+              + topology.members().stream().map(Member::name).toList());
     }
     return runtime.plan(change.request);
   }
@@ -187,7 +222,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * administrator}.
    *
    * @param change the change
-   * @throws KvException if the change is not possible, if a later one cancels it, or if the move makes no progress for a minute
+   * @throws KvException if the change is not possible, if a later one cancels it, or if the move
+   *     makes no progress for a minute
    */
   public final void change(ClusterChange change) {
     MovePlan unused = plan(change);
@@ -196,19 +232,24 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
     List<ClusterStatus.Node> last = List.of();
     long progressNanos = 0;
     for (ClusterStatus status = runtime.status(); status.isMoving(); status = runtime.status()) {
-      List<ClusterStatus.Node> copying = status.nodes().stream().filter(node -> node.shardsToCopy() > 0).toList();
+      List<ClusterStatus.Node> copying =
+          status.nodes().stream().filter(node -> node.shardsToCopy() > 0).toList();
       if (progressNanos == 0 || !copying.equals(last)) {
         last = copying;
         progressNanos = ticker.getAsLong();
       } else if (ticker.getAsLong() - progressNanos > MOVE_PATIENCE.toNanos()) {
-        throw new KvException(change + " has made no progress for a minute. It continues when the missing nodes run; to cancel it, request the opposite change. " + status);
+        throw new KvException(
+            change
+                + " has made no progress for a minute. It continues when the missing nodes run; to cancel it, request the opposite change. "
+                + status);
       }
       runtime.pause();
     }
     Topology result = runtime.topology();
     Host joins = change.request.joins();
     String leaves = change.request.leaves();
-    if ((joins != null && result.member(joins.name()) == null) || (leaves != null && result.member(leaves) != null)) {
+    if ((joins != null && result.member(joins.name()) == null)
+        || (leaves != null && result.member(leaves) != null)) {
       throw new KvException(change + " was cancelled by a later change");
     }
   }
@@ -244,7 +285,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
 
   /**
    * Writes all buckets to one file while the cluster runs. The file has each key as it was at some
-   * moment during this call. It is not a snapshot of one moment. A client can back up and restore only values of up to 1 MB.
+   * moment during this call. It is not a snapshot of one moment. A client can back up and restore
+   * only values of up to 1 MB.
    *
    * @param file is created or replaced atomically, and only its owner can read it
    * @return the number of values

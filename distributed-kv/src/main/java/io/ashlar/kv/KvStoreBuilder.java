@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <B> the type of the builder
  */
-public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>> permits KvNodeBuilder, KvClientBuilder {
+public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
+    permits KvNodeBuilder, KvClientBuilder {
   private static final long MIN_MEMORY_BYTES = 1 << 20;
   private static final int MAX_CALLS = 1 << 20;
 
@@ -47,7 +48,8 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>> permits
 
   /**
    * Sets how long a call may take. A shorter {@link Deadline} of the caller takes precedence.
-   * Default: 3 seconds. Nodes keep tombstones at least this long, so give clients no longer timeout.
+   * Default: 3 seconds. Nodes keep tombstones at least this long, so give clients no longer
+   * timeout.
    *
    * @param timeout from 1 millisecond to a day
    * @return this builder
@@ -58,8 +60,9 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>> permits
   }
 
   /**
-   * Sets for how long after the start calls wait for the cluster, beyond their timeout. The wait ends
-   * at the caller's {@link Deadline}, and for good when a quorum has responded. Default: 10 seconds.
+   * Sets for how long after the start calls wait for the cluster, beyond their timeout. The wait
+   * ends at the caller's {@link Deadline}, and for good when a quorum has responded. Default: 10
+   * seconds.
    *
    * @param wait from 0 to a day
    * @return this builder
@@ -83,15 +86,16 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>> permits
 
   private static Duration checked(String option, Duration time, Duration min) {
     if (time.compareTo(min) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
-      throw new IllegalArgumentException(option + "=" + time + ", must be from " + min + " to PT24H");
+      throw new IllegalArgumentException(
+          option + "=" + time + ", must be from " + min + " to PT24H");
     }
     return time;
   }
 
   /**
-   * Sets the memory budget for calls in progress, unsent messages and buckets in memory. Buckets may
-   * fill three quarters of it. Beyond the budget, calls fail with an {@link OverloadedException}.
-   * Default: a quarter of the maximum heap.
+   * Sets the memory budget for calls in progress, unsent messages and buckets in memory. Buckets
+   * may fill three quarters of it. Beyond the budget, calls fail with an {@link
+   * OverloadedException}. Default: a quarter of the maximum heap.
    *
    * @param bytes at least 1 MiB
    * @return this builder
@@ -178,7 +182,19 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>> permits
   }
 
   final KvSettings settings(@Nullable NodeSettings node) {
-    return new KvSettings(cluster, peers, transport, maxCalls, memoryBytes, timeout, startupWait, maxClockSkew,
-        clock, ticker, random != null ? random : new SecureRandom(), machine, node);
+    return new KvSettings(
+        cluster,
+        peers,
+        transport,
+        maxCalls,
+        memoryBytes,
+        timeout,
+        startupWait,
+        maxClockSkew,
+        clock,
+        ticker,
+        random != null ? random : new SecureRandom(),
+        machine,
+        node);
   }
 }

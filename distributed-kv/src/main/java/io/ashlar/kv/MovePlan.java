@@ -36,10 +36,15 @@ public record MovePlan(List<Transfer> transfers) {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    text.append(String.format(Locale.ROOT, "%d partition replicas move, about %,d bytes",
-        transfers.stream().mapToInt(Transfer::gained).sum(), bytes()));
+    text.append(
+        String.format(
+            Locale.ROOT,
+            "%d partition replicas move, about %,d bytes",
+            transfers.stream().mapToInt(Transfer::gained).sum(),
+            bytes()));
     for (Transfer transfer : transfers) {
-      text.append("\n  " + transfer.node + " gains " + transfer.gained + " and loses " + transfer.lost);
+      text.append(
+          "\n  " + transfer.node + " gains " + transfer.gained + " and loses " + transfer.lost);
     }
     return text.toString();
   }

@@ -11,7 +11,10 @@ public enum NodeState {
   /** The cluster has confirmed that the node has all its data. It counts for quorums. */
   SERVING,
 
-  /** The node cannot write to its disk, has found a corrupt file, or differs from its cluster in having a directory. */
+  /**
+   * The node cannot write to its disk, has found a corrupt file, or differs from its cluster in
+   * having a directory.
+   */
   FAILED,
 
   /** The node has left the cluster, and can be stopped. */

@@ -54,6 +54,7 @@ public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<String> next) {
             return page.next();
           }
         };
-    return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, Spliterator.NONNULL), false);
+    return StreamSupport.stream(
+        Spliterators.spliteratorUnknownSize(entries, Spliterator.NONNULL), false);
   }
 }

@@ -1,11 +1,10 @@
 package io.ashlar.kv;
 
-import java.util.Map;
-import java.util.stream.Stream;
-
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,19 +144,25 @@ public interface SiblingBucket<K, V> {
     throw new UnsupportedOperationException(getClass().getName() + " has no scans");
   }
 
-  /** {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream needs them} */
+  /**
+   * {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream
+   * needs them}
+   */
   default Stream<Map.Entry<K, Versions<V>>> scan() {
     return Page.all(this::scan);
   }
 
-  /** {@return the number of keys with a value} It asks a majority of each partition, and rarely reads values. */
+  /**
+   * {@return the number of keys with a value} It asks a majority of each partition, and rarely
+   * reads values.
+   */
   default long size() {
     return scan().count();
   }
 
   /**
-   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened before
-   * fail from now on. Opening the name again creates an empty bucket. Idempotent.
+   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened
+   * before fail from now on. Opening the name again creates an empty bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
    */

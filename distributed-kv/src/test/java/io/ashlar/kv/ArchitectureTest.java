@@ -22,7 +22,8 @@ class ArchitectureTest extends ModuleArchitecture {
   /** The engine uses the API's values and exceptions. */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("bucket", "node", "control", "coordinator", "replica", "storage", "topology", "protocol");
+    return Set.of(
+        "bucket", "node", "control", "coordinator", "replica", "storage", "topology", "protocol");
   }
 
   @Test

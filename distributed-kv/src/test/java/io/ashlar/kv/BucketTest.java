@@ -1,5 +1,10 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.network.codec.CompactCodec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,17 +28,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /** The methods of buckets, on three nodes in this JVM. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BucketTest {
   private static final BucketOptions DEFAULTS = BucketOptions.ofDefaults();
-  private static final BucketOptions TIMESTAMPED = DEFAULTS.withConsistency(Consistency.LAST_WRITE_WINS);
+  private static final BucketOptions TIMESTAMPED =
+      DEFAULTS.withConsistency(Consistency.LAST_WRITE_WINS);
 
   record OldOrder(long id, long cents, long discount) {}
 
@@ -49,7 +51,13 @@ class BucketTest {
   @BeforeAll
   void start(@TempDir Path directory) {
     InstantSource clock = () -> Instant.now().plusMillis(clockOffset.get());
-    cluster = LocalCluster.onDisk(directory, builder -> builder.clock(clock).maxClockSkew(Duration.ofDays(1)), "ada", "bob", "cyd");
+    cluster =
+        LocalCluster.onDisk(
+            directory,
+            builder -> builder.clock(clock).maxClockSkew(Duration.ofDays(1)),
+            "ada",
+            "bob",
+            "cyd");
     List<KvNode> nodes = cluster.startAll();
     ada = nodes.get(0);
     bob = nodes.get(1);
@@ -65,7 +73,8 @@ class BucketTest {
   @EnumSource
   void everyProcessReadsWhatAnyOtherWrites(BucketStorage storage) {
     BucketOptions options = DEFAULTS.withStorage(storage);
-    Bucket<String, byte[]> writer = ada.bucket("any " + storage, String.class, byte[].class, options);
+    Bucket<String, byte[]> writer =
+        ada.bucket("any " + storage, String.class, byte[].class, options);
     Bucket<String, byte[]> reader = client.bucket("any " + storage, String.class, byte[].class);
     byte[] large = new byte[300_000];
 
@@ -83,9 +92,11 @@ class BucketTest {
   @EnumSource
   void scanReturnsEachEntryOnceAndResumesInAnotherProcess(BucketStorage storage) {
     String name = "scanned " + storage;
-    Bucket<Integer, String> bucket = ada.bucket(name, Integer.class, String.class, DEFAULTS.withStorage(storage));
+    Bucket<Integer, String> bucket =
+        ada.bucket(name, Integer.class, String.class, DEFAULTS.withStorage(storage));
     Map<Integer, String> entries = new HashMap<>();
-    IntStream.range(0, 1_500).forEach(key -> entries.put(key, key < 30 ? "x".repeat(100_000) : "v" + key));
+    IntStream.range(0, 1_500)
+        .forEach(key -> entries.put(key, key < 30 ? "x".repeat(100_000) : "v" + key));
     bucket.putAll(entries);
     bucket.delete(77);
     entries.remove(77);
@@ -101,14 +112,19 @@ class BucketTest {
     assertThat(Set.copyOf(found).equals(entries.entrySet())).isTrue();
     assertThat(bucket.size()).isEqualTo(entries.size());
     assertThat(bucket.scan().count()).isEqualTo(entries.size());
-    assertThat(bucket.getAll(List.of(78, 77, 76))).containsExactly(Map.entry(78, "v78"), Map.entry(76, "v76"));
-    assertThatIllegalArgumentException().isThrownBy(() -> bucket.scan("page two")).withMessageContaining("cursor");
+    assertThat(bucket.getAll(List.of(78, 77, 76)))
+        .containsExactly(Map.entry(78, "v78"), Map.entry(76, "v76"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> bucket.scan("page two"))
+        .withMessageContaining("cursor");
     assertThatIllegalArgumentException().isThrownBy(() -> bucket.scan("9999"));
   }
 
   @Test
   void valuesExpireByTheirOwnOrTheBucketsTimeToLive() {
-    Bucket<String, String> bucket = ada.bucket("expiring", String.class, String.class, DEFAULTS.withTimeToLive(Duration.ofHours(1)));
+    Bucket<String, String> bucket =
+        ada.bucket(
+            "expiring", String.class, String.class, DEFAULTS.withTimeToLive(Duration.ofHours(1)));
     bucket.put("usual", "v");
     bucket.putAsync("longer", "v", Duration.ofHours(3)).join();
     bucket.put("longest", "v", Duration.ofSeconds(Long.MAX_VALUE));
@@ -117,7 +133,8 @@ class BucketTest {
     try {
       assertThat(bucket.get("usual")).isNull();
       assertThat(bucket.explain("usual").toString()).contains("no value");
-      assertThat(bucket.scan().map(Map.Entry::getKey)).containsExactlyInAnyOrder("longer", "longest");
+      assertThat(bucket.scan().map(Map.Entry::getKey))
+          .containsExactlyInAnyOrder("longer", "longest");
       assertThat(bucket.size()).isEqualTo(2);
     } finally {
       clockOffset.set(0);
@@ -126,7 +143,8 @@ class BucketTest {
 
   @Test
   void lastWriteWinsWithAnyQuorums() {
-    Bucket<String, String> bucket = ada.bucket("timestamped", String.class, String.class, TIMESTAMPED);
+    Bucket<String, String> bucket =
+        ada.bucket("timestamped", String.class, String.class, TIMESTAMPED);
 
     bucket.withQuorums(1, 1).put("k", "first");
     bucket.withQuorums(1, 3).put("k", "second");
@@ -140,9 +158,13 @@ class BucketTest {
   void linearizableBucketRejectsQuorumsThatNeedNotIntersect() {
     Bucket<String, String> bucket = ada.bucket("strict", String.class, String.class);
 
-    assertThatIllegalArgumentException().isThrownBy(() -> bucket.withQuorums(1, 3)).withMessageContaining("need not intersect");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> bucket.withQuorums(1, 3))
+        .withMessageContaining("need not intersect");
     assertThatIllegalArgumentException().isThrownBy(() -> bucket.withQuorums(2, 4));
-    assertThatIllegalArgumentException().isThrownBy(() -> ada.bucket("loose", String.class, String.class, DEFAULTS.withWriteQuorum(1)));
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> ada.bucket("loose", String.class, String.class, DEFAULTS.withWriteQuorum(1)));
     assertThat(ada.status().buckets()).doesNotContain("loose");
   }
 
@@ -150,7 +172,14 @@ class BucketTest {
   void changedQuorumAppliesToTheOldData() {
     ada.bucket("users", Integer.class, String.class).put(1, "eve");
 
-    assertThat(bob.bucket("users", Integer.class, String.class, DEFAULTS.withWriteQuorum(3).withReadQuorum(3)).get(1)).isEqualTo("eve");
+    assertThat(
+            bob.bucket(
+                    "users",
+                    Integer.class,
+                    String.class,
+                    DEFAULTS.withWriteQuorum(3).withReadQuorum(3))
+                .get(1))
+        .isEqualTo("eve");
   }
 
   @Test
@@ -159,21 +188,36 @@ class BucketTest {
 
     Map<String, ThrowingCallable> changes =
         Map.of(
-            "consistency LINEARIZABLE, not LAST_WRITE_WINS", () -> ada.bucket("fixed", String.class, String.class, TIMESTAMPED),
+            "consistency LINEARIZABLE, not LAST_WRITE_WINS",
+                () -> ada.bucket("fixed", String.class, String.class, TIMESTAMPED),
             "not SIBLINGS", () -> ada.siblingBucket("fixed", String.class, String.class),
-            "storage OS_BUFFERED, not MEMORY", () -> ada.bucket("fixed", String.class, String.class, DEFAULTS.withStorage(BucketStorage.MEMORY)),
-            "replication factor 3, not 2", () -> ada.bucket("fixed", String.class, String.class, DEFAULTS.withReplicas(2)),
+            "storage OS_BUFFERED, not MEMORY",
+                () ->
+                    ada.bucket(
+                        "fixed",
+                        String.class,
+                        String.class,
+                        DEFAULTS.withStorage(BucketStorage.MEMORY)),
+            "replication factor 3, not 2",
+                () -> ada.bucket("fixed", String.class, String.class, DEFAULTS.withReplicas(2)),
             "keys of java.lang.String", () -> ada.bucket("fixed", Long.class, String.class),
             "values of java.lang.String", () -> ada.bucket("fixed", String.class, byte[].class),
-            "there are 3 nodes", () -> ada.bucket("many", String.class, String.class, DEFAULTS.withReplicas(4)).get("k"));
-    changes.forEach((message, change) -> assertThatThrownBy(change).isExactlyInstanceOf(KvException.class).hasMessageContaining(message));
+            "there are 3 nodes",
+                () ->
+                    ada.bucket("many", String.class, String.class, DEFAULTS.withReplicas(4))
+                        .get("k"));
+    changes.forEach((message, change) ->
+        assertThatThrownBy(change)
+            .isExactlyInstanceOf(KvException.class)
+            .hasMessageContaining(message));
   }
 
   @Test
   void valueOfAnotherReleaseIsMatchedByNameOrRejected() {
     ada.bucket("orders", String.class, OldOrder.class).put("eve", new OldOrder(1, 9_900, 5));
 
-    assertThat(bob.bucket("orders", String.class, NewOrder.class).get("eve")).isEqualTo(new NewOrder(1, 5));
+    assertThat(bob.bucket("orders", String.class, NewOrder.class).get("eve"))
+        .isEqualTo(new NewOrder(1, 5));
     assertThatThrownBy(() -> bob.bucket("orders", String.class, RetypedOrder.class).get("eve"))
         .isInstanceOf(KvException.class)
         .hasMessageContaining("discount");
@@ -183,7 +227,8 @@ class BucketTest {
   void keyOfAnotherStructureIsRejected() {
     ada.bucket("by order", OldOrder.class, String.class).put(new OldOrder(1, 2, 3), "v");
 
-    assertThatThrownBy(() -> ada.bucket("by order", NewOrder.class, String.class)).hasMessageContaining("other components");
+    assertThatThrownBy(() -> ada.bucket("by order", NewOrder.class, String.class))
+        .hasMessageContaining("other components");
   }
 
   record Tagged(List<Map<String, Integer>> tags) {}
@@ -192,13 +237,18 @@ class BucketTest {
 
   @Test
   void keysWithoutFaithfulBytesAreRejected() {
-    assertThatIllegalArgumentException().isThrownBy(() -> ada.bucket("tagged", Tagged.class, String.class)).withMessageContaining("contains a Map");
-    assertThatIllegalArgumentException().isThrownBy(() -> ada.bucket("n\ud83d", String.class, String.class));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ada.bucket("tagged", Tagged.class, String.class))
+        .withMessageContaining("contains a Map");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ada.bucket("n\ud83d", String.class, String.class));
     Bucket<Named, String> named = ada.bucket("named", Named.class, String.class);
 
     named.put(new Named("a?\ud83d\ude00"), "\ud83d\ude00");
 
-    assertThatIllegalArgumentException().isThrownBy(() -> named.put(new Named("a\ud83d"), "v")).withMessageContaining("surrogate");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> named.put(new Named("a\ud83d"), "v"))
+        .withMessageContaining("surrogate");
     assertThatIllegalArgumentException().isThrownBy(() -> named.put(new Named("a"), "\ude00v"));
   }
 
@@ -209,7 +259,8 @@ class BucketTest {
 
     ada.bucket("lists", strings, orders, DEFAULTS).put("eve", List.of(new NewOrder(1, 5)));
 
-    assertThat(client.bucket("lists", strings, orders, DEFAULTS).get("eve")).containsExactly(new NewOrder(1, 5));
+    assertThat(client.bucket("lists", strings, orders, DEFAULTS).get("eve"))
+        .containsExactly(new NewOrder(1, 5));
     assertThat(orders.toString()).contains("List");
   }
 
@@ -236,14 +287,25 @@ class BucketTest {
     Context context = notes.getAsync("k").join().context();
     String token = context.token();
 
-    client.siblingBucket("notes", String.class, String.class).withQuorums(3, 3).put("k", "both", Context.parse(token));
+    client
+        .siblingBucket("notes", String.class, String.class)
+        .withQuorums(3, 3)
+        .put("k", "both", Context.parse(token));
 
-    assertThat(Context.parse(token)).isEqualTo(context).hasSameHashCodeAs(context).hasToString(token);
-    assertThat(notes.scan().map(entry -> entry.getValue().values())).containsExactly(List.of("both"));
+    assertThat(Context.parse(token))
+        .isEqualTo(context)
+        .hasSameHashCodeAs(context)
+        .hasToString(token);
+    assertThat(notes.scan().map(entry -> entry.getValue().values()))
+        .containsExactly(List.of("both"));
     assertThat(notes.explain("k").toString()).contains("1 siblings");
-    assertThatIllegalArgumentException().isThrownBy(() -> notes.put("other", "v", context)).withMessageContaining("another key");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> notes.put("other", "v", context))
+        .withMessageContaining("another key");
     for (String broken : List.of("", "?", token.substring(0, 30), token + "AA", "AQ" + token)) {
-      assertThatIllegalArgumentException().isThrownBy(() -> Context.parse(broken)).withMessageContaining("not the token");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> Context.parse(broken))
+          .withMessageContaining("not the token");
     }
     notes.delete("k", notes.get("k").context());
     assertThat(notes.size()).isZero();
@@ -265,13 +327,20 @@ class BucketTest {
 
   @Test
   void siblingsOfAKeyHaveASizeLimit() {
-    SiblingBucket<String, byte[]> bucket = ada.siblingBucket("crowded", String.class, byte[].class, DEFAULTS.withStorage(BucketStorage.MEMORY).withReplicas(1));
+    SiblingBucket<String, byte[]> bucket =
+        ada.siblingBucket(
+            "crowded",
+            String.class,
+            byte[].class,
+            DEFAULTS.withStorage(BucketStorage.MEMORY).withReplicas(1));
     byte[] value = new byte[6 << 20];
     bucket.put("k", value, bucket.emptyContext("k"));
     bucket.put("k", value, bucket.emptyContext("k"));
 
-    assertThatThrownBy(() -> bucket.put("k", value, bucket.emptyContext("k"))).hasMessageContaining("size limit");
-    assertThatThrownBy(() -> client.siblingBucket("crowded", String.class, byte[].class).get("k")).hasMessageContaining("1 MB for a client");
+    assertThatThrownBy(() -> bucket.put("k", value, bucket.emptyContext("k")))
+        .hasMessageContaining("size limit");
+    assertThatThrownBy(() -> client.siblingBucket("crowded", String.class, byte[].class).get("k"))
+        .hasMessageContaining("1 MB for a client");
     bucket.drop();
   }
 
@@ -293,19 +362,28 @@ class BucketTest {
     CountDownLatch never = new CountDownLatch(1);
 
     List<CompletableFuture<String>> nested =
-        Stream.generate(() -> names.getAsync("alias").thenApply(key -> names.getAsync(key).join() + names.get(key))).limit(10).toList();
+        Stream.generate(() ->
+                names
+                    .getAsync("alias")
+                    .thenApply(key -> names.getAsync(key).join() + names.get(key)))
+            .limit(10)
+            .toList();
     CompletableFuture<?> stuck = new CompletableFuture<>();
     Thread caller = Thread.currentThread();
     while (!stuck.isDone()) {
-      names.getAsync("alias").thenRun(() -> {
-        if (Thread.currentThread() != caller && stuck.complete(null)) {
-          assertThatCode(never::await).doesNotThrowAnyException();
-        }
-      });
+      names
+          .getAsync("alias")
+          .thenRun(() -> {
+            if (Thread.currentThread() != caller && stuck.complete(null)) {
+              assertThatCode(never::await).doesNotThrowAnyException();
+            }
+          });
       names.get("alias");
     }
 
-    assertThat(nested).allSatisfy(call -> assertThat(call).succeedsWithin(LocalCluster.PATIENCE).isEqualTo("EveEve"));
+    assertThat(nested)
+        .allSatisfy(
+            call -> assertThat(call).succeedsWithin(LocalCluster.PATIENCE).isEqualTo("EveEve"));
     assertThat(names.getAsync("eve")).succeedsWithin(LocalCluster.PATIENCE);
     never.countDown();
   }

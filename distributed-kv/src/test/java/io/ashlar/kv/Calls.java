@@ -60,7 +60,8 @@ final class Calls {
   /** Returns the first read that no write explains, as a string, or null. */
   @Nullable String violation() {
     for (Map.Entry<String, List<Call>> calls : byKey.entrySet()) {
-      List<Call> writes = calls.getValue().stream().filter(call -> call.write && !call.rejected).toList();
+      List<Call> writes =
+          calls.getValue().stream().filter(call -> call.write && !call.rejected).toList();
       for (Call read : calls.getValue()) {
         if (!read.write && read.end != NEVER && !isExplained(read, writes)) {
           return "an old or rejected value of " + calls.getKey() + ": " + read + " after " + writes;
@@ -71,9 +72,17 @@ final class Calls {
   }
 
   private boolean isExplained(Call read, List<Call> writes) {
-    long newest = writes.stream().filter(write -> write.end < read.start).mapToLong(write -> write.start).max().orElse(-1);
+    long newest =
+        writes.stream()
+            .filter(write -> write.end < read.start)
+            .mapToLong(write -> write.start)
+            .max()
+            .orElse(-1);
     return (read.value == null && newest < 0)
-        || writes.stream().anyMatch(write ->
-            Objects.equals(write.value, read.value) && write.start < read.end && write.end >= newest - marginNanos);
+        || writes.stream()
+            .anyMatch(write ->
+                Objects.equals(write.value, read.value)
+                    && write.start < read.end
+                    && write.end >= newest - marginNanos);
   }
 }

@@ -1,10 +1,12 @@
 package io.ashlar.kv;
 
-import io.ashlar.kv.node.Server;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.ashlar.kv.node.Server;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
@@ -20,18 +22,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /** Mistakes of operators and applications, and the application around a node. */
 class EverydayTroubleTest {
   @TempDir Path directory;
@@ -42,7 +42,11 @@ class EverydayTroubleTest {
 
   @Test
   void unreachableMemberIsLoggedAndDescribedWithItsAddress() {
-    try (LocalCluster cluster = new LocalCluster(builder -> builder.timeout(Duration.ofMillis(50)).startupWait(Duration.ZERO), "ada", "bob");
+    try (LocalCluster cluster =
+            new LocalCluster(
+                builder -> builder.timeout(Duration.ofMillis(50)).startupWait(Duration.ZERO),
+                "ada",
+                "bob");
         LoggedLines log = new LoggedLines(Peers.class)) {
       KvNode ada = cluster.start("ada");
       String address = cluster.members.get("bob");
@@ -50,8 +54,11 @@ class EverydayTroubleTest {
       log.await(address);
       assertThat(ada.state()).isEqualTo(NodeState.STARTING);
       LocalCluster.eventually(() -> ada.describe().contains("knows no cluster yet"));
-      assertThatThrownBy(() -> capitals(ada).get("France")).isInstanceOf(NotEnoughReplicasException.class);
-      assertThatThrownBy(ada::status).isInstanceOf(NotEnoughReplicasException.class).hasMessageContaining(address);
+      assertThatThrownBy(() -> capitals(ada).get("France"))
+          .isInstanceOf(NotEnoughReplicasException.class);
+      assertThatThrownBy(ada::status)
+          .isInstanceOf(NotEnoughReplicasException.class)
+          .hasMessageContaining(address);
     }
   }
 
@@ -60,9 +67,12 @@ class EverydayTroubleTest {
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
       KvNode ada = cluster.start("ada");
       cluster.add(cluster.builder("bob").partitions(9).build());
-      cluster.add(KvNode.builder(cluster.cluster("cyd").withDirectory(directory)).partitions(8).build());
+      cluster.add(
+          KvNode.builder(cluster.cluster("cyd").withDirectory(directory)).partitions(8).build());
 
-      LocalCluster.eventually(() -> ada.describe().contains("9 partitions") && ada.describe().contains("cyd has a directory and ada has none"));
+      LocalCluster.eventually(() ->
+          ada.describe().contains("9 partitions")
+              && ada.describe().contains("cyd has a directory and ada has none"));
     }
   }
 
@@ -72,9 +82,13 @@ class EverydayTroubleTest {
       KvNode ada = cluster.startAll().get(0);
       capitals(ada).put("France", "Paris");
       ada.close();
-      Cluster other = Cluster.of("bob", "bob=" + cluster.members.get("ada")).withDirectory(directory.resolve("ada"));
+      Cluster other =
+          Cluster.of("bob", "bob=" + cluster.members.get("ada"))
+              .withDirectory(directory.resolve("ada"));
 
-      assertThatThrownBy(() -> KvNode.builder(other).build()).isInstanceOf(KvException.class).hasMessageContaining("belongs to the node ada");
+      assertThatThrownBy(() -> KvNode.builder(other).build())
+          .isInstanceOf(KvException.class)
+          .hasMessageContaining("belongs to the node ada");
 
       assertThat(capitals(cluster.start("ada")).get("France")).isEqualTo("Paris");
     }
@@ -87,7 +101,8 @@ class EverydayTroubleTest {
         LoggedLines log = new LoggedLines(Server.class)) {
       cluster.startAll().get(0).close();
 
-      KvNode ada = cluster.add(KvNode.builder(cluster.cluster("ada").withDirectory(directory)).build());
+      KvNode ada =
+          cluster.add(KvNode.builder(cluster.cluster("ada").withDirectory(directory)).build());
 
       LocalCluster.eventually(() -> ada.state() == NodeState.FAILED);
       log.await("its cluster was founded without");
@@ -101,7 +116,9 @@ class EverydayTroubleTest {
     AtomicLong skipped = new AtomicLong();
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob")) {
       cluster.add(cluster.builder("bob").partitions(9).build());
-      KvNode ada = cluster.add(cluster.builder("ada").ticker(() -> System.nanoTime() + skipped.get()).build());
+      KvNode ada =
+          cluster.add(
+              cluster.builder("ada").ticker(() -> System.nanoTime() + skipped.get()).build());
       LocalCluster.eventually(() -> ada.describe().contains("9 partitions"));
 
       skipped.set(Duration.ofMinutes(1).toNanos());
@@ -113,7 +130,8 @@ class EverydayTroubleTest {
   @Test
   @Tag("ci")
   void dropFreesTheDiskAndAClientRejectsABackupWithLargeValues() throws IOException {
-    try (LocalCluster cluster = LocalCluster.onDisk(directory, builder -> builder.storeMemoryBytes(8 << 20), "ada")) {
+    try (LocalCluster cluster =
+        LocalCluster.onDisk(directory, builder -> builder.storeMemoryBytes(8 << 20), "ada")) {
       KvNode ada = cluster.startAll().get(0);
       Bucket<Integer, byte[]> files = ada.bucket("files", Integer.class, byte[].class);
       byte[] value = new byte[1 << 20];
@@ -126,14 +144,21 @@ class EverydayTroubleTest {
 
       files.drop();
 
-      await().atMost(LocalCluster.PATIENCE).ignoreExceptions().until(() -> tableBytes(directory.resolve("ada/kv")) < 1 << 20);
-      assertThatThrownBy(() -> cluster.connect().restore(backup)).hasMessageContaining("through a node");
+      await()
+          .atMost(LocalCluster.PATIENCE)
+          .ignoreExceptions()
+          .until(() -> tableBytes(directory.resolve("ada/kv")) < 1 << 20);
+      assertThatThrownBy(() -> cluster.connect().restore(backup))
+          .hasMessageContaining("through a node");
     }
   }
 
   private static long tableBytes(Path store) throws IOException {
     try (Stream<Path> files = Files.list(store)) {
-      return files.filter(file -> file.toString().endsWith(".sst")).mapToLong(file -> file.toFile().length()).sum();
+      return files
+          .filter(file -> file.toString().endsWith(".sst"))
+          .mapToLong(file -> file.toFile().length())
+          .sum();
     }
   }
 
@@ -161,7 +186,9 @@ class EverydayTroubleTest {
       }
 
       for (int attempt = 0; attempt < 2; attempt++) {
-        assertThatThrownBy(() -> cluster.start("ada")).isInstanceOf(KvException.class).hasMessageContaining("Empty it");
+        assertThatThrownBy(() -> cluster.start("ada"))
+            .isInstanceOf(KvException.class)
+            .hasMessageContaining("Empty it");
       }
       assertThat(unused.all()).noneMatch(line -> line.contains("is open"));
     }
@@ -177,7 +204,10 @@ class EverydayTroubleTest {
 
       peers.close();
 
-      assertThat(waiting).failsWithin(LocalCluster.PATIENCE).withThrowableThat().withMessageContaining("closed");
+      assertThat(waiting)
+          .failsWithin(LocalCluster.PATIENCE)
+          .withThrowableThat()
+          .withMessageContaining("closed");
       assertThatIllegalStateException().isThrownBy(() -> capitals.get("France"));
       assertThat(ada.state()).isEqualTo(NodeState.CLOSED);
       assertThat(ada.describe()).isEqualTo("ada is closed");
@@ -191,14 +221,20 @@ class EverydayTroubleTest {
       KvNode ada = LocalCluster.awaitServing(KvNode.builder(peers).build());
       Bucket<String, String> capitals = capitals(ada);
 
-      assertThat(CompletableFuture.runAsync(() -> capitals.put("France", "Paris"), peers.executor()))
+      assertThat(
+              CompletableFuture.runAsync(() -> capitals.put("France", "Paris"), peers.executor()))
           .failsWithin(LocalCluster.PATIENCE)
           .withThrowableThat()
           .withMessageContaining("use the asynchronous method");
-      assertThat(CompletableFuture.supplyAsync(ada::describe, peers.executor()).join()).contains("ada is serving");
+      assertThat(CompletableFuture.supplyAsync(ada::describe, peers.executor()).join())
+          .contains("ada is serving");
       CompletableFuture.runAsync(ada::close, peers.executor()).join();
 
-      KvNode again = await().atMost(LocalCluster.PATIENCE).ignoreExceptions().until(() -> KvNode.builder(peers).build(), node -> true);
+      KvNode again =
+          await()
+              .atMost(LocalCluster.PATIENCE)
+              .ignoreExceptions()
+              .until(() -> KvNode.builder(peers).build(), node -> true);
       assertThat(capitals(LocalCluster.awaitServing(again)).size()).isZero();
       again.close();
     }
@@ -206,7 +242,8 @@ class EverydayTroubleTest {
 
   @Test
   void interruptedThreadGivesUpItsCallAndStillClosesItsNode() {
-    try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "ada", "bob")) {
+    try (LocalCluster cluster =
+        LocalCluster.onDisk(directory, UnaryOperator.identity(), "ada", "bob")) {
       KvNode ada = cluster.start("ada");
       Bucket<String, String> capitals = capitals(ada);
 
@@ -222,10 +259,12 @@ class EverydayTroubleTest {
 
   @Test
   void callThatWaitsForTheClusterEndsAtItsDeadline() {
-    try (LocalCluster cluster = new LocalCluster(builder -> builder.startupWait(Duration.ofHours(1)), "ada", "bob")) {
+    try (LocalCluster cluster =
+        new LocalCluster(builder -> builder.startupWait(Duration.ofHours(1)), "ada", "bob")) {
       Bucket<String, String> capitals = capitals(cluster.start("ada"));
 
-      assertThatThrownBy(() -> Deadline.after(Duration.ofMillis(30)).call(() -> capitals.get("France")))
+      assertThatThrownBy(
+              () -> Deadline.after(Duration.ofMillis(30)).call(() -> capitals.get("France")))
           .isInstanceOfAny(NotEnoughReplicasException.class, DeadlineExceededException.class);
     }
   }
@@ -243,7 +282,10 @@ class EverydayTroubleTest {
       ada.close();
       cluster.start("ada");
 
-      await().atMost(LocalCluster.PATIENCE).ignoreExceptionsInstanceOf(KvException.class).until(() -> capitals.get("France") == null);
+      await()
+          .atMost(LocalCluster.PATIENCE)
+          .ignoreExceptionsInstanceOf(KvException.class)
+          .until(() -> capitals.get("France") == null);
       assertThat(client).hasToString("KvClient[default]");
     }
   }
@@ -266,9 +308,17 @@ class EverydayTroubleTest {
 
       capitals(second).put("France", "Paris");
 
-      assertThat(registry.get("ashlar.kv.calls").tags("name", "ada", "call", "write", "outcome", "success").functionCounter().count()).isOne();
+      assertThat(
+              registry
+                  .get("ashlar.kv.calls")
+                  .tags("name", "ada", "call", "write", "outcome", "success")
+                  .functionCounter()
+                  .count())
+          .isOne();
       assertThat(registry.get("ashlar.kv.readable").gauge().value()).isOne();
-      assertThat(registry.getMeters()).allSatisfy(meter -> meter.measure().forEach(value -> assertThat(value.getValue()).isNotNegative()));
+      assertThat(registry.getMeters())
+          .allSatisfy(meter ->
+              meter.measure().forEach(value -> assertThat(value.getValue()).isNotNegative()));
       assertThat(second).hasToString("KvNode[ada, SERVING]");
     }
   }
@@ -292,20 +342,31 @@ class EverydayTroubleTest {
             () -> KvNode.builder(cluster).maxClockSkew(Duration.ZERO),
             () -> KvNode.builder(cluster).host(Host.of("bob")),
             () -> KvNode.builder(cluster).host(new Host("ada", "", 0)).build(),
-            () -> KvNode.builder(cluster).transport(TcpTransport.builder().threads(2).build()).build(),
+            () ->
+                KvNode.builder(cluster)
+                    .transport(TcpTransport.builder().threads(2).build())
+                    .build(),
             () -> options.withReplicas(17),
             () -> options.withReadQuorum(0),
             () -> options.withTimeToLive(Duration.ZERO),
             () -> ClusterChange.join("a=localhost:1,b=localhost:2"),
             () -> ClusterChange.replace("a", "a=localhost:1"));
     mistakes.forEach(mistake -> assertThatIllegalArgumentException().isThrownBy(mistake));
-    assertThatIllegalStateException().isThrownBy(() -> ClusterChange.leave("a").withPlacement("", 1)).withMessageContaining("a leaves");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> ClusterChange.leave("a").withPlacement("", 1))
+        .withMessageContaining("a leaves");
 
     try (LocalCluster local = LocalCluster.inMemory("ada")) {
       KvNode ada = local.start("ada");
-      assertThatIllegalArgumentException().isThrownBy(() -> ada.bucket("", String.class, String.class));
-      assertThatIllegalArgumentException().isThrownBy(() -> ada.bucket("b", String.class, String.class, options.withStorage(BucketStorage.SYNC)));
-      assertThatIllegalArgumentException().isThrownBy(() -> ada.siblingBucket("b", String.class, String.class, options.withTimeToLive(Duration.ofDays(1))));
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> ada.bucket("", String.class, String.class));
+      assertThatIllegalArgumentException()
+          .isThrownBy(() ->
+              ada.bucket("b", String.class, String.class, options.withStorage(BucketStorage.SYNC)));
+      assertThatIllegalArgumentException()
+          .isThrownBy(() ->
+              ada.siblingBucket(
+                  "b", String.class, String.class, options.withTimeToLive(Duration.ofDays(1))));
     }
   }
 }

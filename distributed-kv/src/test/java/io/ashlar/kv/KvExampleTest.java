@@ -1,5 +1,8 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.network.Cluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -12,8 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What the README shows. */
 class KvExampleTest {
@@ -26,7 +27,10 @@ class KvExampleTest {
 
   @Test
   void threeNodesOutliveOneOfThem() {
-    String members = Stream.of("ada", "bob", "cyd").map(name -> name + "=" + LocalCluster.freeAddress()).collect(Collectors.joining(","));
+    String members =
+        Stream.of("ada", "bob", "cyd")
+            .map(name -> name + "=" + LocalCluster.freeAddress())
+            .collect(Collectors.joining(","));
     // snippet: cluster
     // members is "ada=localhost:4701,bob=localhost:4702,cyd=localhost:4703"
     KvNode ada = KvNode.builder(Cluster.of("ada", members)).build();
@@ -62,7 +66,8 @@ class KvExampleTest {
 
       assertThatThrownBy(() -> balances.put("eve", 0L))
           .isInstanceOf(NotEnoughReplicasException.class)
-          .hasMessageContainingAll("needs 2 replicas, and 1 are available", "bob is not connected", "It had no effect");
+          .hasMessageContainingAll(
+              "needs 2 replicas, and 1 are available", "bob is not connected", "It had no effect");
       assertThatThrownBy(() -> balances.get("eve")).isInstanceOf(NotEnoughReplicasException.class);
     }
   }
@@ -74,7 +79,8 @@ class KvExampleTest {
     MeterRegistry registry = new SimpleMeterRegistry();
     // snippet: production
     // Without a directory, everything is in memory.
-    KvNode node = KvNode.builder(Cluster.of(name, members).withDirectory(home)).serveClients().build();
+    KvNode node =
+        KvNode.builder(Cluster.of(name, members).withDirectory(home)).serveClients().build();
     new KvMetrics(node).bindTo(registry);
     // end
     LocalCluster.awaitServing(node);

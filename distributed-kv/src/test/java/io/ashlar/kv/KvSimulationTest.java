@@ -20,12 +20,18 @@ class KvSimulationTest {
 
   @Test
   void keepsEachPromiseWhileOneClockIsWrongByAnHour() {
-    System.out.println(new SimulatedCluster.Setting(null, true, false).check().sweep(FIRST + 1_000, Tier.select(2, 15, 200)));
+    System.out.println(
+        new SimulatedCluster.Setting(null, true, false)
+            .check()
+            .sweep(FIRST + 1_000, Tier.select(2, 15, 200)));
   }
 
   @Test
   void keepsEachPromiseOnSlowDisksThatOftenLosePower() {
-    System.out.println(new SimulatedCluster.Setting(BucketStorage.SYNC, false, true).check().sweep(FIRST + 2_000, Tier.select(1, 15, 200)));
+    System.out.println(
+        new SimulatedCluster.Setting(BucketStorage.SYNC, false, true)
+            .check()
+            .sweep(FIRST + 2_000, Tier.select(1, 15, 200)));
   }
 
   @Test

@@ -1,16 +1,16 @@
 package io.ashlar.kv;
 
-import java.time.Duration;
-import java.util.concurrent.Callable;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 
 /** Nodes in this JVM that talk over loopback, at ports that were free a moment ago. */
@@ -53,7 +53,8 @@ final class LocalCluster implements AutoCloseable {
   }
 
   KvNodeBuilder builder(String name) {
-    return options.apply(KvNode.builder(cluster(name)).partitions(8).timeout(PATIENCE).serveClients());
+    return options.apply(
+        KvNode.builder(cluster(name)).partitions(8).timeout(PATIENCE).serveClients());
   }
 
   KvNode start(String name) {

@@ -1,5 +1,7 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
@@ -17,8 +19,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The memory budget, in heaps of a fixed size where that is the point. */
 class MemoryTest {
@@ -26,7 +26,8 @@ class MemoryTest {
     try (ChildJvm child =
         ChildJvm.builder(Scenarios.class)
             .jvmArguments("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
-            .arguments(Stream.concat(Stream.of(scenario), Stream.of(arguments)).toArray(String[]::new))
+            .arguments(
+                Stream.concat(Stream.of(scenario), Stream.of(arguments)).toArray(String[]::new))
             .timeLimit(Duration.ofMinutes(30))
             .start()) {
       int code = child.awaitExit();
@@ -38,7 +39,8 @@ class MemoryTest {
   @Test
   void fullBucketRejectsWritesAndAcceptsThemAgainAfterDeletions() {
     try (LocalCluster cluster = new LocalCluster(builder -> builder.memoryBytes(2 << 20), "ada")) {
-      Bucket<Integer, byte[]> bucket = cluster.startAll().get(0).bucket("full", Integer.class, byte[].class);
+      Bucket<Integer, byte[]> bucket =
+          cluster.startAll().get(0).bucket("full", Integer.class, byte[].class);
       byte[] value = new byte[100_000];
 
       assertThatThrownBy(() -> IntStream.range(0, 30).forEach(key -> bucket.put(key, value)))
@@ -55,9 +57,11 @@ class MemoryTest {
   @Test
   void putAllSlowsDownInsteadOfExceedingTheLimits() {
     try (LocalCluster cluster = new LocalCluster(builder -> builder.maxCalls(3), "ada")) {
-      Bucket<Integer, Integer> bucket = cluster.startAll().get(0).bucket("many", Integer.class, Integer.class);
+      Bucket<Integer, Integer> bucket =
+          cluster.startAll().get(0).bucket("many", Integer.class, Integer.class);
 
-      bucket.putAll(IntStream.range(0, 200).boxed().collect(Collectors.toMap(key -> key, key -> key)));
+      bucket.putAll(
+          IntStream.range(0, 200).boxed().collect(Collectors.toMap(key -> key, key -> key)));
 
       assertThat(bucket.size()).isEqualTo(200);
     }
@@ -86,10 +90,11 @@ class MemoryTest {
     private Scenarios() {}
 
     public static void main(String[] arguments) throws Exception {
-      Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
-        failure.printStackTrace(System.out);
-        Runtime.getRuntime().halt(1);
-      });
+      Thread.currentThread()
+          .setUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace(System.out);
+            Runtime.getRuntime().halt(1);
+          });
       switch (arguments[0]) {
         case "reads" -> readLargeValues(Path.of(arguments[1]));
         case "stopped" -> writeBesideAStoppedMember();
@@ -99,18 +104,33 @@ class MemoryTest {
     }
 
     private static void readLargeValues(Path directory) {
-      LocalCluster cluster = LocalCluster.onDisk(directory, builder -> builder.storeMemoryBytes(8 << 20).memoryBytes(24 << 20), "ada", "bob", "cyd");
-      Bucket<Integer, byte[]> files = cluster.startAll().get(0).bucket("files", Integer.class, byte[].class);
+      LocalCluster cluster =
+          LocalCluster.onDisk(
+              directory,
+              builder -> builder.storeMemoryBytes(8 << 20).memoryBytes(24 << 20),
+              "ada",
+              "bob",
+              "cyd");
+      Bucket<Integer, byte[]> files =
+          cluster.startAll().get(0).bucket("files", Integer.class, byte[].class);
       IntStream.range(0, 5).forEach(key -> files.put(key, new byte[1 << 20]));
 
       List<CompletableFuture<Boolean>> reads =
           IntStream.range(0, 2_000)
-              .mapToObj(i -> files.getAsync(i % 5).handle((value, failure) ->
-                  failure == null ? value.length == 1 << 20 : failure.getCause() instanceof ResilienceException))
+              .mapToObj(i ->
+                  files
+                      .getAsync(i % 5)
+                      .handle((value, failure) ->
+                          failure == null
+                              ? value.length == 1 << 20
+                              : failure.getCause() instanceof ResilienceException))
               .toList();
 
       assertThat(reads).allMatch(CompletableFuture::join);
-      await().atMost(LocalCluster.PATIENCE).ignoreExceptionsInstanceOf(OverloadedException.class).until(() -> files.get(0).length == 1 << 20);
+      await()
+          .atMost(LocalCluster.PATIENCE)
+          .ignoreExceptionsInstanceOf(OverloadedException.class)
+          .until(() -> files.get(0).length == 1 << 20);
     }
 
     private static void writeBesideAStoppedMember() {
@@ -131,14 +151,21 @@ class MemoryTest {
 
     /** Writes as fast as the node accepts. Without the purge, the tombstones alone need 900 MB. */
     private static void writeSessions(int count) {
-      KvNode node = KvNode.builder(Cluster.of("ada", "ada=" + LocalCluster.freeAddress())).memoryBytes(128 << 20).build();
+      KvNode node =
+          KvNode.builder(Cluster.of("ada", "ada=" + LocalCluster.freeAddress()))
+              .memoryBytes(128 << 20)
+              .build();
       BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(Duration.ofSeconds(1));
-      Bucket<Integer, byte[]> sessions = node.bucket("sessions", Integer.class, byte[].class, options);
+      Bucket<Integer, byte[]> sessions =
+          node.bucket("sessions", Integer.class, byte[].class, options);
       long start = System.nanoTime();
       int pauses = 0;
       for (int from = 0; from < count; ) {
         try {
-          sessions.putAll(IntStream.range(from, from + 10_000).boxed().collect(Collectors.toMap(key -> key, key -> new byte[100])));
+          sessions.putAll(
+              IntStream.range(from, from + 10_000)
+                  .boxed()
+                  .collect(Collectors.toMap(key -> key, key -> new byte[100])));
           from += 10_000;
         } catch (OverloadedException e) {
           pauses++;
@@ -146,7 +173,14 @@ class MemoryTest {
       }
       long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
       LocalCluster.eventually(() -> node.runtime.budget.used() < 2 << 20);
-      System.out.println(count + " sessions in " + seconds + " s, " + pauses + " batches repeated; left are " + node.runtime.budget);
+      System.out.println(
+          count
+              + " sessions in "
+              + seconds
+              + " s, "
+              + pauses
+              + " batches repeated; left are "
+              + node.runtime.budget);
     }
   }
 }

@@ -26,17 +26,26 @@ enum Mutant {
           + "      else { stamp(coordinator.nextCounter(high)); high = -1; resume(); }\n"
           + "    } else {"),
   REMOVES_A_TOMBSTONE_TOO_EARLY(
-      scripted(BucketStorage.SYNC, Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing, "while a replica is away"),
+      scripted(
+          BucketStorage.SYNC,
+          Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing,
+          "while a replica is away"),
       "replica/Purge",
       "    long synced = held.synced();",
       "    long synced = held.synced();\n    shard.raise(0, 0, shard.sealed());\n    shard.raise(0, high, 0);"),
   IGNORES_THE_PURGE_FLOOR_OF_A_SOURCE(
-      scripted(BucketStorage.SYNC, Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing, "all agree"),
+      scripted(
+          BucketStorage.SYNC,
+          Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing,
+          "all agree"),
       "replica/Pull",
       "return floor > shard.purged() ? floor : 0;",
       "return 0;"),
   ACCEPTS_A_WRITE_BELOW_THE_FLOOR(
-      scripted(BucketStorage.MEMORY, Scripts::delayedWriteBelowThePurgeFloorIsRejected, "below the floor"),
+      scripted(
+          BucketStorage.MEMORY,
+          Scripts::delayedWriteBelowThePurgeFloorIsRejected,
+          "below the floor"),
       "replica/CallServer",
       "if (isDelayed(shard, stored, cell)) {",
       "if (false) {"),
@@ -46,12 +55,16 @@ enum Mutant {
       "Murmur3.hash64(keyHash + cell.digest())",
       "keyHash + cell.digest()"),
   MISSES_A_WRITE_BETWEEN_COPY_AND_SWITCH(
-      scripted(BucketStorage.MEMORY, Scripts::writeBetweenCopyAndSwitchReachesTheNewReplica, "new replicas lacks"),
+      scripted(
+          BucketStorage.MEMORY,
+          Scripts::writeBetweenCopyAndSwitchReachesTheNewReplica,
+          "new replicas lacks"),
       "topology/ReplicaSet",
       "Integer.bitCount(replicas & targetMask) >= requiredTargets",
       "true"),
   OLD_REPLICAS_FORM_A_QUORUM_AFTER_THE_SWITCH(
-      scripted(BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
+      scripted(
+          BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
       "replica/CallServer",
       "epoch == holdings.topology.epoch()",
       "true"),
@@ -71,12 +84,16 @@ enum Mutant {
       "!replicas.isWriteQuorum(holders, 0)",
       "false"),
   COUNTS_A_LOST_INCARNATION(
-      scripted(BucketStorage.MEMORY, Scripts::acknowledgementOfALostIncarnationStopsCounting, "is missing"),
+      scripted(
+          BucketStorage.MEMORY,
+          Scripts::acknowledgementOfALostIncarnationStopsCounting,
+          "is missing"),
       "topology/Draft",
       "hasNewEpoch || hasNewLayout ? 1 : 0",
       "hasNewLayout ? 1 : 0"),
   TRUSTS_A_NODE_WITHOUT_ITS_DATA(
-      scripted(BucketStorage.MEMORY, Scripts::replicaWithoutItsDataJoinsNoQuorum, "the state of n0"),
+      scripted(
+          BucketStorage.MEMORY, Scripts::replicaWithoutItsDataJoinsNoQuorum, "the state of n0"),
       "replica/Holdings",
       "store.completeSince(bucket.storage()) >= registered.served()",
       "true"),
@@ -114,7 +131,8 @@ enum Mutant {
   private static Check simulated(SimulatedCluster.Setting setting, int killer, String symptom) {
     IntConsumer attempt =
         number -> {
-          Throwable failure = setting.check().run(KvSimulationTest.FIRST + killer + number).failure();
+          Throwable failure =
+              setting.check().run(KvSimulationTest.FIRST + killer + number).failure();
           if (failure != null) {
             throw new AssertionError("seed " + (killer + number) + ": " + failure, failure);
           }

@@ -1,9 +1,10 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The checks find each known mistake: they can fail, and for the right reasons. */
 @Tag("ci")
@@ -11,9 +12,22 @@ public class MutantsTest {
   @ParameterizedTest
   @EnumSource
   void checksFindTheMistake(Mutant mutant) throws ReflectiveOperationException {
-    String finding = (String) mutant.patch.load("MutantsTest").getMethod("find", String.class).invoke(null, mutant.name());
+    String finding =
+        (String)
+            mutant
+                .patch
+                .load("MutantsTest")
+                .getMethod("find", String.class)
+                .invoke(null, mutant.name());
 
-    System.out.println(mutant + ": " + finding.lines().findFirst().map(line -> line.substring(0, Math.min(160, line.length()))).orElse("survives"));
+    System.out.println(
+        mutant
+            + ": "
+            + finding
+                .lines()
+                .findFirst()
+                .map(line -> line.substring(0, Math.min(160, line.length())))
+                .orElse("survives"));
     assertThat(finding).as("the finding").isNotEmpty();
   }
 

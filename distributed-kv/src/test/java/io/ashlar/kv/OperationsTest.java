@@ -1,5 +1,8 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.kv.replica.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,8 +24,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The procedures of {@code docs/operations.md}, on nodes in this JVM. */
 class OperationsTest {
@@ -78,7 +79,14 @@ class OperationsTest {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
       List<KvNode> nodes = new ArrayList<>(cluster.startAll());
       nodes.get(0).bucket("accounts", Integer.class, String.class).putAll(ENTRIES);
-      nodes.get(0).bucket("data", Integer.class, String.class, BucketOptions.ofDefaults().withStorage(BucketStorage.MEMORY)).putAll(ENTRIES);
+      nodes
+          .get(0)
+          .bucket(
+              "data",
+              Integer.class,
+              String.class,
+              BucketOptions.ofDefaults().withStorage(BucketStorage.MEMORY))
+          .putAll(ENTRIES);
 
       restartOneByOne(cluster, nodes);
 
@@ -136,11 +144,14 @@ class OperationsTest {
       KvClient store = cluster.connect();
       data(store).putAll(ENTRIES);
       AtomicBoolean isRunning = new AtomicBoolean(true);
-      CompletableFuture<?> load = CompletableFuture.runAsync(() -> {
-        for (int key = 0; isRunning.get(); key = (key + 1) % ENTRIES.size()) {
-          data(store).put(key, ENTRIES.get(key));
-        }
-      }, task -> new Thread(task).start());
+      CompletableFuture<?> load =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int key = 0; isRunning.get(); key = (key + 1) % ENTRIES.size()) {
+                  data(store).put(key, ENTRIES.get(key));
+                }
+              },
+              task -> new Thread(task).start());
       String dee = cluster.configure("dee");
       cluster.start("dee");
 
@@ -156,8 +167,11 @@ class OperationsTest {
       assertThat(ada.describe()).contains("is not a member");
       ada.close();
       assertComplete(store);
-      assertThat(store.status().nodes()).extracting(ClusterStatus.Node::name).containsExactly("bob", "cyd", "dee");
-      assertThatThrownBy(() -> store.leave("bob")).hasMessageContaining("need 3 nodes, and 2 would remain");
+      assertThat(store.status().nodes())
+          .extracting(ClusterStatus.Node::name)
+          .containsExactly("bob", "cyd", "dee");
+      assertThatThrownBy(() -> store.leave("bob"))
+          .hasMessageContaining("need 3 nodes, and 2 would remain");
     }
   }
 
@@ -186,7 +200,9 @@ class OperationsTest {
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
       KvNode ada = cluster.startAll().get(0);
       data(ada).putAll(ENTRIES);
-      CompletableFuture<?> join = CompletableFuture.runAsync(() -> ada.join(cluster.configure("dee")), task -> new Thread(task).start());
+      CompletableFuture<?> join =
+          CompletableFuture.runAsync(
+              () -> ada.join(cluster.configure("dee")), task -> new Thread(task).start());
       LocalCluster.eventually(() -> ada.status().isMoving());
       assertThat(ada.status().toString()).contains("UNREACHABLE", "joining");
       assertComplete(ada);
@@ -246,7 +262,8 @@ class OperationsTest {
 
       assertThat(ada.backup(file)).isEqualTo(303);
       assertThatThrownBy(() -> ada.restore(file)).hasMessageContaining("drop it first");
-      assertThatThrownBy(() -> ada.backup(directory.resolve("missing/backup"))).isInstanceOf(UncheckedIOException.class);
+      assertThatThrownBy(() -> ada.backup(directory.resolve("missing/backup")))
+          .isInstanceOf(UncheckedIOException.class);
     }
 
     InstantSource later = InstantSource.offset(InstantSource.system(), Duration.ofDays(2));
@@ -262,12 +279,14 @@ class OperationsTest {
         }
       }
       assertThat(zoe.status().buckets()).isEmpty();
-      assertThatThrownBy(() -> zoe.restore(directory.resolve("missing"))).isInstanceOf(UncheckedIOException.class);
+      assertThatThrownBy(() -> zoe.restore(directory.resolve("missing")))
+          .isInstanceOf(UncheckedIOException.class);
 
       assertThat(zoe.restore(file)).isEqualTo(302);
 
       assertComplete(zoe);
-      assertThat(zoe.siblingBucket("notes", String.class, String.class).get("k").values()).containsExactlyInAnyOrder("one", "two");
+      assertThat(zoe.siblingBucket("notes", String.class, String.class).get("k").values())
+          .containsExactlyInAnyOrder("one", "two");
     }
   }
 

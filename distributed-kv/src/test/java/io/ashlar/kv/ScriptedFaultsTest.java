@@ -1,15 +1,16 @@
 package io.ashlar.kv;
 
-import io.ashlar.testkit.files.OperationKind;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.kv.memory.Budget;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.simulation.CrashKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Particular faults in virtual time. */
 class ScriptedFaultsTest {
@@ -65,159 +66,197 @@ class ScriptedFaultsTest {
 
   @Test
   void returningNodeCopiesOnlyWhatItHasMissed() {
-    Scripts.run(BucketStorage.OS_BUFFERED, script -> {
-      script.putAll("n0", 0, 2_000, "v".repeat(1_000));
-      script.nodes.await("all agree", script.nodes::haveConverged);
-      script.stop("n2", CrashKind.PROCESS_KILL);
-      script.putAll("n0", 0, 20, "new");
-      script.start("n2");
-      long before = script.repairBytes();
+    Scripts.run(
+        BucketStorage.OS_BUFFERED,
+        script -> {
+          script.putAll("n0", 0, 2_000, "v".repeat(1_000));
+          script.nodes.await("all agree", script.nodes::haveConverged);
+          script.stop("n2", CrashKind.PROCESS_KILL);
+          script.putAll("n0", 0, 20, "new");
+          script.start("n2");
+          long before = script.repairBytes();
 
-      script.nodes.await("all agree", script.nodes::haveConverged);
+          script.nodes.await("all agree", script.nodes::haveConverged);
 
-      assertThat(script.nodes.server("n2").stats.repairedCells.sum()).isEqualTo(20);
-      assertThat(script.repairBytes() - before).as("bytes, of 2,000,000 that are stored").isLessThan(15_000);
-    });
+          assertThat(script.nodes.server("n2").stats.repairedCells.sum()).isEqualTo(20);
+          assertThat(script.repairBytes() - before)
+              .as("bytes, of 2,000,000 that are stored")
+              .isLessThan(15_000);
+        });
   }
 
   @Test
   void interruptedMoveResumesWithoutCopyingTwice() {
-    Scripts.run(BucketStorage.SYNC, script -> {
-      script.putAll("n0", 0, 1_000, "v".repeat(2_000));
-      script.nodes.options = builder -> ((KvNodeBuilder) builder).repairBytesPerSecond(1 << 17);
-      script.beginReplacement();
-      script.runFor(9_000);
-      long copied = script.nodes.server("n3").stats.repairedCells.sum();
+    Scripts.run(
+        BucketStorage.SYNC,
+        script -> {
+          script.putAll("n0", 0, 1_000, "v".repeat(2_000));
+          script.nodes.options = builder -> ((KvNodeBuilder) builder).repairBytesPerSecond(1 << 17);
+          script.beginReplacement();
+          script.runFor(9_000);
+          long copied = script.nodes.server("n3").stats.repairedCells.sum();
 
-      script.restart("n3", CrashKind.POWER_LOSS);
-      script.nodes.awaitHealthy();
+          script.restart("n3", CrashKind.POWER_LOSS);
+          script.nodes.awaitHealthy();
 
-      assertThat(copied).isBetween(100L, 1_000L);
-      assertThat(script.nodes.server("n3").stats.repairedCells.sum()).isEqualTo(1_001 - copied);
-    });
+          assertThat(copied).isBetween(100L, 1_000L);
+          assertThat(script.nodes.server("n3").stats.repairedCells.sum()).isEqualTo(1_001 - copied);
+        });
   }
 
   @Test
   void expiredValuesFreeTheirMemory() {
-    Scripts.run(BucketStorage.MEMORY, script -> {
-      Budget budget = script.nodes.incarnation("n1").store().runtime.budget;
-      for (int key = 0; key < 50; key++) {
-        String name = "k" + key;
-        script.call("n0", at -> at.linear().putAsync(name, "v".repeat(100_000), Duration.ofSeconds(10)));
-      }
-      assertThat(budget.used()).isGreaterThan(4_000_000);
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          Budget budget = script.nodes.incarnation("n1").store().runtime.budget;
+          for (int key = 0; key < 50; key++) {
+            String name = "k" + key;
+            script.call(
+                "n0",
+                at -> at.linear().putAsync(name, "v".repeat(100_000), Duration.ofSeconds(10)));
+          }
+          assertThat(budget.used()).isGreaterThan(4_000_000);
 
-      script.stop("n2", CrashKind.PROCESS_KILL);
-      script.runFor(11_000);
+          script.stop("n2", CrashKind.PROCESS_KILL);
+          script.runFor(11_000);
 
-      assertThat(budget.used()).as("while a replica is away").isLessThan(100_000);
-      script.start("n2");
-      script.nodes.await("the purge", () -> script.nodes.areHealthy() && script.nodes.tombstones() == 0);
-    });
+          assertThat(budget.used()).as("while a replica is away").isLessThan(100_000);
+          script.start("n2");
+          script.nodes.await(
+              "the purge", () -> script.nodes.areHealthy() && script.nodes.tombstones() == 0);
+        });
   }
 
   @Test
   void restoredNodeLosesNoNewSibling() {
-    Scripts.run(BucketStorage.OS_BUFFERED, script -> {
-      Context nothing = script.call("n0", at -> at.all().getAsync("k")).context();
-      script.restart("n0", CrashKind.PROCESS_KILL); // makes its backup
-      for (int i = 0; i < 2; i++) {
-        script.call("n0", at -> at.all().getAsync("k").thenCompose(read -> at.all().putAsync("k", "old", read.context())));
-      }
-      script.nodes.restoreBackup("n0");
-      script.start("n0");
-      script.runFor(100);
+    Scripts.run(
+        BucketStorage.OS_BUFFERED,
+        script -> {
+          Context nothing = script.call("n0", at -> at.all().getAsync("k")).context();
+          script.restart("n0", CrashKind.PROCESS_KILL); // makes its backup
+          for (int i = 0; i < 2; i++) {
+            script.call(
+                "n0",
+                at ->
+                    at.all()
+                        .getAsync("k")
+                        .thenCompose(read -> at.all().putAsync("k", "old", read.context())));
+          }
+          script.nodes.restoreBackup("n0");
+          script.start("n0");
+          script.runFor(100);
 
-      script.call("n0", at -> at.all().putAsync("k", "new", nothing));
+          script.call("n0", at -> at.all().putAsync("k", "new", nothing));
 
-      script.nodes.await("all agree", script.nodes::haveConverged);
-      assertThat(script.call("n1", at -> at.all().getAsync("k")).values()).containsExactlyInAnyOrder("old", "new");
-    });
+          script.nodes.await("all agree", script.nodes::haveConverged);
+          assertThat(script.call("n1", at -> at.all().getAsync("k")).values())
+              .containsExactlyInAnyOrder("old", "new");
+        });
   }
 
   @Test
   void bucketsServeWhileTheMetadataGroupHasNoMajority() {
-    Scripts.run(BucketStorage.MEMORY, script -> {
-      script.nodes.add(SimulatedNodes.CLIENT, script.nodes.founders);
-      script.runFor(1_000);
-      script.simulation.network().partition(List.of("n0"), List.of("n1", "n2"));
-      script.simulation.network().partition(List.of("n1"), List.of("n2"));
-      script.runFor(10_000);
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          script.nodes.add(SimulatedNodes.CLIENT, script.nodes.founders);
+          script.runFor(1_000);
+          script.simulation.network().partition(List.of("n0"), List.of("n1", "n2"));
+          script.simulation.network().partition(List.of("n1"), List.of("n2"));
+          script.runFor(10_000);
 
-      script.put(SimulatedNodes.CLIENT, "k", "v");
+          script.put(SimulatedNodes.CLIENT, "k", "v");
 
-      assertThat(script.get(SimulatedNodes.CLIENT, "k")).isEqualTo("v");
-      assertThat(script.nodes.call(SimulatedNodes.CLIENT, at -> at.store().bucket("new", String.class, String.class).getAsync("k")))
-          .failsWithin(Duration.ZERO)
-          .withThrowableThat()
-          .withMessageContaining("could not be opened");
-    });
+          assertThat(script.get(SimulatedNodes.CLIENT, "k")).isEqualTo("v");
+          assertThat(
+                  script.nodes.call(
+                      SimulatedNodes.CLIENT,
+                      at -> at.store().bucket("new", String.class, String.class).getAsync("k")))
+              .failsWithin(Duration.ZERO)
+              .withThrowableThat()
+              .withMessageContaining("could not be opened");
+        });
   }
 
   @Test
   void clientWithoutPermissionCannotChangeTheMembers() {
-    Scripts.run(BucketStorage.MEMORY, script -> {
-      script.nodes.add(SimulatedNodes.CLIENT, script.nodes.founders);
-      script.runFor(1_000);
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          script.nodes.add(SimulatedNodes.CLIENT, script.nodes.founders);
+          script.runFor(1_000);
 
-      CompletableFuture<?> change =
-          script.nodes.call(SimulatedNodes.CLIENT, at -> at.store().runtime.requestAsync(ClusterChange.join("n3=n3:7000").request));
+          CompletableFuture<?> change =
+              script.nodes.call(
+                  SimulatedNodes.CLIENT,
+                  at -> at.store().runtime.requestAsync(ClusterChange.join("n3=n3:7000").request));
 
-      assertThat(change).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("administrator");
-    });
+          assertThat(change)
+              .failsWithin(Duration.ZERO)
+              .withThrowableThat()
+              .withMessageContaining("administrator");
+        });
   }
 
   @Test
   void writeThatTooFewReplicasAcknowledgeHasAnUnknownOutcome() {
-    Scripts.run(BucketStorage.MEMORY, script -> {
-      script.simulation.network().partition(List.of("n0"), List.of("n1", "n2"));
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          script.simulation.network().partition(List.of("n0"), List.of("n1", "n2"));
 
-      assertThat(script.nodes.call("n0", at -> at.last().putAsync("k", "v")))
-          .failsWithin(Duration.ZERO)
-          .withThrowableThat()
-          .withCauseInstanceOf(UnknownWriteOutcomeException.class)
-          .withMessageContaining("1 of 2 required replicas");
+          assertThat(script.nodes.call("n0", at -> at.last().putAsync("k", "v")))
+              .failsWithin(Duration.ZERO)
+              .withThrowableThat()
+              .withCauseInstanceOf(UnknownWriteOutcomeException.class)
+              .withMessageContaining("1 of 2 required replicas");
 
-      script.simulation.network().heal();
-      script.runFor(5_000);
-      assertThat(script.nodes.call("n1", at -> at.last().getAsync("k"))).isCompletedWithValue("v");
-    });
+          script.simulation.network().heal();
+          script.runFor(5_000);
+          assertThat(script.nodes.call("n1", at -> at.last().getAsync("k")))
+              .isCompletedWithValue("v");
+        });
   }
 
   @Test
   void wrongClockStopsOnlyTimestampsAndExpiresNothing() {
-    Scripts.run(BucketStorage.MEMORY, script -> {
-      script.call("n0", at -> at.linear().putAsync("session", "v", Duration.ofMinutes(30)));
-      script.simulation.node("n0").clock().jump(Duration.ofHours(1));
-      script.runFor(5_000);
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          script.call("n0", at -> at.linear().putAsync("session", "v", Duration.ofMinutes(30)));
+          script.simulation.node("n0").clock().jump(Duration.ofHours(1));
+          script.runFor(5_000);
 
-      assertThat(script.nodes.call("n0", at -> at.last().putAsync("k", "v")))
-          .failsWithin(Duration.ZERO)
-          .withThrowableThat()
-          .withCauseInstanceOf(ClockSkewException.class);
-      script.put("n0", "k", "linearizable");
-      assertThat(script.get("n1", "session")).isEqualTo("v");
-      assertThat(script.nodes.toString()).contains("correct the clock");
-    });
+          assertThat(script.nodes.call("n0", at -> at.last().putAsync("k", "v")))
+              .failsWithin(Duration.ZERO)
+              .withThrowableThat()
+              .withCauseInstanceOf(ClockSkewException.class);
+          script.put("n0", "k", "linearizable");
+          assertThat(script.get("n1", "session")).isEqualTo("v");
+          assertThat(script.nodes.toString()).contains("correct the clock");
+        });
   }
 
   @Test
   void nodeWithAFullDiskReportsItAndCatchesUpAfterARestart() {
     try (LoggedLines log = new LoggedLines("io.ashlar")) {
-      Scripts.run(BucketStorage.SYNC, script -> {
-        CrashFileSystem disk = (CrashFileSystem) script.simulation.node("n2").fileSystem();
-        disk.inject(FileFault.noSpace(), operation -> operation.kind() == OperationKind.WRITE);
+      Scripts.run(
+          BucketStorage.SYNC,
+          script -> {
+            CrashFileSystem disk = (CrashFileSystem) script.simulation.node("n2").fileSystem();
+            disk.inject(FileFault.noSpace(), operation -> operation.kind() == OperationKind.WRITE);
 
-        script.put("n2", "k", "v");
-        script.runFor(1_000);
-        assertThat(script.nodes.state("n2")).isEqualTo(NodeState.FAILED);
-        assertThat(script.nodes.toString()).contains("n2 cannot write to its disk");
-        assertThat(script.get("n2", "k")).isEqualTo("v");
+            script.put("n2", "k", "v");
+            script.runFor(1_000);
+            assertThat(script.nodes.state("n2")).isEqualTo(NodeState.FAILED);
+            assertThat(script.nodes.toString()).contains("n2 cannot write to its disk");
+            assertThat(script.get("n2", "k")).isEqualTo("v");
 
-        disk.clearFaults();
-        script.restart("n2", CrashKind.PROCESS_KILL);
-        script.nodes.await("all agree", script.nodes::haveConverged);
-      });
+            disk.clearFaults();
+            script.restart("n2", CrashKind.PROCESS_KILL);
+            script.nodes.await("all agree", script.nodes::haveConverged);
+          });
       log.await("n2 cannot write to its disk");
     }
   }

@@ -1,5 +1,8 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.SimulatedNodes.Incarnation;
 import io.ashlar.kv.memory.Budget;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.storage.MemoryStore;
@@ -18,14 +21,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ashlar.kv.SimulatedNodes.Incarnation;
 
 /**
  * Situations that random faults rarely produce, in virtual time. Each method throws if the store
- * breaks a promise. {@link ScriptedFaultsTest} runs them on the real code, and {@link MutantsTest} on
- * mistakes.
+ * breaks a promise. {@link ScriptedFaultsTest} runs them on the real code, and {@link MutantsTest}
+ * on mistakes.
  */
 final class Scripts {
   final Simulation simulation;
@@ -66,7 +66,12 @@ final class Scripts {
   void putAll(String node, int from, int to, String value) {
     for (int first = from; first < to; first += 500) {
       IntStream keys = IntStream.range(first, Math.min(to, first + 500));
-      call(node, at -> CompletableFuture.allOf(keys.mapToObj(key -> at.linear().putAsync("k" + key, value)).toArray(CompletableFuture<?>[]::new)));
+      call(
+          node,
+          at ->
+              CompletableFuture.allOf(
+                  keys.mapToObj(key -> at.linear().putAsync("k" + key, value))
+                      .toArray(CompletableFuture<?>[]::new)));
     }
   }
 
@@ -91,7 +96,9 @@ final class Scripts {
   }
 
   long repairBytes() {
-    return nodes.members().stream().mapToLong(name -> nodes.server(name).stats.repairBytes.sum()).sum();
+    return nodes.members().stream()
+        .mapToLong(name -> nodes.server(name).stats.repairBytes.sum())
+        .sum();
   }
 
   /** Gives n3 the place of n2, and waits until all know that. */
@@ -114,7 +121,10 @@ final class Scripts {
     restart("n1", CrashKind.PROCESS_KILL); // makes its backup
     stop("n2", CrashKind.PROCESS_KILL);
     call("n0", at -> at.linear().deleteAsync("k"));
-    call("n0", at -> at.all().getAsync("k").thenCompose(read -> at.all().deleteAsync("k", read.context())));
+    call(
+        "n0",
+        at ->
+            at.all().getAsync("k").thenCompose(read -> at.all().deleteAsync("k", read.context())));
 
     simulation.nodes().forEach(node -> node.clock().jump(Duration.ofDays(30)));
     runFor(60_000);
@@ -137,8 +147,10 @@ final class Scripts {
     nodes.add(SimulatedNodes.CLIENT, nodes.founders);
     runFor(1_000);
     get(SimulatedNodes.CLIENT, "k");
-    nodes.founders.forEach(name -> simulation.network().conditions(name, SimulatedNodes.CLIENT, delay(100)));
-    CompletableFuture<?> late = nodes.begin(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "late"));
+    nodes.founders.forEach(
+        name -> simulation.network().conditions(name, SimulatedNodes.CLIENT, delay(100)));
+    CompletableFuture<?> late =
+        nodes.begin(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "late"));
     runFor(50);
     simulation.network().partitionOneWay(List.of(SimulatedNodes.CLIENT), nodes.founders);
     runFor(100);
@@ -167,7 +179,8 @@ final class Scripts {
     Stream.of("n1", "n2").forEach(name -> simulation.network().conditions(name, "n0", delay(20)));
     nodes.begin("n0", at -> at.linear().putAsync("k", "new"));
     runFor(12);
-    Stream.of("n1", "n2").forEach(name -> simulation.network().conditions("n0", name, delay(2_000)));
+    Stream.of("n1", "n2")
+        .forEach(name -> simulation.network().conditions("n0", name, delay(2_000)));
     runFor(20);
     simulation.network().conditions("n1", "n0", delay(1));
     nodes.add(SimulatedNodes.CLIENT, nodes.founders);
@@ -179,14 +192,17 @@ final class Scripts {
     assertThat(get("n1", "k")).as("the second read").isEqualTo("new");
   }
 
-  /** One replica acknowledges, loses its data and recovers, before the write reaches a second one. */
+  /**
+   * One replica acknowledges, loses its data and recovers, before the write reaches a second one.
+   */
   void acknowledgementOfALostIncarnationStopsCounting() {
     nodes.options = builder -> builder.timeout(Duration.ofMinutes(1));
     nodes.add(SimulatedNodes.CLIENT, nodes.founders);
     runFor(1_000);
     simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n2"));
     simulation.network().conditions("n1", SimulatedNodes.CLIENT, delay(20));
-    CompletableFuture<?> write = nodes.begin(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "v"));
+    CompletableFuture<?> write =
+        nodes.begin(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "v"));
     runFor(15);
     Disturbance held = simulation.network().pause(SimulatedNodes.CLIENT, "n1");
     runFor(20);
@@ -212,10 +228,13 @@ final class Scripts {
     beginReplacement();
     simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n1", "n3"));
 
-    CompletableFuture<?> write = nodes.call(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "v"));
+    CompletableFuture<?> write =
+        nodes.call(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "v"));
 
     assertThat(nodes.topology().isMoving()).isTrue();
-    assertThat(write).as("a write that a majority of the new replicas lacks").isCompletedExceptionally();
+    assertThat(write)
+        .as("a write that a majority of the new replicas lacks")
+        .isCompletedExceptionally();
   }
 
   /** A client that has missed a move still reaches two of the old replicas. */
@@ -224,16 +243,20 @@ final class Scripts {
     nodes.add(SimulatedNodes.CLIENT, nodes.founders);
     runFor(1_000);
     put(SimulatedNodes.CLIENT, "k", "old");
-    nodes.founders.forEach(name -> simulation.network().conditions(name, SimulatedNodes.CLIENT, delay(2_500)));
+    nodes.founders.forEach(
+        name -> simulation.network().conditions(name, SimulatedNodes.CLIENT, delay(2_500)));
     nodes.options = builder -> {};
     long epoch = nodes.topology().epoch();
     beginReplacement();
-    assertThat(nodes.incarnation(SimulatedNodes.CLIENT).store().runtime.topology().epoch()).isEqualTo(epoch);
+    assertThat(nodes.incarnation(SimulatedNodes.CLIENT).store().runtime.topology().epoch())
+        .isEqualTo(epoch);
 
     nodes.begin(SimulatedNodes.CLIENT, at -> at.last().putAsync("k", "outdated"));
     runFor(50);
 
-    assertThat(nodes.call("n0", at -> at.last().getAsync("k"))).as("a write of an outdated epoch").isCompletedWithValue(null);
+    assertThat(nodes.call("n0", at -> at.last().getAsync("k")))
+        .as("a write of an outdated epoch")
+        .isCompletedWithValue(null);
   }
 
   /** The new replica copies slowly, and an old one that stays has missed all writes. */
@@ -244,7 +267,9 @@ final class Scripts {
 
     nodes.awaitHealthy();
 
-    assertThat(nodes.server("n3").shards().stream().mapToLong(Shard::values).sum()).as("values of n3 at the switch").isEqualTo(2_001);
+    assertThat(nodes.server("n3").shards().stream().mapToLong(Shard::values).sum())
+        .as("values of n3 at the switch")
+        .isEqualTo(2_001);
   }
 
   /** The node that leaves changes its mind, so it is to keep what it was about to give up. */
@@ -257,11 +282,17 @@ final class Scripts {
     nodes.request("n0", ClusterChange.replace("n3", SimulatedNodes.member("n2")));
     nodes.await("n3 has left", () -> !nodes.members().contains("n3"));
 
-    assertThat(nodes.server("n2").shards().stream().mapToLong(Shard::values).sum()).as("values of n2").isEqualTo(2_001);
-    assertThat(nodes.server("n2").stats.repairedCells.sum()).as("cells that n2 had to copy again").isEqualTo(copied);
+    assertThat(nodes.server("n2").shards().stream().mapToLong(Shard::values).sum())
+        .as("values of n2")
+        .isEqualTo(2_001);
+    assertThat(nodes.server("n2").stats.repairedCells.sum())
+        .as("cells that n2 had to copy again")
+        .isEqualTo(copied);
   }
 
-  /** A node in memory restarts while the only other replica with the last write is slow to reach. */
+  /**
+   * A node in memory restarts while the only other replica with the last write is slow to reach.
+   */
   void replicaWithoutItsDataJoinsNoQuorum() {
     simulation.network().partitionOneWay(List.of("n0"), List.of("n2"));
     put("n0", "k", "v");
@@ -274,7 +305,9 @@ final class Scripts {
 
     runFor(20_000);
 
-    assertThat(nodes.state("n0")).as("the state of n0, which reaches one replica").isEqualTo(NodeState.CATCHING_UP);
+    assertThat(nodes.state("n0"))
+        .as("the state of n0, which reaches one replica")
+        .isEqualTo(NodeState.CATCHING_UP);
   }
 
   /** Two keys of one leaf exchange their cells, which leaves a sum of cells unchanged. */

@@ -1,7 +1,5 @@
 package io.ashlar.kv;
 
-import java.util.HashSet;
-
 import io.ashlar.kv.topology.Member;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
@@ -18,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,18 +24,27 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of three to five nodes and a client for a minute, while links, processes, disks and clocks
- * fail and an operator changes the members.
+ * A cluster of three to five nodes and a client for a minute, while links, processes, disks and
+ * clocks fail and an operator changes the members.
  *
- * <p>Failures that destroy nothing strike any nodes at any time. Those that destroy acknowledged data
- * strike one node, and the next only when all serve again: more is beyond the promise of a majority.
+ * <p>Failures that destroy nothing strike any nodes at any time. Those that destroy acknowledged
+ * data strike one node, and the next only when all serve again: more is beyond the promise of a
+ * majority.
  */
 final class SimulatedCluster {
   private static final Duration FAULTS = Duration.ofSeconds(45);
   private static final int MAX_NODES = 5;
   private static final Set<FaultKind> HARMLESS =
-      EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY_PARTITION, FaultKind.SLOW_LINK, FaultKind.LINK_PAUSE,
-          FaultKind.CONNECTION_RESET, FaultKind.HALF_OPEN, FaultKind.NODE_PAUSE, FaultKind.CLOCK_DRIFT, FaultKind.CLOCK_JUMP);
+      EnumSet.of(
+          FaultKind.PARTITION,
+          FaultKind.ONE_WAY_PARTITION,
+          FaultKind.SLOW_LINK,
+          FaultKind.LINK_PAUSE,
+          FaultKind.CONNECTION_RESET,
+          FaultKind.HALF_OPEN,
+          FaultKind.NODE_PAUSE,
+          FaultKind.CLOCK_DRIFT,
+          FaultKind.CLOCK_JUMP);
 
   /**
    * The subject of a run.
@@ -113,12 +121,19 @@ final class SimulatedCluster {
       kinds.add(FaultKind.PROCESS_KILL);
     }
     if (storage == BucketStorage.SYNC) {
-      kinds.addAll(List.of(FaultKind.POWER_LOSS, FaultKind.POWER_LOSS_AT_OPERATION, FaultKind.BLACKOUT));
+      kinds.addAll(
+          List.of(FaultKind.POWER_LOSS, FaultKind.POWER_LOSS_AT_OPERATION, FaultKind.BLACKOUT));
     }
     Swarm swarm = Swarm.draw(simulation.random("swarm"), kinds);
     Map<FaultKind, Duration> intervals = new EnumMap<>(FaultKind.class);
-    swarm.meanIntervals().forEach((kind, interval) ->
-        intervals.put(kind, HARMLESS.contains(kind) ? interval.multipliedBy(3) : Duration.ofSeconds(setting.hasSlowDisks ? 6 : 25)));
+    swarm
+        .meanIntervals()
+        .forEach((kind, interval) ->
+            intervals.put(
+                kind,
+                HARMLESS.contains(kind)
+                    ? interval.multipliedBy(3)
+                    : Duration.ofSeconds(setting.hasSlowDisks ? 6 : 25)));
     simulation
         .faults()
         .targets(nodes.founders)
@@ -139,21 +154,31 @@ final class SimulatedCluster {
   }
 
   private void repeat(Runnable task, int maxPauseMillis) {
-    later(random.nextInt(maxPauseMillis), () -> {
-      if (isOperating) {
-        task.run();
-        repeat(task, maxPauseMillis);
-      }
-    });
+    later(
+        random.nextInt(maxPauseMillis),
+        () -> {
+          if (isOperating) {
+            task.run();
+            repeat(task, maxPauseMillis);
+          }
+        });
   }
 
-  /** Gives each direction of each link its own delay, so that one replica hears much later than another. */
+  /**
+   * Gives each direction of each link its own delay, so that one replica hears much later than
+   * another.
+   */
   private void drawDelays() {
     for (SimulatedNode from : simulation.nodes()) {
       for (SimulatedNode to : simulation.nodes()) {
         if (from != to) {
           Duration delay = Duration.ofMillis(any(List.of(1, 1, 1, 2, 5, 30, 120, 250)));
-          simulation.network().conditions(from.name(), to.name(), LinkConditions.ofDefaults().withLatency(Latency.constant(delay)));
+          simulation
+              .network()
+              .conditions(
+                  from.name(),
+                  to.name(),
+                  LinkConditions.ofDefaults().withLatency(Latency.constant(delay)));
         }
       }
     }
@@ -205,7 +230,11 @@ final class SimulatedCluster {
     if (nodes.incarnation(asked) == null) {
       return;
     }
-    List<String> staying = nodes.topology().members().stream().filter(member -> !member.isLeaving()).map(Member::name).toList();
+    List<String> staying =
+        nodes.topology().members().stream()
+            .filter(member -> !member.isLeaving())
+            .map(Member::name)
+            .toList();
     if (staying.size() > 3 && random.nextInt(3) > 0) {
       simulation.reached("leave");
       nodes.request(asked, ClusterChange.leave(any(staying)));
@@ -225,6 +254,7 @@ final class SimulatedCluster {
     boolean replaces = random.nextInt(3) == 0;
     simulation.reached(replaces ? "replace" : "join");
     String member = SimulatedNodes.member(joiner);
-    nodes.request(asked, replaces ? ClusterChange.replace(any(staying), member) : ClusterChange.join(member));
+    nodes.request(
+        asked, replaces ? ClusterChange.replace(any(staying), member) : ClusterChange.join(member));
   }
 }

@@ -1,12 +1,7 @@
 package io.ashlar.kv;
 
-import io.ashlar.raft.RaftNodeBuilder;
-import java.util.concurrent.Executor;
-import java.util.function.UnaryOperator;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.engine.EngineObserver;
-import io.ashlar.raft.engine.Internals;
-import io.ashlar.raft.engine.Tuning;
 import io.ashlar.kv.node.Machine;
 import io.ashlar.kv.node.Server;
 import io.ashlar.kv.storage.Shard;
@@ -14,6 +9,10 @@ import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.raft.RaftNodeBuilder;
+import io.ashlar.raft.engine.EngineObserver;
+import io.ashlar.raft.engine.Internals;
+import io.ashlar.raft.engine.Tuning;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
@@ -37,17 +36,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The processes of a simulated cluster: nodes named n0, n1 and so on, and a client. They run the code
- * that ships, including the metadata group and the store on disk.
+ * The processes of a simulated cluster: nodes named n0, n1 and so on, and a client. They run the
+ * code that ships, including the metadata group and the store on disk.
  */
 final class SimulatedNodes implements NodeProgram {
   static final String CLIENT = "client";
@@ -56,7 +56,11 @@ final class SimulatedNodes implements NodeProgram {
   private static final int PARTITIONS = 4;
 
   /** One start of a process, with a bucket of each kind. */
-  record Incarnation(KvStore store, Bucket<String, String> linear, Bucket<String, String> last, SiblingBucket<String, String> all) {}
+  record Incarnation(
+      KvStore store,
+      Bucket<String, String> linear,
+      Bucket<String, String> last,
+      SiblingBucket<String, String> all) {}
 
   final List<String> founders;
 
@@ -126,7 +130,9 @@ final class SimulatedNodes implements NodeProgram {
       copy(backups.get(node.name()).getPath("/data"), directory);
       ((CrashFileSystem) node.fileSystem()).sync();
     } else if (Files.exists(directory) && !hasBackup(node.name())) {
-      backups.put(node.name(), ((CrashFileSystem) node.fileSystem()).crash(CrashPolicy.PROCESS_KILL, node.random()));
+      backups.put(
+          node.name(),
+          ((CrashFileSystem) node.fileSystem()).crash(CrashPolicy.PROCESS_KILL, node.random()));
     }
   }
 
@@ -148,11 +154,16 @@ final class SimulatedNodes implements NodeProgram {
   @Override
   public void start(SimulatedNode node) {
     backUpOrRestore(node);
-    String[] members = configurations.get(node.name()).stream().map(SimulatedNodes::member).toArray(String[]::new);
+    String[] members =
+        configurations.get(node.name()).stream().map(SimulatedNodes::member).toArray(String[]::new);
     KvStore store =
         node.name().equals(CLIENT)
             ? configure(KvClient.builder(Cluster.ofClient(members)), node).build()
-            : configure(KvNode.builder(Cluster.of(node.name(), members).withDirectory(node.fileSystem().getPath("/data"))), node)
+            : configure(
+                    KvNode.builder(
+                        Cluster.of(node.name(), members)
+                            .withDirectory(node.fileSystem().getPath("/data"))),
+                    node)
                 .partitions(PARTITIONS)
                 .storeMemoryBytes(8 << 20)
                 .serveClients()
@@ -163,7 +174,11 @@ final class SimulatedNodes implements NodeProgram {
         new Incarnation(
             store,
             store.bucket("linear", String.class, String.class, usual),
-            store.bucket("last", String.class, String.class, usual.withConsistency(Consistency.LAST_WRITE_WINS)),
+            store.bucket(
+                "last",
+                String.class,
+                String.class,
+                usual.withConsistency(Consistency.LAST_WRITE_WINS)),
             store.siblingBucket("all", String.class, String.class, usual)));
   }
 
@@ -177,7 +192,10 @@ final class SimulatedNodes implements NodeProgram {
         .random(node.random())
         .machine(
             new Machine(
-                purpose -> purpose.equals("kv-group") ? task -> node.executor().execute(() -> reopenGroup(task)) : node.executor(purpose),
+                purpose ->
+                    purpose.equals("kv-group")
+                        ? task -> node.executor().execute(() -> reopenGroup(task))
+                        : node.executor(purpose),
                 () -> "boot " + boots.getOrDefault(node.name(), 0),
                 (path, lsm) -> open(path, lsm, node),
                 group -> tuned(group, node)));
@@ -189,7 +207,8 @@ final class SimulatedNodes implements NodeProgram {
   private RaftNodeBuilder tuned(RaftNodeBuilder group, SimulatedNode node) {
     Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 14, 1 << 20, 1 << 20, Long.MAX_VALUE);
     Internals.get().instrument(group, tuning, EngineObserver.NONE);
-    return group.executors(purpose -> task -> (isReopening ? (Executor) Runnable::run : node.executor(purpose)).execute(task));
+    return group.executors(purpose ->
+        task -> (isReopening ? (Executor) Runnable::run : node.executor(purpose)).execute(task));
   }
 
   /** Closing a member waits for its threads, which cannot run meanwhile in a simulation. */
@@ -204,7 +223,11 @@ final class SimulatedNodes implements NodeProgram {
   }
 
   private LsmStore open(Path path, LsmOptionsBuilder lsm, SimulatedNode node) {
-    lsm.executor(Runnable::run).ticker(node.clock().ticker()).random(node.random()).memTableBytes(1 << 18).reserveBytes(0);
+    lsm.executor(Runnable::run)
+        .ticker(node.clock().ticker())
+        .random(node.random())
+        .memTableBytes(1 << 18)
+        .reserveBytes(0);
     LsmStore store = LsmStore.open(path, lsm.build());
     stores.add(store);
     return store;
@@ -231,7 +254,9 @@ final class SimulatedNodes implements NodeProgram {
 
   /** Returns the present incarnation of a process, or null if it is down or paused. */
   @Nullable Incarnation incarnation(String name) {
-    return incarnations.containsKey(name) && !simulation.node(name).isPaused() ? incarnations.get(name) : null;
+    return incarnations.containsKey(name) && !simulation.node(name).isPaused()
+        ? incarnations.get(name)
+        : null;
   }
 
   /** Runs a task in the event loop of a process. */
@@ -242,13 +267,16 @@ final class SimulatedNodes implements NodeProgram {
   /** Makes a call in a process, and runs the simulation until it has ended. */
   <T> CompletableFuture<T> call(String name, Function<Incarnation, CompletableFuture<T>> call) {
     CompletableFuture<T> result = begin(name, call);
-    assertThat(simulation.runUntil(result::isDone, Duration.ofSeconds(30))).as("the call has ended").isTrue();
+    assertThat(simulation.runUntil(result::isDone, Duration.ofSeconds(30)))
+        .as("the call has ended")
+        .isTrue();
     return result;
   }
 
   /** Begins a call in a process. */
   <T> CompletableFuture<T> begin(String name, Function<Incarnation, CompletableFuture<T>> call) {
-    return CompletableFuture.supplyAsync(() -> incarnations.get(name), task -> execute(name, task)).thenCompose(call);
+    return CompletableFuture.supplyAsync(() -> incarnations.get(name), task -> execute(name, task))
+        .thenCompose(call);
   }
 
   /** Asks a node for a change of the members. */
@@ -310,11 +338,14 @@ final class SimulatedNodes implements NodeProgram {
     Map<ByteBuffer, List<Long>> roots = new HashMap<>();
     for (String name : members()) {
       for (Shard shard : server(name).shards()) {
-        roots.computeIfAbsent(ByteBuffer.wrap(shard.prefix), unused -> new ArrayList<>()).add(shard.tree.root());
+        roots
+            .computeIfAbsent(ByteBuffer.wrap(shard.prefix), unused -> new ArrayList<>())
+            .add(shard.tree.root());
       }
     }
     int replicas = Math.min(3, topology.members().size());
-    return roots.values().stream().allMatch(each -> each.size() == replicas && Set.copyOf(each).size() == 1);
+    return roots.values().stream()
+        .allMatch(each -> each.size() == replicas && Set.copyOf(each).size() == 1);
   }
 
   long tombstones() {
@@ -328,7 +359,9 @@ final class SimulatedNodes implements NodeProgram {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(storage + " " + topology().members());
-    incarnations.values().forEach(incarnation -> text.append('\n').append(incarnation.store.describe()));
+    incarnations
+        .values()
+        .forEach(incarnation -> text.append('\n').append(incarnation.store.describe()));
     return text.toString();
   }
 }

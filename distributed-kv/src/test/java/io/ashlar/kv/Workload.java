@@ -1,5 +1,8 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.SimulatedNodes.Incarnation;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.KeyValueModel;
 import io.ashlar.testkit.history.LinearizabilityChecker;
@@ -17,17 +20,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.kv.SimulatedNodes.Incarnation;
 /**
  * Callers that use all kinds of buckets through any process, and the checks of what they see.
  *
- * <p>Most calls go to two hot keys, where they overlap. The others go to cold keys, whose values stay
- * long enough to be lost, and whose tombstones long enough to be purged.
+ * <p>Most calls go to two hot keys, where they overlap. The others go to cold keys, whose values
+ * stay long enough to be lost, and whose tombstones long enough to be purged.
  */
 final class Workload {
-  static final String REVIVAL = "a caller reads a value, deletes it, reads nothing, and reads the value again";
+  static final String REVIVAL =
+      "a caller reads a value, deletes it, reads nothing, and reads the value again";
 
   private static final int CALLERS = 3;
   private static final int HOT_KEYS = 2;
@@ -82,7 +84,10 @@ final class Workload {
       return;
     }
     List<String> members = nodes.members();
-    String name = members.isEmpty() || random.nextInt(4) == 0 ? SimulatedNodes.CLIENT : members.get(random.nextInt(members.size()));
+    String name =
+        members.isEmpty() || random.nextInt(4) == 0
+            ? SimulatedNodes.CLIENT
+            : members.get(random.nextInt(members.size()));
     Incarnation at = nodes.incarnation(name);
     if (at == null) {
       callLater();
@@ -90,12 +95,16 @@ final class Workload {
     }
     String key = "k" + random.nextInt(random.nextInt(3) == 0 ? KEYS : HOT_KEYS);
     CompletableFuture<Object> ended = new CompletableFuture<>();
-    Future<?> patience = simulation.executor().schedule(() -> ended.complete(null), PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Future<?> patience =
+        simulation
+            .executor()
+            .schedule(() -> ended.complete(null), PATIENCE_SECONDS, TimeUnit.SECONDS);
     ended.thenRun(() -> {
       patience.cancel(false);
       callLater();
     });
-    nodes.execute(name, () -> anyCall(at, key).whenComplete((result, failure) -> ended.complete(null)));
+    nodes.execute(
+        name, () -> anyCall(at, key).whenComplete((result, failure) -> ended.complete(null)));
   }
 
   private CompletableFuture<?> anyCall(Incarnation at, String key) {
@@ -116,7 +125,9 @@ final class Workload {
     return call.whenComplete((result, failure) -> {
       successes += failure == null ? 1 : 0;
       simulation.reached(failure == null ? kind : causeOf(failure).getClass().getSimpleName());
-      if (failure != null && !(causeOf(failure) instanceof KvException known && known.getClass() != KvException.class)) {
+      if (failure != null
+          && !(causeOf(failure) instanceof KvException known
+              && known.getClass() != KvException.class)) {
         violation = "a call has failed with " + failure;
       }
     });
@@ -133,8 +144,13 @@ final class Workload {
   // Linearizable
 
   private CompletableFuture<?> write(Incarnation at, String key, @Nullable String value) {
-    var call = history.invoke(history.newProcess(), value == null ? new KeyValueModel.Delete(key) : new KeyValueModel.Put(key, value));
-    return counted("write", value == null ? at.linear().deleteAsync(key) : at.linear().putAsync(key, value))
+    var call =
+        history.invoke(
+            history.newProcess(),
+            value == null ? new KeyValueModel.Delete(key) : new KeyValueModel.Put(key, value));
+    return counted(
+            "write",
+            value == null ? at.linear().deleteAsync(key) : at.linear().putAsync(key, value))
         .whenComplete((done, failure) -> {
           if (failure == null) {
             call.ok(Reply.done());
@@ -159,17 +175,21 @@ final class Workload {
         });
   }
 
-  /** With one write of another caller, this is a history of five calls that a second stamp breaks. */
+  /**
+   * With one write of another caller, this is a history of five calls that a second stamp breaks.
+   */
   private CompletableFuture<?> readDeleteRead(Incarnation at, String key) {
-    return read(at, key).thenCompose(first ->
-        write(at, key, null)
-            .thenCompose(done -> read(at, key))
-            .thenCompose(second ->
-                read(at, key).thenAccept(third -> {
-                  if (!first.isEmpty() && second.isEmpty() && third.equals(first)) {
-                    violation = REVIVAL + ": " + key + "=" + first;
-                  }
-                })));
+    return read(at, key)
+        .thenCompose(first ->
+            write(at, key, null)
+                .thenCompose(done -> read(at, key))
+                .thenCompose(second ->
+                    read(at, key)
+                        .thenAccept(third -> {
+                          if (!first.isEmpty() && second.isEmpty() && third.equals(first)) {
+                            violation = REVIVAL + ": " + key + "=" + first;
+                          }
+                        })));
   }
 
   // Last write wins
@@ -177,7 +197,9 @@ final class Workload {
   private CompletableFuture<?> writeTimestamped(Incarnation at, String key) {
     String value = random.nextInt(3) == 0 ? null : "t" + ++written;
     Calls.Call call = timestamped.begin(key, true, value, now());
-    return counted("timestamped write", value == null ? at.last().deleteAsync(key) : at.last().putAsync(key, value))
+    return counted(
+            "timestamped write",
+            value == null ? at.last().deleteAsync(key) : at.last().putAsync(key, value))
         .whenComplete((done, failure) -> {
           call.end = failure == null ? now() : Calls.NEVER;
           call.rejected = hadNoEffect(failure);
@@ -186,23 +208,26 @@ final class Workload {
 
   private CompletableFuture<?> readTimestamped(Incarnation at, String key) {
     Calls.Call call = timestamped.begin(key, false, null, now());
-    return counted("timestamped read", at.last().getAsync(key)).thenAccept(value -> {
-      call.value = value;
-      call.end = now();
-    });
+    return counted("timestamped read", at.last().getAsync(key))
+        .thenAccept(value -> {
+          call.value = value;
+          call.end = now();
+        });
   }
 
   // Siblings
 
   private CompletableFuture<Versions<String>> readSiblings(Incarnation at, String key) {
     long start = now();
-    return counted("read of siblings", at.all().getAsync(key)).thenApply(versions -> {
-      if (versions.values().size() > 1) {
-        simulation.reached("siblings");
-      }
-      violation = violation != null ? violation : siblings.violation(key, versions.values(), start);
-      return versions;
-    });
+    return counted("read of siblings", at.all().getAsync(key))
+        .thenApply(versions -> {
+          if (versions.values().size() > 1) {
+            simulation.reached("siblings");
+          }
+          violation =
+              violation != null ? violation : siblings.violation(key, versions.values(), start);
+          return versions;
+        });
   }
 
   private CompletableFuture<?> replaceSiblings(Incarnation at, String key, Versions<String> fresh) {
@@ -213,7 +238,11 @@ final class Workload {
     Context context = Context.parse(used.context().token());
     String value = random.nextInt(3) == 0 ? null : "s" + ++written;
     SiblingWrites.Write write = siblings.begin(key, value, used.values(), now());
-    return counted("write of siblings", value == null ? at.all().deleteAsync(key, context) : at.all().putAsync(key, value, context))
+    return counted(
+            "write of siblings",
+            value == null
+                ? at.all().deleteAsync(key, context)
+                : at.all().putAsync(key, value, context))
         .whenComplete((done, failure) -> {
           write.end = failure == null ? now() : Calls.NEVER;
           write.rejected = hadNoEffect(failure);
@@ -223,12 +252,16 @@ final class Workload {
   /** Reads all keys of a healthy cluster, and checks the whole history. */
   void check() {
     CompletableFuture<?> reads =
-        nodes.call(nodes.members().get(0), at ->
-            CompletableFuture.allOf(
-                IntStream.range(0, KEYS)
-                    .mapToObj(i -> "k" + i)
-                    .flatMap(key -> Stream.of(read(at, key), readTimestamped(at, key), readSiblings(at, key)))
-                    .toArray(CompletableFuture<?>[]::new)));
+        nodes.call(
+            nodes.members().get(0),
+            at ->
+                CompletableFuture.allOf(
+                    IntStream.range(0, KEYS)
+                        .mapToObj(i -> "k" + i)
+                        .flatMap(key ->
+                            Stream.of(
+                                read(at, key), readTimestamped(at, key), readSiblings(at, key)))
+                        .toArray(CompletableFuture<?>[]::new)));
     assertThat(violation).isNull();
     assertThat(reads).isCompleted();
     assertThat(timestamped.violation()).isNull();

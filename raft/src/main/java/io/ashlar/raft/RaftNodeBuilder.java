@@ -117,8 +117,8 @@ public final class RaftNodeBuilder {
    *
    * @param names the same on all founders; none if this member must never found a group
    * @return this builder
-   * @throws IllegalArgumentException if the cluster has no such member. Shared connections may
-   *     gain members later, so their names are not checked
+   * @throws IllegalArgumentException if the cluster has no such member. Shared connections may gain
+   *     members later, so their names are not checked
    */
   public RaftNodeBuilder founders(String... names) {
     List<String> sorted = Stream.of(names).distinct().sorted().toList();
@@ -131,8 +131,9 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Names the group, so that several groups can share connections and a directory. The member's files
-   * are then in a subdirectory of this name. Clients outside the group reach only the unnamed group.
+   * Names the group, so that several groups can share connections and a directory. The member's
+   * files are then in a subdirectory of this name. Clients outside the group reach only the unnamed
+   * group.
    *
    * @param name the same on all members; as for {@link Cluster#requireName}
    * @return this builder
@@ -143,7 +144,11 @@ public final class RaftNodeBuilder {
       throw new IllegalStateException("a group can be named once, and only on shared Peers");
     }
     this.group = Cluster.requireName("name", name);
-    this.cluster = cluster.directory().map(parent -> cluster.withDirectory(parent.resolve(name))).orElse(cluster);
+    this.cluster =
+        cluster
+            .directory()
+            .map(parent -> cluster.withDirectory(parent.resolve(name)))
+            .orElse(cluster);
     return this;
   }
 

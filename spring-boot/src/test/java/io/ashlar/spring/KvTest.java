@@ -1,5 +1,7 @@
 package io.ashlar.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.conventions.FreePorts;
 import io.ashlar.kv.KvStore;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -9,9 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** An instance as a node of the key-value store, and another one as its client. */
@@ -24,9 +23,17 @@ class KvTest {
 
   @Test
   void clientReadsWhatTheNodeHasWritten(@TempDir Path directory) {
-    runner(members, "ashlar.kv.self=a", "ashlar.kv.directory=" + directory, "ashlar.kv.serve-clients=true", "ashlar.kv.memory=16MB", "ashlar.kv.timeout=1m")
+    runner(
+            members,
+            "ashlar.kv.self=a",
+            "ashlar.kv.directory=" + directory,
+            "ashlar.kv.serve-clients=true",
+            "ashlar.kv.memory=16MB",
+            "ashlar.kv.timeout=1m")
         .run(node -> {
-          node.getBean(KvStore.class).bucket("capitals", String.class, String.class).put("France", "Paris");
+          node.getBean(KvStore.class)
+              .bucket("capitals", String.class, String.class)
+              .put("France", "Paris");
 
           HealthCheck health = node.getBean("ashlarKvHealth", HealthCheck.class);
           assertThat(health.name()).isEqualTo("kv");
@@ -35,11 +42,18 @@ class KvTest {
           MeterRegistry registry = new SimpleMeterRegistry();
           node.getBean("ashlarKvMetrics", MeterBinder.class).bindTo(registry);
           assertThat(registry.get("ashlar.kv.memory.limit").gauge().value()).isEqualTo(16 << 20);
-          runner(members, "ashlar.kv.timeout=1m").run(client -> {
-            assertThat(client.getBean(KvStore.class).bucket("capitals", String.class, String.class).get("France")).isEqualTo("Paris");
-            assertThat(client.getBean("ashlarKvHealth", HealthCheck.class).isUp()).isTrue();
-            assertThat(client.getBean("ashlarKvHealth", HealthCheck.class).healthDetails()).containsOnlyKeys("details");
-          });
+          runner(members, "ashlar.kv.timeout=1m")
+              .run(client -> {
+                assertThat(
+                        client
+                            .getBean(KvStore.class)
+                            .bucket("capitals", String.class, String.class)
+                            .get("France"))
+                    .isEqualTo("Paris");
+                assertThat(client.getBean("ashlarKvHealth", HealthCheck.class).isUp()).isTrue();
+                assertThat(client.getBean("ashlarKvHealth", HealthCheck.class).healthDetails())
+                    .containsOnlyKeys("details");
+              });
         });
   }
 
@@ -50,9 +64,13 @@ class KvTest {
 
   @Test
   void incompletePropertiesFailTheStart() {
-    runner("ashlar.kv.self=a").run(context -> assertThat(context).getFailure().hasStackTraceContaining("members is required"));
-    for (String property : List.of("directory=/data", "listen-address=localhost:1", "serve-clients=true")) {
-      runner(members, "ashlar.kv." + property).run(context -> assertThat(context).getFailure().hasStackTraceContaining("need self"));
+    runner("ashlar.kv.self=a")
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("members is required"));
+    for (String property :
+        List.of("directory=/data", "listen-address=localhost:1", "serve-clients=true")) {
+      runner(members, "ashlar.kv." + property)
+          .run(context -> assertThat(context).getFailure().hasStackTraceContaining("need self"));
     }
   }
 }

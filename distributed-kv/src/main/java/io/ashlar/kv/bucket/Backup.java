@@ -1,7 +1,5 @@
 package io.ashlar.kv.bucket;
 
-import io.ashlar.kv.protocol.Message;
-
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
@@ -12,6 +10,7 @@ import io.ashlar.kv.coordinator.WriteOperation;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.Request;
@@ -34,7 +33,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * Writes and reads backups: the definitions of all buckets, and their values without tags.
  *
  * <p>A file is a magic number followed by records. Each record has a length, a CRC-32C and a body
- * that begins with its {@link Kind}. The last record marks the end, so a truncated file is detected.
+ * that begins with its {@link Kind}. The last record marks the end, so a truncated file is
+ * detected.
  */
 public final class Backup {
   private static final long MAGIC = 0x4153_484b_5642_0001L; // "ASHKVB", version 1
@@ -68,8 +67,14 @@ public final class Backup {
   }
 
   private static Binding binding(BucketDefinition bucket, StoredType value, boolean isExact) {
-    return new Binding(new Request.Define(bucket.name(), bucket.model(), isExact ? bucket.storage() : null,
-        isExact ? bucket.replicas() : 0, bucket.key(), value));
+    return new Binding(
+        new Request.Define(
+            bucket.name(),
+            bucket.model(),
+            isExact ? bucket.storage() : null,
+            isExact ? bucket.replicas() : 0,
+            bucket.key(),
+            value));
   }
 
   /** Writes a file, and returns the number of values in it. */
@@ -78,7 +83,8 @@ public final class Backup {
     Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".tmp");
     long values = 0;
     try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-      DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+      DataOutputStream out =
+          new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
       out.writeLong(MAGIC);
       for (BucketDefinition bucket : runtime.awaitTopology().buckets()) {
         values += writeBucket(out, bucket);
@@ -107,11 +113,14 @@ public final class Backup {
       for (Map.Entry<byte[], Cell> entry : page.cells().entrySet()) {
         Cell cell = entry.getValue();
         for (byte[] payload : payloadsOf(cell)) {
-          writeRecord(out, Kind.VALUE, body -> {
-            body.writeArray(KeyLayout.encoded(entry.getKey()));
-            body.writeVarint(Cell.NEVER - cell.expiresAt());
-            body.writeBytes(payload, 0, payload.length);
-          });
+          writeRecord(
+              out,
+              Kind.VALUE,
+              body -> {
+                body.writeArray(KeyLayout.encoded(entry.getKey()));
+                body.writeVarint(Cell.NEVER - cell.expiresAt());
+                body.writeBytes(payload, 0, payload.length);
+              });
           values++;
         }
       }
@@ -124,11 +133,13 @@ public final class Backup {
     return cell.hasSiblings() ? SiblingSet.of(cell).values() : List.of(Fields.rest(cell.payload()));
   }
 
-  private static void writeRecord(DataOutputStream out, Kind kind, Consumer<ByteOutput> writer) throws IOException {
-    byte[] body = Fields.encode(bytes -> {
-      Fields.writeEnum(bytes, kind);
-      writer.accept(bytes);
-    });
+  private static void writeRecord(DataOutputStream out, Kind kind, Consumer<ByteOutput> writer)
+      throws IOException {
+    byte[] body =
+        Fields.encode(bytes -> {
+          Fields.writeEnum(bytes, kind);
+          writer.accept(bytes);
+        });
     out.writeInt(body.length);
     out.writeInt(checksum(body));
     out.write(body);
@@ -146,9 +157,12 @@ public final class Backup {
     Map<String, BucketDefinition> buckets = new LinkedHashMap<>();
     read(file, bucket -> buckets.put(bucket.name(), bucket), this::requireSendable);
     for (BucketDefinition bucket : buckets.values()) {
-      if (topology.bucket(bucket.name()) != null && new Scanner(runtime, binding(bucket, bucket.values().get(0), false)).size() > 0) {
+      if (topology.bucket(bucket.name()) != null
+          && new Scanner(runtime, binding(bucket, bucket.values().get(0), false)).size() > 0) {
         throw new KvException(
-            "the bucket " + bucket.name() + " has values, and a restore would mix them with older ones: drop it first");
+            "the bucket "
+                + bucket.name()
+                + " has values, and a restore would mix them with older ones: drop it first");
       }
     }
     List<Binding> types = new ArrayList<>();
@@ -166,7 +180,8 @@ public final class Backup {
             Binding binding = types.get(value.readByte());
             if (expiresAt > runtime.settings.clock().millis()) {
               byte[] bytes = Fields.rest(value);
-              window.<@Nullable Void>add(() -> writing(binding, key, bytes, expiresAt), done -> values[0]++);
+              window.<@Nullable Void>add(
+                  () -> writing(binding, key, bytes, expiresAt), done -> values[0]++);
             }
           });
     }
@@ -175,20 +190,25 @@ public final class Backup {
 
   private void requireSendable(ByteInput value) {
     if (runtime.settings.cluster().isClient() && value.remaining() > Message.MAX_CLIENT_BODY) {
-      throw new KvException("the backup has a value above 1 MB, which a client cannot write: restore it through a node. Nothing was restored");
+      throw new KvException(
+          "the backup has a value above 1 MB, which a client cannot write: restore it through a node. Nothing was restored");
     }
   }
 
-  /** Keeps the storage and the replicas, unless the bucket exists or the cluster cannot have them. */
+  /**
+   * Keeps the storage and the replicas, unless the bucket exists or the cluster cannot have them.
+   */
   private Binding bindingFor(Topology topology, BucketDefinition bucket, StoredType type) {
     boolean isPossible =
-        bucket.replicas() <= topology.members().size() && (topology.hasDirectories() || bucket.storage() == BucketStorage.MEMORY);
+        bucket.replicas() <= topology.members().size()
+            && (topology.hasDirectories() || bucket.storage() == BucketStorage.MEMORY);
     Binding binding = binding(bucket, type, isPossible && topology.bucket(bucket.name()) == null);
     runtime.request(binding.request);
     return binding;
   }
 
-  private Operation<@Nullable Void> writing(Binding binding, byte[] key, byte[] value, long expiresAt) {
+  private Operation<@Nullable Void> writing(
+      Binding binding, byte[] key, byte[] value, long expiresAt) {
     if (binding.request.model() == Model.SIBLINGS) {
       KeyContext nothing = KeyContext.of(binding.request.name(), key, null, SiblingSet.EMPTY);
       return new SiblingWrite(runtime.coordinator(), binding, key, nothing, value, 0);
@@ -196,8 +216,11 @@ public final class Backup {
     return new WriteOperation(runtime.coordinator(), binding, key, Cell.value(value, expiresAt), 0);
   }
 
-  private static void read(Path file, Consumer<BucketDefinition> buckets, Consumer<ByteInput> values) throws IOException {
-    try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+  private static void read(
+      Path file, Consumer<BucketDefinition> buckets, Consumer<ByteInput> values)
+      throws IOException {
+    try (DataInputStream in =
+        new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
       if (in.readLong() != MAGIC) {
         throw new KvException(file + " is no backup of a version that this release reads");
       }
@@ -220,7 +243,8 @@ public final class Backup {
     int expected = in.readInt();
     byte[] body = length < 1 || length > MAX_RECORD_BYTES ? new byte[0] : in.readNBytes(length);
     if (body.length == 0 || body.length != length || checksum(body) != expected) {
-      throw new KvException("the backup " + file + " is corrupt or truncated; nothing was restored");
+      throw new KvException(
+          "the backup " + file + " is corrupt or truncated; nothing was restored");
     }
     return Fields.input(body);
   }

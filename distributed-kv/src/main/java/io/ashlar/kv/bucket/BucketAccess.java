@@ -52,18 +52,29 @@ public final class BucketAccess<K, V> {
    * Opens a bucket. If the cluster has formed, this waits for a new bucket's definition, so that a
    * conflict shows immediately. Otherwise the first call does that.
    */
-  public BucketAccess(KvRuntime runtime, String name, Model model, @Nullable BucketStorage storage, int replicas,
-      Encoding<K> keys, Encoding<V> values) {
+  public BucketAccess(
+      KvRuntime runtime,
+      String name,
+      Model model,
+      @Nullable BucketStorage storage,
+      int replicas,
+      Encoding<K> keys,
+      Encoding<V> values) {
     runtime.requireOpen();
     Encoding.requireUnicode("the name of the bucket", name);
     keys.requireStableOrder();
     this.runtime = runtime;
     this.keys = keys;
     this.values = values;
-    this.binding = new Binding(new Request.Define(name, model, storage, replicas, keys.stored(), values.stored()));
+    this.binding =
+        new Binding(
+            new Request.Define(name, model, storage, replicas, keys.stored(), values.stored()));
     this.scanner = new Scanner(runtime, binding);
     Topology topology = runtime.topology();
-    if (binding.resolve(topology) == null && topology.exists() && runtime.mayBlock() && runtime.hasLeader()) {
+    if (binding.resolve(topology) == null
+        && topology.exists()
+        && runtime.mayBlock()
+        && runtime.hasLeader()) {
       try {
         runtime.request(binding.request);
         Binding.Bound unused = binding.resolve(runtime.topology());
@@ -104,13 +115,17 @@ public final class BucketAccess<K, V> {
     if (value instanceof String text) {
       Encoding.requireUnicode("the value", text);
     }
-    requireSize("value", encoded.length, runtime.settings.cluster().isClient() ? MAX_CLIENT_VALUE : MAX_VALUE);
+    requireSize(
+        "value",
+        encoded.length,
+        runtime.settings.cluster().isClient() ? MAX_CLIENT_VALUE : MAX_VALUE);
     return encoded;
   }
 
   private static void requireSize(String part, int size, int max) {
     if (size > max) {
-      throw new IllegalArgumentException("the " + part + " has " + size + " bytes, must have <= " + max);
+      throw new IllegalArgumentException(
+          "the " + part + " has " + size + " bytes, must have <= " + max);
     }
   }
 
@@ -129,7 +144,8 @@ public final class BucketAccess<K, V> {
     try {
       return values.decode(bytes, typeOf(version));
     } catch (CodecException e) {
-      throw new KvException("a value of " + name() + " cannot be read as this release's type: " + e.getMessage(), e);
+      throw new KvException(
+          "a value of " + name() + " cannot be read as this release's type: " + e.getMessage(), e);
     }
   }
 
@@ -153,15 +169,19 @@ public final class BucketAccess<K, V> {
   }
 
   Explanation explain(K key, int quorum) {
-    String text = key instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : String.valueOf(key);
-    return runtime.call(new InspectOperation(runtime.coordinator(), binding, key(key), text, quorum));
+    String text =
+        key instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : String.valueOf(key);
+    return runtime.call(
+        new InspectOperation(runtime.coordinator(), binding, key(key), text, quorum));
   }
 
   /** Returns a page, with each live cell converted. */
   <T> Page<K, T> scan(String cursor, int quorum, BiFunction<byte[], Cell, T> converter) {
     Scanner.Cells cells = scanner.next(cursor, quorum);
     List<Map.Entry<K, T>> entries = new ArrayList<>();
-    cells.cells().forEach((key, cell) -> entries.add(Map.entry(decodeKey(key), converter.apply(key, cell))));
+    cells
+        .cells()
+        .forEach((key, cell) -> entries.add(Map.entry(decodeKey(key), converter.apply(key, cell))));
     return new Page<>(entries, cells.next());
   }
 

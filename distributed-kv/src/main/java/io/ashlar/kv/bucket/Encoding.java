@@ -1,25 +1,22 @@
 package io.ashlar.kv.bucket;
 
-import java.util.HashSet;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Stream;
-
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.topology.StoredType;
-import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,12 +43,20 @@ public final class Encoding<T> {
     this.type = type;
     format = type.equals(byte[].class) ? null : codec.format(type);
     stored =
-        format == null ? BYTES : new StoredType(familyOf(type), codec.id(), Base64.getEncoder().encodeToString(format.description()));
+        format == null
+            ? BYTES
+            : new StoredType(
+                familyOf(type),
+                codec.id(),
+                Base64.getEncoder().encodeToString(format.description()));
   }
 
   private static String familyOf(Type type) {
     Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
-    String name = raw instanceof Class<?> plain ? MethodType.methodType(plain).wrap().returnType().getTypeName() : "";
+    String name =
+        raw instanceof Class<?> plain
+            ? MethodType.methodType(plain).wrap().returnType().getTypeName()
+            : "";
     return name.startsWith("java.") ? name : "a class of the application";
   }
 
@@ -62,7 +67,8 @@ public final class Encoding<T> {
 
   private void requireStableOrder(Type part, Set<Type> seen) {
     if (seen.add(part)) {
-      if (part instanceof Class<?> plain && (Set.class.isAssignableFrom(plain) || Map.class.isAssignableFrom(plain))) {
+      if (part instanceof Class<?> plain
+          && (Set.class.isAssignableFrom(plain) || Map.class.isAssignableFrom(plain))) {
         throw new IllegalArgumentException(
             "the key type %s contains a %s, whose order can differ between equal keys: use a sorted List"
                 .formatted(type.getTypeName(), plain.getSimpleName()));
@@ -73,20 +79,30 @@ public final class Encoding<T> {
 
   private static Stream<? extends Type> partsOf(Type type) {
     if (type instanceof ParameterizedType generic) {
-      return Stream.concat(Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()));
-    } else if (!(type instanceof Class<?> plain) || plain.isEnum() || plain.getName().startsWith("java.")) {
+      return Stream.concat(
+          Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()));
+    } else if (!(type instanceof Class<?> plain)
+        || plain.isEnum()
+        || plain.getName().startsWith("java.")) {
       return Stream.of();
     } else {
       Stream<Type> fields =
           Stream.of(plain.getDeclaredFields())
               .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
               .map(Field::getGenericType);
-      Stream<Type> relatives = Stream.<Type>of(plain.getComponentType(), plain.getGenericSuperclass()).filter(Objects::nonNull);
-      return Stream.concat(Stream.concat(fields, relatives), plain.isSealed() ? Stream.of(plain.getPermittedSubclasses()) : Stream.of());
+      Stream<Type> relatives =
+          Stream.<Type>of(plain.getComponentType(), plain.getGenericSuperclass())
+              .filter(Objects::nonNull);
+      return Stream.concat(
+          Stream.concat(fields, relatives),
+          plain.isSealed() ? Stream.of(plain.getPermittedSubclasses()) : Stream.of());
     }
   }
 
-  /** Rejects a key that would collide with others, because a codec writes a lone surrogate as {@code ?}. */
+  /**
+   * Rejects a key that would collide with others, because a codec writes a lone surrogate as {@code
+   * ?}.
+   */
   void requireFaithfulKey(T key, byte[] encoded) {
     for (int i = 0; format != null && i < encoded.length; i++) {
       if (encoded[i] == '?') {
@@ -98,8 +114,13 @@ public final class Encoding<T> {
 
   static void requireUnicode(String subject, String text) {
     for (int i = 0; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i)) && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
-        throw new IllegalArgumentException(subject + " has half of a surrogate pair at index " + (i - 1) + ", which UTF-8 cannot store");
+      if (Character.isSurrogate(text.charAt(i))
+          && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
+        throw new IllegalArgumentException(
+            subject
+                + " has half of a surrogate pair at index "
+                + (i - 1)
+                + ", which UTF-8 cannot store");
       }
     }
   }
@@ -122,7 +143,9 @@ public final class Encoding<T> {
     Decoder<Object> decoder =
         written.equals(stored)
             ? format
-            : decoders.computeIfAbsent(written, other -> format.decoderOf(Base64.getDecoder().decode(other.description())));
+            : decoders.computeIfAbsent(
+                written,
+                other -> format.decoderOf(Base64.getDecoder().decode(other.description())));
     return (T) Fields.present(decoder.decode(bytes));
   }
 }

@@ -26,7 +26,8 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
   private final @Nullable Duration timeToLive;
 
   /** Creates a bucket. A quorum of 0 is a majority. */
-  public QuorumBucket(BucketAccess<K, V> access, int readQuorum, int writeQuorum, @Nullable Duration timeToLive) {
+  public QuorumBucket(
+      BucketAccess<K, V> access, int readQuorum, int writeQuorum, @Nullable Duration timeToLive) {
     this.access = access;
     this.readQuorum = readQuorum == 0 ? 0 : access.requireQuorum("readQuorum", readQuorum);
     this.writeQuorum = writeQuorum == 0 ? 0 : access.requireQuorum("writeQuorum", writeQuorum);
@@ -35,7 +36,11 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
 
   @Override
   public Bucket<K, V> withQuorums(int read, int write) {
-    return new QuorumBucket<>(access, access.requireQuorum("read", read), access.requireQuorum("write", write), timeToLive);
+    return new QuorumBucket<>(
+        access,
+        access.requireQuorum("read", read),
+        access.requireQuorum("write", write),
+        timeToLive);
   }
 
   @Override
@@ -54,8 +59,13 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
 
   private @Nullable V valueOf(ReadOperation.Result result) {
     Cell cell = result.cell();
-    boolean isLive = cell != null && !cell.isTombstone() && (cell.expiresAt() == Cell.NEVER || cell.isLive(access.millis()));
-    return isLive ? access.decodeValue(Objects.requireNonNull(cell).payload().readByte(), result.value()) : null;
+    boolean isLive =
+        cell != null
+            && !cell.isTombstone()
+            && (cell.expiresAt() == Cell.NEVER || cell.isLive(access.millis()));
+    return isLive
+        ? access.decodeValue(Objects.requireNonNull(cell).payload().readByte(), result.value())
+        : null;
   }
 
   @Override
@@ -63,12 +73,14 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
     Map<K, V> found = new LinkedHashMap<>();
     try (Window window = new Window(access.runtime)) {
       for (K key : keys) {
-        window.add(() -> reading(key), result -> {
-          V value = valueOf(result);
-          if (value != null) {
-            found.put(key, value);
-          }
-        });
+        window.add(
+            () -> reading(key),
+            result -> {
+              V value = valueOf(result);
+              if (value != null) {
+                found.put(key, value);
+              }
+            });
       }
     }
     return found;
@@ -97,7 +109,8 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
   @Override
   public void putAll(Map<? extends K, ? extends V> entries) {
     try (Window window = new Window(access.runtime)) {
-      entries.forEach((key, value) -> window.<@Nullable Void>add(() -> putting(key, value, timeToLive), done -> {}));
+      entries.forEach((key, value) ->
+          window.<@Nullable Void>add(() -> putting(key, value, timeToLive), done -> {}));
     }
   }
 
@@ -111,12 +124,14 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
 
   private WriteOperation putting(K key, V value, @Nullable Duration duration) {
     boolean expires = duration != null && duration.toSeconds() < Long.MAX_VALUE / 2_000;
-    long expiresAt = expires ? access.millis() + Objects.requireNonNull(duration).toMillis() : Cell.NEVER;
+    long expiresAt =
+        expires ? access.millis() + Objects.requireNonNull(duration).toMillis() : Cell.NEVER;
     return writing(key, Cell.value(access.value(value), expiresAt));
   }
 
   private WriteOperation writing(K key, Cell cell) {
-    return new WriteOperation(access.runtime.coordinator(), access.binding, access.key(key), cell, writeQuorum);
+    return new WriteOperation(
+        access.runtime.coordinator(), access.binding, access.key(key), cell, writeQuorum);
   }
 
   @Override

@@ -35,7 +35,8 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
 
   @Override
   public SiblingBucket<K, V> withQuorums(int read, int write) {
-    return new QuorumSiblingBucket<>(access, access.requireQuorum("read", read), access.requireQuorum("write", write));
+    return new QuorumSiblingBucket<>(
+        access, access.requireQuorum("read", read), access.requireQuorum("write", write));
   }
 
   @Override
@@ -47,13 +48,19 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   @Override
   public CompletableFuture<Versions<V>> getAsync(K key) {
     return CompletableFuture.supplyAsync(() -> access.key(key), Runnable::run)
-        .thenCompose(encoded -> access.runtime.begin(access.read(encoded, readQuorum)).thenApply(result -> versions(encoded, result.cell())));
+        .thenCompose(encoded ->
+            access
+                .runtime
+                .begin(access.read(encoded, readQuorum))
+                .thenApply(result -> versions(encoded, result.cell())));
   }
 
   private Versions<V> versions(byte[] encodedKey, @Nullable Cell cell) {
     SiblingSet set = SiblingSet.of(cell);
-    List<V> values = set.values().stream().map(payload -> access.decodeValue(Fields.input(payload))).toList();
-    return new Versions<>(values, KeyContext.of(access.name(), encodedKey, access.scanner.bound(), set));
+    List<V> values =
+        set.values().stream().map(payload -> access.decodeValue(Fields.input(payload))).toList();
+    return new Versions<>(
+        values, KeyContext.of(access.name(), encodedKey, access.scanner.bound(), set));
   }
 
   @Override
@@ -83,8 +90,13 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
 
   private SiblingWrite writing(K key, byte @Nullable [] value, Context context) {
     byte[] encoded = access.key(key);
-    return new SiblingWrite(access.runtime.coordinator(), access.binding, encoded,
-        KeyContext.require(context, access.name(), encoded), value, writeQuorum);
+    return new SiblingWrite(
+        access.runtime.coordinator(),
+        access.binding,
+        encoded,
+        KeyContext.require(context, access.name(), encoded),
+        value,
+        writeQuorum);
   }
 
   @Override

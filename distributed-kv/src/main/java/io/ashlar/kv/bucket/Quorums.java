@@ -16,7 +16,8 @@ public final class Quorums {
   public static int require(String name, int quorum, int replicas, Model model) {
     int actual = replicas == 0 ? DEFAULT_REPLICAS : replicas;
     if (quorum < 1 || quorum > actual) {
-      throw new IllegalArgumentException(name + "=" + quorum + ", must be from 1 to " + actual + ", the replicas");
+      throw new IllegalArgumentException(
+          name + "=" + quorum + ", must be from 1 to " + actual + ", the replicas");
     } else if (model == Model.LINEARIZABLE && 2 * quorum <= actual) {
       throw new IllegalArgumentException(
           "%s=%d of %d replicas need not intersect the majorities of other calls, so the bucket would not be linearizable: use at least %d, or Consistency.LAST_WRITE_WINS"

@@ -40,7 +40,8 @@ final class Scanner {
   Binding.Bound bound() {
     Binding.Bound bound = binding.resolve(runtime.topology());
     if (bound == null) {
-      throw new KvException("the cluster of the bucket " + binding.request.name() + " was replaced by a new one");
+      throw new KvException(
+          "the cluster of the bucket " + binding.request.name() + " was replaced by a new one");
     }
     return bound;
   }
@@ -54,7 +55,8 @@ final class Scanner {
       partition = cursor.isEmpty() ? 0 : Integer.parseUnsignedInt(parts[0]) & Integer.MAX_VALUE;
       after = parts.length == 1 ? null : Base64.getUrlDecoder().decode(parts[1]);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("cursor=" + cursor + ", must be empty or come from Page.next()", e);
+      throw new IllegalArgumentException(
+          "cursor=" + cursor + ", must be empty or come from Page.next()", e);
     }
     SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
     long bytes = 0;
@@ -68,12 +70,14 @@ final class Scanner {
         return new Cells(cells, Optional.empty());
       }
     }
-    String key = after == null ? "" : "." + Base64.getUrlEncoder().withoutPadding().encodeToString(after);
+    String key =
+        after == null ? "" : "." + Base64.getUrlEncoder().withoutPadding().encodeToString(after);
     return new Cells(cells, Optional.of(partition + key));
   }
 
   private ScanOperation.Result read(int partition, byte @Nullable [] after, int quorum) {
-    ScanOperation.Result page = runtime.call(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
+    ScanOperation.Result page =
+        runtime.call(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
     long now = runtime.settings.clock().millis();
     page.cells().values().removeIf(cell -> !cell.isLive(now));
     return page;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Window implements AutoCloseable {
   private static final int MAX_CALLS = 256;
 
-  private record Call<T extends @Nullable Object>(Supplier<? extends Operation<T>> factory, Consumer<T> onResult, Operation<T> operation) {}
+  private record Call<T extends @Nullable Object>(
+      Supplier<? extends Operation<T>> factory, Consumer<T> onResult, Operation<T> operation) {}
 
   private final KvRuntime runtime;
   private final Deque<Call<?>> calls = new ArrayDeque<>();
@@ -26,8 +27,12 @@ final class Window implements AutoCloseable {
     this.runtime = runtime;
   }
 
-  /** Begins a call, after a wait if the window is full. Results are passed on in the order of the calls. */
-  <T extends @Nullable Object> void add(Supplier<? extends Operation<T>> factory, Consumer<T> onResult) {
+  /**
+   * Begins a call, after a wait if the window is full. Results are passed on in the order of the
+   * calls.
+   */
+  <T extends @Nullable Object> void add(
+      Supplier<? extends Operation<T>> factory, Consumer<T> onResult) {
     while (calls.size() >= limit) {
       finishOldest();
     }
@@ -49,7 +54,9 @@ final class Window implements AutoCloseable {
 
   private <T extends @Nullable Object> void finish(Call<T> call) {
     long start = runtime.settings.ticker().getAsLong();
-    for (Operation<T> attempt = call.operation; ; attempt = runtime.beginAwaited(call.factory.get())) {
+    for (Operation<T> attempt = call.operation;
+        ;
+        attempt = runtime.beginAwaited(call.factory.get())) {
       T result;
       try {
         result = runtime.await(attempt);

@@ -58,7 +58,8 @@ public final class Controller {
   private long lastIntactNanos;
   private long patienceNanos = LOST_NANOS;
 
-  public Controller(Set<String> configured, Links links, Group group, Environment environment, long now) {
+  public Controller(
+      Set<String> configured, Links links, Group group, Environment environment, long now) {
     this.configured = configured;
     this.links = links;
     this.group = group;
@@ -84,8 +85,10 @@ public final class Controller {
     if (!isLeaderless(topology)) {
       lastIntactNanos = now;
     } else if (now - lastIntactNanos > patienceNanos) {
-      LOG.warn("the metadata group elects no leader although all nodes are connected. {} founds it again from version {} of the topology",
-          links.self().name, topology.version());
+      LOG.warn(
+          "the metadata group elects no leader although all nodes are connected. {} founds it again from version {} of the topology",
+          links.self().name,
+          topology.version());
       lastIntactNanos = now;
       patienceNanos *= 2; // Very slow disks need time to elect a leader, too.
       environment.adopt(Draft.nextGeneration(topology));
@@ -95,21 +98,27 @@ public final class Controller {
   }
 
   /**
-   * Returns whether this node has to replace the group, because most voters may have lost their logs.
-   * That takes the consent of all members instead of a vote. The new group commits nothing before all
-   * have left the old one with the same topology, and until then any commit of the old one prevails.
+   * Returns whether this node has to replace the group, because most voters may have lost their
+   * logs. That takes the consent of all members instead of a vote. The new group commits nothing
+   * before all have left the old one with the same topology, and until then any commit of the old
+   * one prevails.
    */
   private boolean isLeaderless(Topology topology) {
     return topology.exists()
         && topology.members().get(0).name().equals(links.self().name)
         && doAllFollow(topology)
-        && links.all().stream().map(Neighbour::heartbeat).noneMatch(heartbeat -> heartbeat != null && heartbeat.leads());
+        && links.all().stream()
+            .map(Neighbour::heartbeat)
+            .noneMatch(heartbeat -> heartbeat != null && heartbeat.leads());
   }
 
   private boolean doAllFollow(Topology topology) {
     return topology.members().stream()
         .map(member -> links.heartbeatOf(member.name()))
-        .allMatch(heartbeat -> heartbeat != null && heartbeat.version() == topology.version() && heartbeat.generation() == topology.generation());
+        .allMatch(heartbeat ->
+            heartbeat != null
+                && heartbeat.version() == topology.version()
+                && heartbeat.generation() == topology.generation());
   }
 
   private @Nullable RaftNode leadingMember() {
@@ -134,24 +143,29 @@ public final class Controller {
   private void propose(RaftNode member, Topology next) {
     isProposing = true;
     CompletableFuture<?> unused =
-        member.propose(next.encode()).whenComplete((result, failure) ->
-            environment.execute(() -> {
-              isProposing = false;
-              if (result instanceof ProposalResult.Committed) {
-                step();
-              }
-            }));
+        member
+            .propose(next.encode())
+            .whenComplete((result, failure) ->
+                environment.execute(() -> {
+                  isProposing = false;
+                  if (result instanceof ProposalResult.Committed) {
+                    step();
+                  }
+                }));
   }
 
   /** A member that is absent may have data, so all must be present and new. */
   private @Nullable Draft first() {
     boolean areAllNew =
-        configured.stream().map(links::heartbeatOf).allMatch(heartbeat -> heartbeat != null && heartbeat.version() == 0);
+        configured.stream()
+            .map(links::heartbeatOf)
+            .allMatch(heartbeat -> heartbeat != null && heartbeat.version() == 0);
     return areAllNew ? environment.found() : null;
   }
 
   private Draft next(RaftNode leader, Topology topology) {
-    Draft draft = topology.founders().isEmpty() ? new Draft(topology) : new Draft(topology).confirm();
+    Draft draft =
+        topology.founders().isEmpty() ? new Draft(topology) : new Draft(topology).confirm();
     for (Member member : topology.members()) {
       Heartbeat heartbeat = links.heartbeatOf(member.name());
       if (heartbeat == null) {
@@ -183,17 +197,26 @@ public final class Controller {
     for (Member member : topology.members()) {
       Heartbeat heartbeat = links.heartbeatOf(member.name());
       boolean isDone =
-          member.isServing() && heartbeat != null && isAbout(heartbeat, member, topology) && heartbeat.progress().toCopy() == 0;
-      if (member.isLeaving() ? Voters.includes(leader, member.name()) : !isDone && topology.receives(member)) {
+          member.isServing()
+              && heartbeat != null
+              && isAbout(heartbeat, member, topology)
+              && heartbeat.progress().toCopy() == 0;
+      if (member.isLeaving()
+          ? Voters.includes(leader, member.name())
+          : !isDone && topology.receives(member)) {
         return false;
       }
     }
     return true;
   }
 
-  /** Responds to the requests that are fulfilled or invalid, up to the first one that needs a change. */
+  /**
+   * Responds to the requests that are fulfilled or invalid, up to the first one that needs a
+   * change.
+   */
   private Draft nextRequest(Topology topology) {
-    for (Iterator<Map.Entry<Caller, Request>> open = requests.entrySet().iterator(); open.hasNext(); ) {
+    for (Iterator<Map.Entry<Caller, Request>> open = requests.entrySet().iterator();
+        open.hasNext(); ) {
       Map.Entry<Caller, Request> entry = open.next();
       String problem = null;
       try {

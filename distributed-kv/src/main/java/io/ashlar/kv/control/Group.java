@@ -1,7 +1,5 @@
 package io.ashlar.kv.control;
 
-import java.util.concurrent.Executor;
-
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Progress;
 import io.ashlar.kv.topology.Topology;
@@ -12,6 +10,7 @@ import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.RaftNodeBuilder;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -52,7 +51,13 @@ public final class Group {
    * @param onCommit receives each topology, in the thread of the state machine
    * @param onLeader is called in any thread when this node becomes the leader
    */
-  public Group(Peers peers, Topology known, Executor blocking, UnaryOperator<RaftNodeBuilder> options, Consumer<Topology> onCommit, Runnable onLeader) {
+  public Group(
+      Peers peers,
+      Topology known,
+      Executor blocking,
+      UnaryOperator<RaftNodeBuilder> options,
+      Consumer<Topology> onCommit,
+      Runnable onLeader) {
     this.peers = peers;
     this.options = options;
     this.blocking = blocking;
@@ -85,7 +90,8 @@ public final class Group {
   /** Replaces a member that has failed, or that belongs to another generation. Does not block. */
   void follow(Topology topology) {
     RaftNode present = node;
-    boolean isFit = present != null && present.failure().isEmpty() && generation == topology.generation();
+    boolean isFit =
+        present != null && present.failure().isEmpty() && generation == topology.generation();
     if (!isFit && isReopening.compareAndSet(false, true)) {
       blocking.execute(() -> reopen(topology));
     }
@@ -99,7 +105,10 @@ public final class Group {
         open(topology);
       }
     } catch (RuntimeException e) {
-      LOG.error("{} cannot start its member of the metadata group, and tries again", peers.cluster().self(), e);
+      LOG.error(
+          "{} cannot start its member of the metadata group, and tries again",
+          peers.cluster().self(),
+          e);
     } finally {
       lock.unlock();
       isReopening.set(false);
@@ -121,19 +130,30 @@ public final class Group {
   }
 
   /** Returns this node's heartbeat. */
-  public Heartbeat heartbeat(long millis, long run, Topology topology, boolean hasFailed, Progress progress) {
+  public Heartbeat heartbeat(
+      long millis, long run, Topology topology, boolean hasFailed, Progress progress) {
     RaftNode present = member(topology);
     NodeStatus status = present == null ? null : present.status();
     boolean votes = status != null && status.isVoter();
     Cluster cluster = peers.cluster();
-    return new Heartbeat(millis, run, Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
-        topology.version(), status == null ? -1 : topology.generation(), status != null && status.isLeader(), votes, hasFailed, progress);
+    return new Heartbeat(
+        millis,
+        run,
+        Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
+        topology.version(),
+        status == null ? -1 : topology.generation(),
+        status != null && status.isLeader(),
+        votes,
+        hasFailed,
+        progress);
   }
 
   /** Returns the first line of the member's description. Called in the event loop. */
   public String describe() {
     RaftNode present = node;
-    return present == null ? "its member is starting" : present.describe().lines().findFirst().orElse("");
+    return present == null
+        ? "its member is starting"
+        : present.describe().lines().findFirst().orElse("");
   }
 
   /** Stops the member, after a handover if it leads. */

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of this process to the controller. Each is repeated until it has a response. A client
- * sends them to any node, which passes them on. Confined to the event loop.
+ * The requests of this process to the controller. Each is repeated until it has a response. A
+ * client sends them to any node, which passes them on. Confined to the event loop.
  */
 public final class Requests {
   private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,8 +53,8 @@ public final class Requests {
   }
 
   /**
-   * Sends a request. The future completes after this process has a topology that fulfils it. It fails
-   * with a {@link NotEnoughReplicasException} at the deadline.
+   * Sends a request. The future completes after this process has a topology that fulfils it. It
+   * fails with a {@link NotEnoughReplicasException} at the deadline.
    */
   public CompletableFuture<@Nullable Void> submit(Request request, long now, long timeoutNanos) {
     Pending next = new Pending(request, now + timeoutNanos);
@@ -77,12 +77,18 @@ public final class Requests {
   }
 
   private KvException timedOut(Pending request) {
-    if (links.self().isClient() && request.request instanceof Request.Change && request.receiver == null && !links.all().isEmpty()) {
+    if (links.self().isClient()
+        && request.request instanceof Request.Change
+        && request.receiver == null
+        && !links.all().isEmpty()) {
       return new KvException(
           "no node admits this client as an administrator: connect over loopback, or with a certificate that the nodes list in administrators");
     }
-    return new NotEnoughReplicasException(1, 0,
-        "the metadata group has not confirmed a change, which may still take effect: retry it. " + situation.get());
+    return new NotEnoughReplicasException(
+        1,
+        0,
+        "the metadata group has not confirmed a change, which may still take effect: retry it. "
+            + situation.get());
   }
 
   private void send(long call, Pending request, long now) {
@@ -104,14 +110,17 @@ public final class Requests {
 
   private boolean isReceiver(Neighbour node) {
     Heartbeat heartbeat = node.heartbeat();
-    return node.isReachable() && heartbeat != null && (heartbeat.leads() || links.self().isClient());
+    return node.isReachable()
+        && heartbeat != null
+        && (heartbeat.leads() || links.self().isClient());
   }
 
   private boolean sendTo(Neighbour node, long call, Request request, byte[] bytes) {
     if (links.self().isClient() && request instanceof Request.Change) {
       return links.sendAsAdministrator(node, call, bytes);
     }
-    Message.write(links.to(node, Lane.CONTROL, bytes.length), MessageType.REQUEST, call, null, 0, bytes);
+    Message.write(
+        links.to(node, Lane.CONTROL, bytes.length), MessageType.REQUEST, call, null, 0, bytes);
     return true;
   }
 

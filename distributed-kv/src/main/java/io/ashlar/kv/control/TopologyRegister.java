@@ -28,7 +28,8 @@ final class TopologyRegister implements StateMachine {
   @Override
   public byte @Nullable [] apply(long index, byte[] command) {
     Topology next = Topology.read(Fields.input(command));
-    if (!topology.exists() || (next.clusterId() == topology.clusterId() && next.isNewerThan(topology))) {
+    if (!topology.exists()
+        || (next.clusterId() == topology.clusterId() && next.isNewerThan(topology))) {
       set(next);
     }
     return null;

@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the voters of the metadata group on up to five members that stay. Confined to the event loop. */
+/**
+ * Keeps the voters of the metadata group on up to five members that stay. Confined to the event
+ * loop.
+ */
 final class Voters {
   /** The group's list of members is half a second old, and a change may be stuck on a dead node. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
@@ -32,20 +35,24 @@ final class Voters {
     return leader.members().stream().anyMatch(member -> member.name().equals(name));
   }
 
-  /** Starts the next change. Additions come first, so that the group never tolerates fewer failures. */
+  /**
+   * Starts the next change. Additions come first, so that the group never tolerates fewer failures.
+   */
   void adjust(RaftNode leader, Topology topology, long now) {
     if (change != null && now - changeNanos < (change.isDone() ? PAUSE_NANOS : PATIENCE_NANOS)) {
       return;
     }
     Set<String> voters = new TreeSet<>();
     leader.members().forEach(member -> voters.add(member.name()));
-    List<Member> staying = topology.members().stream().filter(member -> !member.isLeaving()).toList();
+    List<Member> staying =
+        topology.members().stream().filter(member -> !member.isLeaving()).toList();
     Set<String> leaving = new TreeSet<>(voters);
     staying.forEach(member -> leaving.remove(member.name()));
     Optional<MembershipChange> next =
         staying.stream()
             .filter(member -> voters.size() - leaving.size() < Topology.MAX_VOTERS)
-            .filter(member -> !voters.contains(member.name()) && links.heartbeatOf(member.name()) != null)
+            .filter(member ->
+                !voters.contains(member.name()) && links.heartbeatOf(member.name()) != null)
             .findFirst()
             .map(member -> addition(member, leaving))
             .or(() -> leaving.stream().findFirst().map(MembershipChange::remove));
@@ -57,6 +64,8 @@ final class Voters {
 
   private static MembershipChange addition(Member member, Set<String> leaving) {
     String address = member.name() + "=" + member.address();
-    return leaving.isEmpty() ? MembershipChange.add(address) : MembershipChange.replace(leaving.iterator().next(), address);
+    return leaving.isEmpty()
+        ? MembershipChange.add(address)
+        : MembershipChange.replace(leaving.iterator().next(), address);
   }
 }

@@ -35,11 +35,14 @@ public final class Admission {
 
   /** Reserves more memory for a call that holds some. */
   @Nullable OverloadedException tryGrow(long held, long bytes) {
-    return budget.tryReserve(held, bytes) ? null : overloaded("reached its memory budget (memoryBytes): " + budget);
+    return budget.tryReserve(held, bytes)
+        ? null
+        : overloaded("reached its memory budget (memoryBytes): " + budget);
   }
 
   private OverloadedException overloaded(String state) {
-    return new OverloadedException(name, RETRY_AFTER, name + " has " + state + ". The call had no effect: retry later");
+    return new OverloadedException(
+        name, RETRY_AFTER, name + " has " + state + ". The call had no effect: retry later");
   }
 
   void release(long bytes) {

@@ -20,7 +20,8 @@ public final class Binding {
    *
    * @param type the version of the value's type that this binding writes
    */
-  public record Bound(Topology topology, BucketDefinition bucket, List<ReplicaSet> table, int type) {}
+  public record Bound(
+      Topology topology, BucketDefinition bucket, List<ReplicaSet> table, int type) {}
 
   public final Request.Define request;
 
@@ -46,7 +47,8 @@ public final class Binding {
     }
     BucketDefinition bucket = topology.bucket(request.name());
     if (isOfEarlierBucket(topology)) {
-      throw new KvException("the bucket " + request.name() + " was dropped: open it again to create a new one");
+      throw new KvException(
+          "the bucket " + request.name() + " was dropped: open it again to create a new one");
     } else if (bucket == null) {
       return null;
     }
@@ -64,7 +66,9 @@ public final class Binding {
   public boolean isOfEarlierBucket(Topology topology) {
     Bound last = bound;
     BucketDefinition bucket = topology.bucket(request.name());
-    return last != null && last.topology.clusterId() == topology.clusterId() && (bucket == null || bucket.id() != last.bucket.id());
+    return last != null
+        && last.topology.clusterId() == topology.clusterId()
+        && (bucket == null || bucket.id() != last.bucket.id());
   }
 
   /** Returns whether another thread has bound a newer topology than the caller has read. */

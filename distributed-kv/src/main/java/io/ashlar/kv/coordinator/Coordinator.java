@@ -51,7 +51,12 @@ public final class Coordinator {
    * @param startupEndNanos until then, calls wait for replicas that are not connected
    */
   public record Settings(
-      String name, long run, long startupEndNanos, Duration maxClockSkew, InstantSource clock, LongSupplier ticker) {}
+      String name,
+      long run,
+      long startupEndNanos,
+      Duration maxClockSkew,
+      InstantSource clock,
+      LongSupplier ticker) {}
 
   public final KvStats stats = new KvStats();
   public final Admission admission;
@@ -158,15 +163,17 @@ public final class Coordinator {
   private void define(Binding binding) {
     if (binding.definition == null || binding.definition.isDone()) {
       binding.definition =
-          environment.define(binding.request).whenComplete((done, failure) -> {
-            if (failure != null && !(failure instanceof NotEnoughReplicasException)) {
-              forEach(operation -> {
-                if (operation.binding.equals(binding) && !operation.hasBegun()) {
-                  operation.fail(failure);
+          environment
+              .define(binding.request)
+              .whenComplete((done, failure) -> {
+                if (failure != null && !(failure instanceof NotEnoughReplicasException)) {
+                  forEach(operation -> {
+                    if (operation.binding.equals(binding) && !operation.hasBegun()) {
+                      operation.fail(failure);
+                    }
+                  });
                 }
               });
-            }
-          });
     }
   }
 
@@ -212,7 +219,9 @@ public final class Coordinator {
     next.members().forEach(member -> serving.set(member.id(), member.isServing()));
     findNeighbours();
     forEach(operation -> {
-      if (hasNewEpoch || !operation.hasBegun() || next.bucket(operation.binding.request.name()) == null) {
+      if (hasNewEpoch
+          || !operation.hasBegun()
+          || next.bucket(operation.binding.request.name()) == null) {
         bind(operation);
       } else {
         operation.tick(now);
@@ -221,7 +230,8 @@ public final class Coordinator {
   }
 
   private void findNeighbours() {
-    neighbours = new Neighbour[topology.members().stream().mapToInt(Member::id).max().orElse(0) + 1];
+    neighbours =
+        new Neighbour[topology.members().stream().mapToInt(Member::id).max().orElse(0) + 1];
     topology.members().forEach(member -> neighbours[member.id()] = links.find(member.name()));
   }
 
@@ -257,9 +267,12 @@ public final class Coordinator {
     if (operation.hasBegun()) {
       operation.abort(time);
     } else {
-      operation.fail(new NotEnoughReplicasException(1, 0,
-          "the bucket %s could not be opened%s. The call had no effect: retry later. %s"
-              .formatted(operation.binding.request.name(), time, environment.situation())));
+      operation.fail(
+          new NotEnoughReplicasException(
+              1,
+              0,
+              "the bucket %s could not be opened%s. The call had no effect: retry later. %s"
+                  .formatted(operation.binding.request.name(), time, environment.situation())));
     }
   }
 
@@ -296,7 +309,10 @@ public final class Coordinator {
     StringJoiner text = new StringJoiner(", ");
     for (int position = 0; position < replicas.size(); position++) {
       int member = replicas.member(position);
-      text.add(topology.nameOf(member) + (replicas.isAdded(member) ? " (new replica) " : " ") + stateOf(member));
+      text.add(
+          topology.nameOf(member)
+              + (replicas.isAdded(member) ? " (new replica) " : " ")
+              + stateOf(member));
     }
     return text.toString();
   }
@@ -330,15 +346,20 @@ public final class Coordinator {
   /** Returns whether the other nodes contradict this process's time of day. */
   public boolean isSkewed() {
     if (isSkewed == null) {
-      isSkewed = links.isSkewed(millis(), settings.ticker().getAsLong(), settings.maxClockSkew().toMillis());
+      isSkewed =
+          links.isSkewed(
+              millis(), settings.ticker().getAsLong(), settings.maxClockSkew().toMillis());
     }
     return isSkewed;
   }
 
-  /** The counter begins at the fraction of the millisecond, which orders writers that share a clock. */
+  /**
+   * The counter begins at the fraction of the millisecond, which orders writers that share a clock.
+   */
   long nextTimestamp() {
     Instant time = settings.clock().instant();
-    int fraction = (int) (((long) (time.getNano() % NANOS_PER_MILLI) << Short.SIZE) / NANOS_PER_MILLI);
+    int fraction =
+        (int) (((long) (time.getNano() % NANOS_PER_MILLI) << Short.SIZE) / NANOS_PER_MILLI);
     clock.restore(HybridLogicalClock.timestamp(time.toEpochMilli(), fraction));
     return clock.next();
   }

@@ -34,7 +34,8 @@ public final class InspectOperation extends Operation<Explanation> {
   private Binding.@Nullable Bound bound;
   private int partition;
 
-  public InspectOperation(Coordinator coordinator, Binding binding, byte[] encodedKey, String keyText, int readQuorum) {
+  public InspectOperation(
+      Coordinator coordinator, Binding binding, byte[] encodedKey, String keyText, int readQuorum) {
     super(coordinator, binding);
     this.encodedKey = encodedKey;
     this.keyText = keyText;
@@ -64,7 +65,8 @@ public final class InspectOperation extends Operation<Explanation> {
       Neighbour replica = coordinator.neighbour(member);
       if (replica != null) {
         awaited.add(replica.name);
-        ByteOutput batch = coordinator.links.to(replica, Lane.of(next.bucket().storage()), key.length);
+        ByteOutput batch =
+            coordinator.links.to(replica, Lane.of(next.bucket().storage()), key.length);
         Message.write(batch, MessageType.FETCH, number, key, 1);
       }
     }
@@ -114,12 +116,20 @@ public final class InspectOperation extends Operation<Explanation> {
       String state =
           cells.containsKey(name)
               ? Merge.changes(cell, Merge.of(cell, 0, newest, 0)) ? "is behind" : "is current"
-              : problems.getOrDefault(name, awaited.contains(name) ? "has not responded" : "is not connected");
-      String version = cell != null ? version(present, cell) : cells.containsKey(name) ? "nothing" : "unknown";
+              : problems.getOrDefault(
+                  name, awaited.contains(name) ? "has not responded" : "is not connected");
+      String version =
+          cell != null ? version(present, cell) : cells.containsKey(name) ? "nothing" : "unknown";
       states.add(new Explanation.ReplicaState(name, state, version));
     }
-    succeed(new Explanation(binding.request.name(), keyText, partition, replicas.required(readQuorum), states,
-        newest == null ? "" : reason(present, newest)));
+    succeed(
+        new Explanation(
+            binding.request.name(),
+            keyText,
+            partition,
+            replicas.required(readQuorum),
+            states,
+            newest == null ? "" : reason(present, newest)));
   }
 
   private static String version(Binding.Bound bound, Cell cell) {
@@ -127,7 +137,9 @@ public final class InspectOperation extends Operation<Explanation> {
       return SiblingSet.of(cell).toString();
     }
     String counter =
-        bound.bucket().model() == Model.LINEARIZABLE ? "version " + cell.counter() : HybridLogicalClock.toString(cell.counter());
+        bound.bucket().model() == Model.LINEARIZABLE
+            ? "version " + cell.counter()
+            : HybridLogicalClock.toString(cell.counter());
     String writer = bound.topology().nameOf((int) (cell.writer() >>> Cell.MEMBER_SHIFT));
     return counter + " by " + writer + (cell.isTombstone() ? ", a tombstone" : "");
   }
@@ -138,6 +150,8 @@ public final class InspectOperation extends Operation<Explanation> {
     }
     return (newest.isLive(coordinator.millis()) ? "the value of " : "no value, because of ")
         + version(present, newest)
-        + (newest.isTombstone() || newest.isLive(coordinator.millis()) ? "" : ", which has expired");
+        + (newest.isTombstone() || newest.isLive(coordinator.millis())
+            ? ""
+            : ", which has expired");
   }
 }

@@ -29,9 +29,13 @@ public final class KeyContext implements Context {
     this.seen = seen;
   }
 
-  /** Returns the context of a read; without a definition, that of a writer that has read nothing. */
-  public static KeyContext of(String bucket, byte[] encodedKey, Binding.@Nullable Bound bound, SiblingSet read) {
-    return new KeyContext(subjectOf(bucket, encodedKey), bound == null ? 0 : originOf(bound), read.context());
+  /**
+   * Returns the context of a read; without a definition, that of a writer that has read nothing.
+   */
+  public static KeyContext of(
+      String bucket, byte[] encodedKey, Binding.@Nullable Bound bound, SiblingSet read) {
+    return new KeyContext(
+        subjectOf(bucket, encodedKey), bound == null ? 0 : originOf(bound), read.context());
   }
 
   private static long subjectOf(String bucket, byte[] encodedKey) {
@@ -48,10 +52,13 @@ public final class KeyContext implements Context {
         && read.subject == subjectOf(bucket, encodedKey)) {
       return read;
     }
-    throw new IllegalArgumentException("the context comes from a read of another key or bucket: read this key first");
+    throw new IllegalArgumentException(
+        "the context comes from a read of another key or bucket: read this key first");
   }
 
-  /** Returns what was seen in a bucket. A read of an earlier bucket of its name has seen nothing. */
+  /**
+   * Returns what was seen in a bucket. A read of an earlier bucket of its name has seen nothing.
+   */
   SiblingSet seenIn(Binding.Bound bound) {
     return origin == originOf(bound) ? seen : SiblingSet.EMPTY;
   }
@@ -72,13 +79,15 @@ public final class KeyContext implements Context {
     try {
       ByteInput in = Fields.input(Base64.getUrlDecoder().decode(token));
       Fields.requireVersion(in, FORMAT, "it");
-      KeyContext context = new KeyContext(in.readLong(), in.readLong(), SiblingSet.read(in).context());
+      KeyContext context =
+          new KeyContext(in.readLong(), in.readLong(), SiblingSet.read(in).context());
       if (!context.token().equals(token)) {
         throw new CodecException("its checksum is wrong");
       }
       return context;
     } catch (CodecException | IllegalArgumentException e) {
-      throw new IllegalArgumentException("the string is not the token of a context: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "the string is not the token of a context: " + e.getMessage(), e);
     }
   }
 

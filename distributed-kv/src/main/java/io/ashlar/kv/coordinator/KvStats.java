@@ -1,13 +1,11 @@
 package io.ashlar.kv.coordinator;
 
-import java.util.concurrent.atomic.LongAdder;
-
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.UnknownWriteOutcomeException;
-import io.ashlar.resilience.ResilienceException;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**

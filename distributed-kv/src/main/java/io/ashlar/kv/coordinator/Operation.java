@@ -18,7 +18,9 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   public final CompletableFuture<T> future = new CompletableFuture<>();
   public final Binding binding;
 
-  /** Whether a thread waits for the future, so that completing it runs no code of the application. */
+  /**
+   * Whether a thread waits for the future, so that completing it runs no code of the application.
+   */
   public boolean isAwaited;
 
   final Coordinator coordinator;

@@ -142,7 +142,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
 
   /** Returns a requested quorum, raised to a majority in a linearizable bucket. */
   final int atLeastMajority(int requested) {
-    return bound.bucket().model() == Model.LINEARIZABLE && requested <= replicas.required(0) ? 0 : requested;
+    return bound.bucket().model() == Model.LINEARIZABLE && requested <= replicas.required(0)
+        ? 0
+        : requested;
   }
 
   /** Prepares the requests once a quorum is available. Returns false if the call has failed. */
@@ -150,7 +152,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     return true;
   }
 
-  /** Returns whether the call will start again, so that a round without a quorum does not end it. */
+  /**
+   * Returns whether the call will start again, so that a round without a quorum does not end it.
+   */
   boolean canRecover() {
     return false;
   }
@@ -169,7 +173,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   }
 
   private boolean isAvailable(int set) {
-    return kind() == OperationKind.WRITE ? replicas.isWriteQuorum(set, precondition()) : isQuorum(set);
+    return kind() == OperationKind.WRITE
+        ? replicas.isWriteQuorum(set, precondition())
+        : isQuorum(set);
   }
 
   /** Sends the requests that are missing. */
@@ -209,8 +215,13 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   }
 
   private void ask(int candidates) {
-    int left = candidates & ~(answered | open | paused | rejected) & (round == Round.UPDATE ? -1 : replicas.currentMask());
-    for (; left != 0 && (round == Round.UPDATE || isHedged || !isQuorum(answered | open)); left &= left - 1) {
+    int left =
+        candidates
+            & ~(answered | open | paused | rejected)
+            & (round == Round.UPDATE ? -1 : replicas.currentMask());
+    for (;
+        left != 0 && (round == Round.UPDATE || isHedged || !isQuorum(answered | open));
+        left &= left - 1) {
       int position = Integer.numberOfTrailingZeros(left);
       Neighbour replica = Objects.requireNonNull(coordinator.neighbour(replicas.member(position)));
       if (!coordinator.links.isCongested(replica)) {
@@ -283,7 +294,8 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   void onBelowFloor(long floor) {}
 
   private boolean failIfHopeless() {
-    boolean isHopeless = rejected != 0 && open == 0 && !canRecover() && !isQuorum(replicas.allMask() & ~rejected);
+    boolean isHopeless =
+        rejected != 0 && open == 0 && !canRecover() && !isQuorum(replicas.allMask() & ~rejected);
     if (isHopeless) {
       abort("");
     }
@@ -320,29 +332,54 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
 
   @Override
   final void abort(String circumstance) {
-    int required = round == Round.ONCE ? replicas.required(precondition()) : replicas.required(quorum);
+    int required =
+        round == Round.ONCE ? replicas.required(precondition()) : replicas.required(quorum);
     int count = Integer.bitCount(answered & replicas.currentMask());
-    String subject = (kind() == OperationKind.WRITE ? "a write to " : "a read of ") + binding.request.name();
+    String subject =
+        (kind() == OperationKind.WRITE ? "a write to " : "a read of ") + binding.request.name();
     String reason = rejection == null ? "" : "; " + rejecter + " " + rejection.text;
     if (effects > 0) {
-      fail(new UnknownWriteOutcomeException(count, required,
-          "%s: %d of %d required replicas have acknowledged it%s: %s%s. It may exist and spread: read the key, or write it again"
-              .formatted(subject, count, required, circumstance, coordinator.describe(replicas), reason)));
+      fail(
+          new UnknownWriteOutcomeException(
+              count,
+              required,
+              "%s: %d of %d required replicas have acknowledged it%s: %s%s. It may exist and spread: read the key, or write it again"
+                  .formatted(
+                      subject,
+                      count,
+                      required,
+                      circumstance,
+                      coordinator.describe(replicas),
+                      reason)));
     } else if (rejection == Rejection.FULL || rejection == Rejection.BUSY) {
       fail(new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + reason));
     } else if (rejection == Rejection.TOO_LARGE) {
       fail(new KvException(subject + " had no effect" + reason));
-    } else if (rejection == Rejection.BELOW_FLOOR && bound.bucket().model() == Model.LAST_WRITE_WINS) {
-      fail(new ClockSkewException(subject + " had no effect, because its timestamp is too old" + reason
-          + ". Check the clocks, and write again"));
+    } else if (rejection == Rejection.BELOW_FLOOR
+        && bound.bucket().model() == Model.LAST_WRITE_WINS) {
+      fail(
+          new ClockSkewException(
+              subject
+                  + " had no effect, because its timestamp is too old"
+                  + reason
+                  + ". Check the clocks, and write again"));
     } else {
       boolean hasAsked = (answered | open | paused | rejected) != 0;
       int needed = hasAsked ? required : replicas.required(precondition());
       int available = hasAsked ? count : coordinator.available(replicas);
-      fail(new NotEnoughReplicasException(needed, available,
-          "%s needs %d replicas, and %d %s%s: %s%s. It had no effect: retry later"
-              .formatted(subject, needed, available, hasAsked ? "have responded" : "are available", circumstance,
-                  coordinator.describe(replicas), reason)));
+      fail(
+          new NotEnoughReplicasException(
+              needed,
+              available,
+              "%s needs %d replicas, and %d %s%s: %s%s. It had no effect: retry later"
+                  .formatted(
+                      subject,
+                      needed,
+                      available,
+                      hasAsked ? "have responded" : "are available",
+                      circumstance,
+                      coordinator.describe(replicas),
+                      reason)));
     }
   }
 }

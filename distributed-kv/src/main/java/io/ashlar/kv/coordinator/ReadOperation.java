@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Reads a key from a quorum, and repairs the replicas that are behind.
  *
  * <p>In a linearizable bucket the result may stem from a write in progress. If it were returned
- * while only a minority has it, the next read could miss it. So the read first writes it back, unless
- * a quorum has it already (H. Attiya, A. Bar-Noy and D. Dolev, <i>Sharing Memory Robustly in
+ * while only a minority has it, the next read could miss it. So the read first writes it back,
+ * unless a quorum has it already (H. Attiya, A. Bar-Noy and D. Dolev, <i>Sharing Memory Robustly in
  * Message-Passing Systems</i>, JACM 1995).
  */
 public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
@@ -49,7 +49,8 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   private int digestOnly;
 
   /** Creates a read; a quorum of 0 is a majority. */
-  public ReadOperation(Coordinator coordinator, Binding binding, byte[] encodedKey, int readQuorum) {
+  public ReadOperation(
+      Coordinator coordinator, Binding binding, byte[] encodedKey, int readQuorum) {
     super(coordinator, binding);
     this.encodedKey = encodedKey;
     this.readQuorum = readQuorum;
@@ -86,7 +87,12 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     if (round == Round.UPDATE) {
       store(replica, number);
     } else {
-      Message.write(to(replica, 0), MessageType.FETCH, number, key, wantsAllCells || !hasRequestedCell ? 1 : 0);
+      Message.write(
+          to(replica, 0),
+          MessageType.FETCH,
+          number,
+          key,
+          wantsAllCells || !hasRequestedCell ? 1 : 0);
       hasRequestedCell = true;
     }
   }
@@ -145,7 +151,8 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       resume();
     } else if (cell == null || cell.counter() <= floor) {
       succeed(new Result(cell, value)); // All replicas have everything up to the purge floor.
-    } else if (bound.bucket().model() == Model.LINEARIZABLE && !replicas.isWriteQuorum(holders, 0)) {
+    } else if (bound.bucket().model() == Model.LINEARIZABLE
+        && !replicas.isWriteQuorum(holders, 0)) {
       coordinator.stats.addRepair();
       startRound(Round.UPDATE, 0, holders);
     } else {
@@ -157,7 +164,8 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
 
   private void repair(int behind) {
     for (int left = behind; left != 0; left &= left - 1) {
-      Neighbour replica = coordinator.neighbour(replicas.member(Integer.numberOfTrailingZeros(left)));
+      Neighbour replica =
+          coordinator.neighbour(replicas.member(Integer.numberOfTrailingZeros(left)));
       if (replica != null && !coordinator.links.isCongested(replica)) {
         coordinator.stats.addRepair();
         store(replica, 0);

@@ -27,7 +27,8 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    * @param last the stored key up to which the page is complete, unless it is the last one
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Result(SortedMap<byte[], Cell> cells, boolean isLast, byte[] last, int partitions) {}
+  public record Result(
+      SortedMap<byte[], Cell> cells, boolean isLast, byte[] last, int partitions) {}
 
   private record Part(List<Entries.Entry> entries, boolean isLast, long floor) {}
 
@@ -37,7 +38,12 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   private final List<Part> parts = new ArrayList<>();
 
   /** Creates a scan after a key, or from the start of a partition if the key is null. */
-  public ScanOperation(Coordinator coordinator, Binding binding, int partition, byte @Nullable [] encodedAfter, int readQuorum) {
+  public ScanOperation(
+      Coordinator coordinator,
+      Binding binding,
+      int partition,
+      byte @Nullable [] encodedAfter,
+      int readQuorum) {
     super(coordinator, binding);
     this.partition = partition;
     this.encodedAfter = encodedAfter;
@@ -80,7 +86,11 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   void accept(int position, Message response) {
     ByteInput body = response.body();
     boolean isLast = Fields.readBoolean(body);
-    parts.add(new Part(Entries.read(body, bound.bucket().id(), bound.topology().partitions()), isLast, response.number));
+    parts.add(
+        new Part(
+            Entries.read(body, bound.bucket().id(), bound.topology().partitions()),
+            isLast,
+            response.number));
   }
 
   @Override

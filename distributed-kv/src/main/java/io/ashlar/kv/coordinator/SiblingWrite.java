@@ -21,12 +21,18 @@ public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
   private @Nullable Cell cell;
 
   /** Creates a write, or a deletion if the value is null; a quorum of 0 is a majority. */
-  public SiblingWrite(Coordinator coordinator, Binding binding, byte[] encodedKey, KeyContext context,
-      byte @Nullable [] value, int writeQuorum) {
+  public SiblingWrite(
+      Coordinator coordinator,
+      Binding binding,
+      byte[] encodedKey,
+      KeyContext context,
+      byte @Nullable [] value,
+      int writeQuorum) {
     super(coordinator, binding);
     this.encodedKey = encodedKey;
     this.context = context;
-    this.payload = value == null ? null : ByteBuffer.allocate(1 + value.length).put(1, value).array();
+    this.payload =
+        value == null ? null : ByteBuffer.allocate(1 + value.length).put(1, value).array();
     this.writeQuorum = writeQuorum;
   }
 
@@ -64,10 +70,11 @@ public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
     if (payload != null) {
       payload[0] = (byte) bound.type();
     }
-    byte[] body = Fields.encode(out -> {
-      context.seenIn(bound).write(out);
-      out.writeArray(payload);
-    });
+    byte[] body =
+        Fields.encode(out -> {
+          context.seenIn(bound).write(out);
+          out.writeArray(payload);
+        });
     Message.write(to(replica, body.length), MessageType.WRITE, number, key, 0, body);
   }
 

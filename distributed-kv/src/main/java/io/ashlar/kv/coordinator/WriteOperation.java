@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Writes a value or a tombstone. The write gets its tag once, before any replica has seen it.
  *
  * <p>In a linearizable bucket, a first round asks a majority for the greatest counter of the key's
- * shard. Each completed write is known to one of them, so the new tag is greater, whatever the clocks
- * say. If the last write wins, a hybrid timestamp takes the place of that round.
+ * shard. Each completed write is known to one of them, so the new tag is greater, whatever the
+ * clocks say. If the last write wins, a hybrid timestamp takes the place of that round.
  */
 public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   private final byte[] encodedKey;
@@ -25,7 +25,8 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   private long high;
 
   /** Creates the write of a cell without a tag; a quorum of 0 is a majority. */
-  public WriteOperation(Coordinator coordinator, Binding binding, byte[] encodedKey, Cell cell, int writeQuorum) {
+  public WriteOperation(
+      Coordinator coordinator, Binding binding, byte[] encodedKey, Cell cell, int writeQuorum) {
     super(coordinator, binding);
     this.encodedKey = encodedKey;
     this.cell = cell;
@@ -69,9 +70,10 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   boolean maySend() {
     if (!isLinearizable() && !isStamped) {
       if (coordinator.isSkewed()) {
-        fail(new ClockSkewException(
-            "a write to %s had no effect, because the time of day of %s differs too much from that of the other nodes: correct the clock"
-                .formatted(binding.request.name(), coordinator.name)));
+        fail(
+            new ClockSkewException(
+                "a write to %s had no effect, because the time of day of %s differs too much from that of the other nodes: correct the clock"
+                    .formatted(binding.request.name(), coordinator.name)));
         return false;
       }
       stamp(coordinator.nextTimestamp());
@@ -88,9 +90,15 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   void send(Neighbour replica) {
     if (round == Round.QUERY) {
       long growth = cell.isTombstone() ? 0 : cell.length;
-      Message.write(to(replica, 0), MessageType.PROBE, number, Arrays.copyOf(key, KeyLayout.PREFIX_SIZE), growth);
+      Message.write(
+          to(replica, 0),
+          MessageType.PROBE,
+          number,
+          Arrays.copyOf(key, KeyLayout.PREFIX_SIZE),
+          growth);
     } else {
-      Message.write(to(replica, cell.length), MessageType.STORE, number, key, isLinearizable() ? 1 : 0, cell);
+      Message.write(
+          to(replica, cell.length), MessageType.STORE, number, key, isLinearizable() ? 1 : 0, cell);
     }
   }
 

@@ -163,7 +163,9 @@ public final class Links implements Outbox, PeerHandler {
     try {
       Handshake other = Handshake.decode(bytes);
       conflict =
-          peer.isClient() || self.isClient() ? null : listener.handshake().conflict(self.name, other, peer.name());
+          peer.isClient() || self.isClient()
+              ? null
+              : listener.handshake().conflict(self.name, other, peer.name());
     } catch (CodecException e) {
       conflict = e.getMessage(); // Other channels keep the connection.
     }
@@ -188,7 +190,8 @@ public final class Links implements Outbox, PeerHandler {
   }
 
   private static ByteInput inputOf(ByteBuffer message) {
-    return new ByteInput(message.array(), message.arrayOffset() + message.position(), message.remaining());
+    return new ByteInput(
+        message.array(), message.arrayOffset() + message.position(), message.remaining());
   }
 
   private void deliver(Neighbour from, ByteInput batch) {
@@ -204,12 +207,15 @@ public final class Links implements Outbox, PeerHandler {
     }
   }
 
-  /** Sends a client's request, and returns false if the node does not admit it as an administrator. */
+  /**
+   * Sends a client's request, and returns false if the node does not admit it as an administrator.
+   */
   public boolean sendAsAdministrator(Neighbour node, long call, byte[] request) {
     if (adminChannel == null) {
       adminChannel = peers.register(ADMIN_CHANNEL, Audience.CLIENTS, this::onAdminMessage);
     }
-    byte[] message = Fields.encode(out -> Message.write(out, MessageType.REQUEST, call, null, 0, request));
+    byte[] message =
+        Fields.encode(out -> Message.write(out, MessageType.REQUEST, call, null, 0, request));
     return peers.send(node.name, adminChannel, ByteBuffer.wrap(message));
   }
 
@@ -258,7 +264,8 @@ public final class Links implements Outbox, PeerHandler {
       send(neighbour, batch);
     }
     // Growing a batch for large messages would copy them again.
-    int capacity = size > FIRST_CAPACITY ? Math.max(size, BATCH_BYTES) + FIRST_CAPACITY : FIRST_CAPACITY;
+    int capacity =
+        size > FIRST_CAPACITY ? Math.max(size, BATCH_BYTES) + FIRST_CAPACITY : FIRST_CAPACITY;
     batch = size > BATCH_BYTES || spares.isEmpty() ? new ByteOutput(capacity) : spares.pop();
     Fields.writeEnum(batch, lane);
     batch.writeVarint(epoch);
@@ -280,7 +287,10 @@ public final class Links implements Outbox, PeerHandler {
   public boolean isCongested(Neighbour neighbour) {
     long unsent = neighbour.unsentBytes;
     return unsent > 0
-        && unsent > (self.isClient() || neighbour.isClient() ? MAX_CLIENT_QUEUE_BYTES : budget.queueBytes());
+        && unsent
+            > (self.isClient() || neighbour.isClient()
+                ? MAX_CLIENT_QUEUE_BYTES
+                : budget.queueBytes());
   }
 
   private void send(Neighbour neighbour, ByteOutput batch) {
@@ -311,7 +321,9 @@ public final class Links implements Outbox, PeerHandler {
     }
   }
 
-  /** The control lane is first, so a peer knows a topology before the messages that depend on it. */
+  /**
+   * The control lane is first, so a peer knows a topology before the messages that depend on it.
+   */
   private void endBatches() {
     for (int i = 0; i < written.size(); i++) {
       Neighbour neighbour = written.get(i);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A peer for the time of one connection, or this node itself. Confined to the event loop.
  *
- * <p><b>Clocks.</b> A message is delayed, so a neighbour's time of day always seems too early, never
- * too late. The latest that was seen within some seconds is closest to the truth. It is kept
+ * <p><b>Clocks.</b> A message is delayed, so a neighbour's time of day always seems too early,
+ * never too late. The latest that was seen within some seconds is closest to the truth. It is kept
  * relative to the ticker, which does not jump, so a jump of this node's own time of day shows
  * immediately.
  */
@@ -84,7 +84,9 @@ public final class Neighbour {
     return isSelf || (isConnected && heartbeat != null);
   }
 
-  /** Returns whether this turn sends to it anyway, so that a further message costs no system call. */
+  /**
+   * Returns whether this turn sends to it anyway, so that a further message costs no system call.
+   */
   public boolean hasBatches() {
     return hasBatches;
   }

@@ -32,12 +32,13 @@ public final class Budget {
   }
 
   /**
-   * Reserves memory for a call that holds some already. The only call may be larger than the budget.
-   * Calls get half of what is free, because their values are copied into messages.
+   * Reserves memory for a call that holds some already. The only call may be larger than the
+   * budget. Calls get half of what is free, because their values are copied into messages.
    */
   public boolean tryReserve(long held, long bytes) {
     long before = calls.getAndAdd(bytes);
-    if (before > held && before + bytes > Math.max(limit / 8, limit - queued.get() - stored.get()) / 2) {
+    if (before > held
+        && before + bytes > Math.max(limit / 8, limit - queued.get() - stored.get()) / 2) {
       release(bytes);
       return false;
     }

@@ -50,7 +50,12 @@ final class Callbacks {
     threads =
         given != null
             ? given.apply("callbacks")
-            : new ThreadPoolExecutor(0, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
+            : new ThreadPoolExecutor(
+                0,
+                MAX_THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
                 work -> Machine.daemon(work, name + "-kv-callbacks"));
   }
 
@@ -119,7 +124,9 @@ final class Callbacks {
     return true;
   }
 
-  /** Hands the remaining callbacks to a thread that is not blocked, because no check will follow. */
+  /**
+   * Hands the remaining callbacks to a thread that is not blocked, because no check will follow.
+   */
   void close() {
     replaceWorker();
     if (threads instanceof ThreadPoolExecutor pool) {

@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * The replica of the buckets on disk, in a thread of its own, so that neither reads nor syncs delay
  * the event loop.
  *
- * <p>The thread handles all batches that have arrived, commits their changes together, and only then
- * releases its messages. So no response depends on anything that is not written, and a slow disk
- * makes the commits larger instead of more frequent.
+ * <p>The thread handles all batches that have arrived, commits their changes together, and only
+ * then releases its messages. So no response depends on anything that is not written, and a slow
+ * disk makes the commits larger instead of more frequent.
  */
 final class DiskLane implements Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLane.class);
@@ -88,9 +88,15 @@ final class DiskLane implements Outbox {
   /**
    * Opens the directory.
    *
-   * @param onCommit is called in the lane's thread with the messages to send, and after changes of the state
+   * @param onCommit is called in the lane's thread with the messages to send, and after changes of
+   *     the state
    */
-  DiskLane(KvSettings settings, long memoryBytes, ReplicaSettings replicaSettings, Budget budget, Links links,
+  DiskLane(
+      KvSettings settings,
+      long memoryBytes,
+      ReplicaSettings replicaSettings,
+      Budget budget,
+      Links links,
       Consumer<List<Output>> onCommit) {
     this.name = settings.name();
     this.budget = budget;
@@ -98,12 +104,14 @@ final class DiskLane implements Outbox {
     this.onCommit = onCommit;
     Path directory = settings.cluster().directory().orElseThrow().resolve("kv");
     long cacheBytes = memoryBytes / 4;
-    LsmOptionsBuilder options = LsmOptions.builder().memoryBytes(memoryBytes - cacheBytes).clock(settings.clock());
+    LsmOptionsBuilder options =
+        LsmOptions.builder().memoryBytes(memoryBytes - cacheBytes).clock(settings.clock());
     LsmStore opened = null;
     try {
       opened = settings.machine().stores().apply(directory, options);
       requireCurrentFormat(opened, directory);
-      store = new DiskStore(opened, settings.cluster(), settings.machine().bootId().get(), cacheBytes);
+      store =
+          new DiskStore(opened, settings.cluster(), settings.machine().bootId().get(), cacheBytes);
       byte[] topology = store.topology();
       stored = topology == null ? Topology.NONE : Topology.read(Fields.input(topology));
     } catch (RuntimeException | Error e) {
@@ -112,7 +120,10 @@ final class DiskLane implements Outbox {
       }
       if (e instanceof CorruptionException || e instanceof CodecException) {
         throw new KvException(
-            directory + " cannot be read. Empty it, and the node copies its data from the others: " + e.getMessage(), e);
+            directory
+                + " cannot be read. Empty it, and the node copies its data from the others: "
+                + e.getMessage(),
+            e);
       }
       throw e;
     }
@@ -127,7 +138,9 @@ final class DiskLane implements Outbox {
   /** Starting as an empty node would hide the data of the earlier format, and then delete it. */
   private static void requireCurrentFormat(LsmStore store, Path directory) {
     if (!DiskStore.isReadable(store)) {
-      throw new KvException(directory + " has the data of an earlier release or of another program: use an empty directory");
+      throw new KvException(
+          directory
+              + " has the data of an earlier release or of another program: use an empty directory");
     }
   }
 
@@ -135,7 +148,9 @@ final class DiskLane implements Outbox {
     return state;
   }
 
-  /** Queues a copy of a batch. It is dropped if the disk is far behind, and its sender repeats it. */
+  /**
+   * Queues a copy of a batch. It is dropped if the disk is far behind, and its sender repeats it.
+   */
   void receive(String peer, long epoch, ByteInput batch) {
     int size = batch.remaining();
     if (queuedBytes.get() > 2 * budget.queueBytes()) {
@@ -198,7 +213,10 @@ final class DiskLane implements Outbox {
       return;
     }
     int commitLimit = store.uncommittedBytes() + MAX_COMMIT_BYTES;
-    for (Runnable event; store.uncommittedBytes() < commitLimit && outputBytes < MAX_COMMIT_BYTES && (event = events.poll()) != null; ) {
+    for (Runnable event;
+        store.uncommittedBytes() < commitLimit
+            && outputBytes < MAX_COMMIT_BYTES
+            && (event = events.poll()) != null; ) {
       guarded(event);
     }
     if (isSweeping) {
@@ -234,7 +252,8 @@ final class DiskLane implements Outbox {
         LOG.error("{} cannot write to its disk, and rejects requests", name, e);
         released = List.of(); // Later turns produce only rejections.
       }
-      writeFailure = "cannot write to its disk: free space, and restart it (" + e.getMessage() + ")";
+      writeFailure =
+          "cannot write to its disk: free space, and restart it (" + e.getMessage() + ")";
     }
     replica.setWritable(writeFailure == null);
     State last = state;
@@ -261,7 +280,10 @@ final class DiskLane implements Outbox {
   public ByteOutput to(String peer, Lane lane, int size) {
     outputBytes += size;
     Output last = outputs.isEmpty() ? null : outputs.get(outputs.size() - 1);
-    if (last == null || last.lane != lane || !last.peer.equals(peer) || last.batch.size() + size > BATCH_BYTES) {
+    if (last == null
+        || last.lane != lane
+        || !last.peer.equals(peer)
+        || last.batch.size() + size > BATCH_BYTES) {
       last = new Output(peer, lane, new ByteOutput(size + 256));
       outputs.add(last);
     }
@@ -273,12 +295,17 @@ final class DiskLane implements Outbox {
     return outputBytes > MAX_COMMIT_BYTES || links.isCongested(peer) || budget.hasLongQueues();
   }
 
-  /** Syncs and closes the directory. Waits for that, also in an interrupted thread, but not for long. */
+  /**
+   * Syncs and closes the directory. Waits for that, also in an interrupted thread, but not for
+   * long.
+   */
   void close() {
     CompletableFuture<Boolean> done = CompletableFuture.supplyAsync(this::end, thread);
     ownThread.shutdown();
     if (!done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
-      LOG.warn("{} was closed before its data was synced. Its next start is like one after a crash", name);
+      LOG.warn(
+          "{} was closed before its data was synced. Its next start is like one after a crash",
+          name);
     }
   }
 

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * The event loop of a node or a client, which carries out all its work in turns.
  *
  * <p>A turn begins with messages, with calls of the application, or with a timer. At its end,
- * everything that it has produced is sent as one batch to each peer. So the more there is to do, the
- * less each call costs. Nothing in a turn blocks, reads a disk or runs code of the application.
+ * everything that it has produced is sent as one batch to each peer. So the more there is to do,
+ * the less each call costs. Nothing in a turn blocks, reads a disk or runs code of the application.
  */
 public final class Engine implements Links.Listener, Coordinator.Environment, Server.Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -81,19 +81,32 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   private @Nullable Future<?> heartbeats;
 
   /** Creates an engine, and leaves nothing open if that fails. */
-  Engine(KvSettings settings, Peers peers, Budget budget, Admission admission, long startupEndNanos) {
+  Engine(
+      KvSettings settings, Peers peers, Budget budget, Admission admission, long startupEndNanos) {
     this.settings = settings;
     this.peers = peers;
     this.budget = budget;
     this.executor = peers.executor();
     long run = settings.random().nextLong() | 1;
-    callbacks = new Callbacks(settings.cluster().isClient() ? "client" : settings.name(), settings.machine(), this::wake);
+    callbacks =
+        new Callbacks(
+            settings.cluster().isClient() ? "client" : settings.name(),
+            settings.machine(),
+            this::wake);
     links = new Links(peers, budget, this);
     requests = new Requests(links, run, this::situation);
     coordinator =
         new Coordinator(
-            new Coordinator.Settings(settings.name(), run, startupEndNanos, settings.maxClockSkew(), settings.clock(), settings.ticker()),
-            links, admission, this);
+            new Coordinator.Settings(
+                settings.name(),
+                run,
+                startupEndNanos,
+                settings.maxClockSkew(),
+                settings.clock(),
+                settings.ticker()),
+            links,
+            admission,
+            this);
     NodeSettings node = settings.node();
     server = node == null ? null : new Server(settings, node, run, peers, links, budget, this);
     executor.execute(() -> turn(this::start));
@@ -112,7 +125,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       return;
     }
     long period = Heartbeat.INTERVAL.toMillis();
-    heartbeats = executor.scheduleWithFixedDelay(() -> turn(this::heartbeat), 0, period, TimeUnit.MILLISECONDS);
+    heartbeats =
+        executor.scheduleWithFixedDelay(
+            () -> turn(this::heartbeat), 0, period, TimeUnit.MILLISECONDS);
     started.complete(true);
   }
 
@@ -176,7 +191,8 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     isInTurn = false;
     if (!isTicking && (coordinator.isBusy() || !callbacks.isIdle())) {
       isTicking = true;
-      Future<?> unused = executor.schedule(() -> turn(this::tick), TICK_MILLIS, TimeUnit.MILLISECONDS);
+      Future<?> unused =
+          executor.schedule(() -> turn(this::tick), TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -201,8 +217,8 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   // Calls
 
   /**
-   * Begins an admitted call. Called by any thread. The calls of consecutive callbacks begin together,
-   * which keeps batches large. If a callback blocks instead, the next tick begins them.
+   * Begins an admitted call. Called by any thread. The calls of consecutive callbacks begin
+   * together, which keeps batches large. If a callback blocks instead, the next tick begins them.
    */
   void submit(Operation<?> operation) {
     submitted.add(operation);
@@ -230,7 +246,8 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     isAwake.set(false);
     if (!submitted.isEmpty() && isAwake.compareAndSet(false, true)) {
       // An executed task would run before the connections are read, and could starve them.
-      Future<?> unused = executor.schedule(() -> turn(this::beginSubmitted), 0, TimeUnit.NANOSECONDS);
+      Future<?> unused =
+          executor.schedule(() -> turn(this::beginSubmitted), 0, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -262,7 +279,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     return topology;
   }
 
-  /** Passes a newer topology on to all peers first, so they know it before any message that uses it. */
+  /**
+   * Passes a newer topology on to all peers first, so they know it before any message that uses it.
+   */
   @Override
   public void adopt(Topology next) {
     Topology last = topology;
@@ -289,7 +308,13 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   private void sendTopology(Neighbour neighbour, byte[] encoded) {
     if (!neighbour.isSelf) {
-      Message.write(links.to(neighbour, Lane.CONTROL, encoded.length), MessageType.TOPOLOGY, 0, null, 0, encoded);
+      Message.write(
+          links.to(neighbour, Lane.CONTROL, encoded.length),
+          MessageType.TOPOLOGY,
+          0,
+          null,
+          0,
+          encoded);
     }
   }
 
@@ -298,13 +323,18 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     Cluster cluster = settings.cluster();
     for (Member member : next.members()) {
       Member before = last.member(member.name());
-      if (!member.name().equals(cluster.self()) && (before == null || !before.address().equals(member.address()))) {
-        peers.add(member.name(), cluster.members().getOrDefault(member.name(), Addresses.parse(member.address())));
+      if (!member.name().equals(cluster.self())
+          && (before == null || !before.address().equals(member.address()))) {
+        peers.add(
+            member.name(),
+            cluster.members().getOrDefault(member.name(), Addresses.parse(member.address())));
       }
     }
     for (Member member : last.members()) {
       if (next.member(member.name()) == null && settings.sharedPeers() == null) {
-        Future<?> unused = executor.schedule(() -> turn(() -> forget(member.name())), FAREWELL_SECONDS, TimeUnit.SECONDS);
+        Future<?> unused =
+            executor.schedule(
+                () -> turn(() -> forget(member.name())), FAREWELL_SECONDS, TimeUnit.SECONDS);
       }
     }
   }
@@ -369,7 +399,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     switch (control.type) {
       case HEARTBEAT -> onHeartbeat(from, Heartbeat.read(control.body()));
       case TOPOLOGY -> adopt(Topology.read(control.body()));
-      case REQUEST -> Objects.requireNonNull(server).onRequest(from, control.call, Request.read(control.body()));
+      case REQUEST ->
+          Objects.requireNonNull(server)
+              .onRequest(from, control.call, Request.read(control.body()));
       default -> requests.onResponse(control);
     }
   }
@@ -394,11 +426,14 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   /** Passes the request of a client on. The client repeats it if there is no response. */
   private void forward(Neighbour client, long call, Request request) {
     CompletableFuture<?> unused =
-        requests.submit(request, settings.nanos(), TimeUnit.SECONDS.toNanos(1)).whenComplete((done, failure) -> {
-          if (!isEnded && !(failure instanceof NotEnoughReplicasException)) {
-            Requests.respond(links, client, call, failure == null ? null : failure.getMessage());
-          }
-        });
+        requests
+            .submit(request, settings.nanos(), TimeUnit.SECONDS.toNanos(1))
+            .whenComplete((done, failure) -> {
+              if (!isEnded && !(failure instanceof NotEnoughReplicasException)) {
+                Requests.respond(
+                    links, client, call, failure == null ? null : failure.getMessage());
+              }
+            });
   }
 
   // Descriptions
@@ -409,12 +444,15 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     if (server == null) {
       text.append(topology.exists() ? "knows the cluster" : "knows no cluster yet");
     } else {
-      text.append(server.explainState()).append("\n  metadata group: ").append(server.describeGroup());
+      text.append(server.explainState())
+          .append("\n  metadata group: ")
+          .append(server.describeGroup());
     }
     for (PeerStatus peer : links.status()) {
       text.append("\n  ").append(peer);
       if (peer.connected()) {
-        text.append(", ").append(Reports.stateOf(topology, peer.name(), links.heartbeatOf(peer.name())));
+        text.append(", ")
+            .append(Reports.stateOf(topology, peer.name(), links.heartbeatOf(peer.name())));
       }
     }
     return text.toString();
@@ -423,8 +461,11 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   String describe() {
     return situation()
         + (topology.isMoving() ? "\n  partitions are moving" : "")
-        + (coordinator.isSkewed() ? "\n  the other nodes contradict its time of day: correct the clock" : "")
-        + "\n  memory: " + budget;
+        + (coordinator.isSkewed()
+            ? "\n  the other nodes contradict its time of day: correct the clock"
+            : "")
+        + "\n  memory: "
+        + budget;
   }
 
   // The end

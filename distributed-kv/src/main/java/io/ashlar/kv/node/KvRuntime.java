@@ -1,7 +1,5 @@
 package io.ashlar.kv.node;
 
-import java.util.List;
-
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.MovePlan;
@@ -23,6 +21,7 @@ import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +33,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Starts and closes a node or a client, and carries the calls of other threads to it. Thread-safe. */
+/**
+ * Starts and closes a node or a client, and carries the calls of other threads to it. Thread-safe.
+ */
 public final class KvRuntime {
   /** A caller waits this much longer than its call may take, in case the event loop is stuck. */
   private static final long SLACK_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -58,7 +59,8 @@ public final class KvRuntime {
     timeoutNanos = settings.timeout().toNanos();
     startNanos = settings.nanos();
     startupEndNanos = startNanos + settings.startupWait().toNanos();
-    Admission admission = new Admission(settings.name(), settings.maxCalls(), budget, settings.ticker());
+    Admission admission =
+        new Admission(settings.name(), settings.maxCalls(), budget, settings.ticker());
     Peers shared = settings.sharedPeers();
     peers = shared != null ? shared : connect(settings, admission);
     try {
@@ -76,7 +78,8 @@ public final class KvRuntime {
     PeersBuilder builder =
         Peers.builder(settings.cluster())
             .tcp(options -> options.spinWhile(() -> admission.inFlight() > 0))
-            .administrators(node == null ? new String[0] : node.administrators().toArray(String[]::new))
+            .administrators(
+                node == null ? new String[0] : node.administrators().toArray(String[]::new))
             .random(new SplittableRandom(settings.random().nextLong()));
     Transport transport = settings.transport();
     return (transport == null ? builder : builder.transport(transport)).build();
@@ -131,7 +134,11 @@ public final class KvRuntime {
     long now = settings.nanos();
     long left = timeLeftNanos(now, timeoutNanos);
     RuntimeException rejection =
-        isClosed.get() ? engine.closedException() : left <= 0 ? new DeadlineExceededException(settings.name()) : operation.admit(now, now + left);
+        isClosed.get()
+            ? engine.closedException()
+            : left <= 0
+                ? new DeadlineExceededException(settings.name())
+                : operation.admit(now, now + left);
     if (rejection == null) {
       engine.submit(operation);
     } else {
@@ -171,26 +178,35 @@ public final class KvRuntime {
   private void requireMayBlock() {
     if (!mayBlock()) {
       throw new IllegalStateException(
-          "a blocking call to " + settings.name() + " in an event loop, which must not wait: use the asynchronous method");
+          "a blocking call to "
+              + settings.name()
+              + " in an event loop, which must not wait: use the asynchronous method");
     }
   }
 
   /** The exception gets the stack of the caller, which is the one that helps. */
-  private <T extends @Nullable Object> T await(CompletableFuture<T> future, long nanos, boolean writes) {
+  private <T extends @Nullable Object> T await(
+      CompletableFuture<T> future, long nanos, boolean writes) {
     try {
       return future.get(Math.max(nanos, 0) + SLACK_NANOS, TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       RuntimeException failure =
-          e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
+          e.getCause() instanceof RuntimeException cause
+              ? cause
+              : new IllegalStateException(e.getCause());
       failure.setStackTrace(new Throwable().getStackTrace());
       throw failure;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CallAbandonedException("the caller of " + settings.name() + " was interrupted; the call continues", e);
+      throw new CallAbandonedException(
+          "the caller of " + settings.name() + " was interrupted; the call continues", e);
     } catch (TimeoutException e) {
       requireOpen();
-      String message = "the event loop of " + settings.name() + " is blocked; the log has its stack";
-      throw writes ? new UnknownWriteOutcomeException(0, 1, message) : new NotEnoughReplicasException(1, 0, message);
+      String message =
+          "the event loop of " + settings.name() + " is blocked; the log has its stack";
+      throw writes
+          ? new UnknownWriteOutcomeException(0, 1, message)
+          : new NotEnoughReplicasException(1, 0, message);
     }
   }
 
@@ -209,13 +225,16 @@ public final class KvRuntime {
   public CompletableFuture<@Nullable Void> requestAsync(Request request) {
     long left = timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS);
     requireOpen();
-    return CompletableFuture.completedFuture(request).thenComposeAsync(next -> engine.requests.submit(next, settings.nanos(), left), engine::execute);
+    return CompletableFuture.completedFuture(request)
+        .thenComposeAsync(
+            next -> engine.requests.submit(next, settings.nanos(), left), engine::execute);
   }
 
   /** Asks the cluster for a change of its metadata, and waits until this process has it. */
   public void request(Request request) {
     requireMayBlock();
-    Object unused = await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), false);
+    Object unused =
+        await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), false);
   }
 
   /** Returns the topology, after a wait if this process has none yet. */
@@ -231,14 +250,18 @@ public final class KvRuntime {
     return topology();
   }
 
-  /** A client that has just started would otherwise report nodes as unreachable that it is still dialling. */
+  /**
+   * A client that has just started would otherwise report nodes as unreachable that it is still
+   * dialling.
+   */
   private boolean hasHeardMembers() {
     List<ClusterStatus.Node> nodes = status().nodes();
     long heard = nodes.stream().filter(node -> node.state() != NodeState.UNREACHABLE).count();
     if (heard > 0 && firstHeardNanos == 0) {
       firstHeardNanos = settings.nanos();
     }
-    return heard == nodes.size() || (heard > 0 && settings.nanos() - firstHeardNanos > TimeUnit.SECONDS.toNanos(1));
+    return heard == nodes.size()
+        || (heard > 0 && settings.nanos() - firstHeardNanos > TimeUnit.SECONDS.toNanos(1));
   }
 
   /** Waits for a moment, between two looks at a slow process. */
@@ -251,7 +274,8 @@ public final class KvRuntime {
     }
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
     if (Thread.currentThread().isInterrupted()) {
-      throw new CallAbandonedException("the caller of " + settings.name() + " was interrupted", null);
+      throw new CallAbandonedException(
+          "the caller of " + settings.name() + " was interrupted", null);
     }
   }
 
@@ -274,8 +298,10 @@ public final class KvRuntime {
     // Other nodes that run have connected by then.
     boolean hasListened = settings.nanos() - startNanos > TimeUnit.SECONDS.toNanos(3);
     return state == NodeState.SERVING
-        || (state == NodeState.STARTING && hasListened
-            && query(() -> Reports.waitsForLaterMembers(settings.cluster(), topology(), engine.links)));
+        || (state == NodeState.STARTING
+            && hasListened
+            && query(
+                () -> Reports.waitsForLaterMembers(settings.cluster(), topology(), engine.links)));
   }
 
   public String describe() {
@@ -287,7 +313,9 @@ public final class KvRuntime {
     }
     CompletableFuture<String> text = inLoop(engine::describe);
     String busy = settings.name() + " is not responding\n" + peers.describe();
-    return mayBlock() ? text.completeOnTimeout(busy, SLACK_NANOS, TimeUnit.NANOSECONDS).join() : peers.describe();
+    return mayBlock()
+        ? text.completeOnTimeout(busy, SLACK_NANOS, TimeUnit.NANOSECONDS).join()
+        : peers.describe();
   }
 
   /** Runs an action when this is closed, or now if it is. */

@@ -29,7 +29,11 @@ public record Machine(
     UnaryOperator<RaftNodeBuilder> groupOptions) {
   /** The machine on which this process runs. */
   public static final Machine LOCAL =
-      new Machine(null, Machine::readBootId, (path, options) -> LsmStore.open(path, options.build()), UnaryOperator.identity());
+      new Machine(
+          null,
+          Machine::readBootId,
+          (path, options) -> LsmStore.open(path, options.build()),
+          UnaryOperator.identity());
 
   private static String readBootId() {
     try {
@@ -41,7 +45,9 @@ public record Machine(
 
   /** Returns an executor for rare tasks that block, which needs no shutdown. */
   Executor occasional(String node, String purpose) {
-    return threads != null ? threads.apply(purpose) : task -> daemon(task, node + "-" + purpose).start();
+    return threads != null
+        ? threads.apply(purpose)
+        : task -> daemon(task, node + "-" + purpose).start();
   }
 
   /** Returns a daemon thread that inherits no thread-locals. */

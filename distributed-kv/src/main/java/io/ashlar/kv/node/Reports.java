@@ -39,18 +39,22 @@ final class Reports {
     for (Member member : topology.members()) {
       Heartbeat heartbeat = links.heartbeatOf(member.name());
       Progress progress = heartbeat == null ? Progress.NONE : heartbeat.progress();
-      nodes.add(new ClusterStatus.Node(
-          member.name(),
-          member.address(),
-          stateOf(topology, member.name(), heartbeat),
-          member.role() == Member.Role.JOINING,
-          member.isLeaving(),
-          heartbeat != null && heartbeat.leads(),
-          (int) topology.replicaSets().filter(set -> set.isCurrent(member.id())).count(),
-          progress.toCatchUp() + progress.toCopy(),
-          progress.bytes()));
+      nodes.add(
+          new ClusterStatus.Node(
+              member.name(),
+              member.address(),
+              stateOf(topology, member.name(), heartbeat),
+              member.role() == Member.Role.JOINING,
+              member.isLeaving(),
+              heartbeat != null && heartbeat.leads(),
+              (int) topology.replicaSets().filter(set -> set.isCurrent(member.id())).count(),
+              progress.toCatchUp() + progress.toCopy(),
+              progress.bytes()));
     }
-    return new ClusterStatus(topology.epoch(), topology.isMoving(), nodes,
+    return new ClusterStatus(
+        topology.epoch(),
+        topology.isMoving(),
+        nodes,
         topology.buckets().stream().map(BucketDefinition::name).toList());
   }
 
@@ -69,9 +73,15 @@ final class Reports {
     List<MovePlan.Transfer> transfers = new ArrayList<>();
     for (Member member : next.members()) {
       int gained = (int) next.replicaSets().filter(set -> set.isAdded(member.id())).count();
-      int lost = (int) next.replicaSets().filter(set -> set.isCurrent(member.id()) && !set.target().contains(member.id())).count();
+      int lost =
+          (int)
+              next.replicaSets()
+                  .filter(set -> set.isCurrent(member.id()) && !set.target().contains(member.id()))
+                  .count();
       if (gained + lost > 0) {
-        transfers.add(new MovePlan.Transfer(member.name(), gained, lost, replicas == 0 ? 0 : bytes / replicas * gained));
+        transfers.add(
+            new MovePlan.Transfer(
+                member.name(), gained, lost, replicas == 0 ? 0 : bytes / replicas * gained));
       }
     }
     return new MovePlan(transfers);
@@ -80,14 +90,18 @@ final class Reports {
   /** Returns whether the node only waits for members that an ordered start launches after it. */
   static boolean waitsForLaterMembers(Cluster cluster, Topology topology, Links links) {
     // A member that responds and rejects this node is not one that has yet to start.
-    if (links.status().stream().anyMatch(peer -> !peer.connected() && !peer.state().startsWith("cannot be reached"))) {
+    if (links.status().stream()
+        .anyMatch(peer -> !peer.connected() && !peer.state().startsWith("cannot be reached"))) {
       return false;
     }
     boolean isAnyAbsent = false;
     for (String name : cluster.members().keySet()) {
       Heartbeat heartbeat = links.heartbeatOf(name);
       // In a StatefulSet, kv-9 starts before kv-10.
-      int order = name.length() != cluster.self().length() ? name.length() - cluster.self().length() : name.compareTo(cluster.self());
+      int order =
+          name.length() != cluster.self().length()
+              ? name.length() - cluster.self().length()
+              : name.compareTo(cluster.self());
       if (heartbeat == null ? order < 0 : stateOf(topology, name, heartbeat) == NodeState.SERVING) {
         return false;
       }

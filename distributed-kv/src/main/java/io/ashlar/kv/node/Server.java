@@ -80,7 +80,14 @@ public final class Server implements Controller.Environment {
   private volatile long tombstones;
 
   /** Opens the directory, and leaves nothing open if that fails. Called by the builder's thread. */
-  Server(KvSettings settings, NodeSettings options, long run, Peers peers, Links links, Budget budget, Loop loop) {
+  Server(
+      KvSettings settings,
+      NodeSettings options,
+      long run,
+      Peers peers,
+      Links links,
+      Budget budget,
+      Loop loop) {
     this.settings = settings;
     this.options = options;
     this.run = run;
@@ -88,19 +95,42 @@ public final class Server implements Controller.Environment {
     this.links = links;
     this.budget = budget;
     ReplicaSettings replicas =
-        new ReplicaSettings(settings.name(), run, settings.timeout(), settings.maxClockSkew(),
-            options.repairBytesPerSecond(), settings.clock(), settings.ticker(), () -> hasWrongClock, stats);
+        new ReplicaSettings(
+            settings.name(),
+            run,
+            settings.timeout(),
+            settings.maxClockSkew(),
+            options.repairBytesPerSecond(),
+            settings.clock(),
+            settings.ticker(),
+            () -> hasWrongClock,
+            stats);
     memory = new Replica(replicas, Lane.MEMORY, new MemoryStore(budget), links);
     disk =
         settings.cluster().directory().isEmpty()
             ? null
-            : new DiskLane(settings, options.storeMemoryBytes(), replicas, budget, links,
+            : new DiskLane(
+                settings,
+                options.storeMemoryBytes(),
+                replicas,
+                budget,
+                links,
                 outputs -> loop.execute(() -> send(outputs)));
     RandomGenerator random = new SplittableRandom(settings.random().nextLong());
     try {
       group =
-          new Group(peers, storedTopology(), settings.machine().occasional(settings.name(), "kv-group"),
-              builder -> settings.machine().groupOptions().apply(builder.ticker(settings.ticker()).random(new SplittableRandom(random.nextLong()))),
+          new Group(
+              peers,
+              storedTopology(),
+              settings.machine().occasional(settings.name(), "kv-group"),
+              builder ->
+                  settings
+                      .machine()
+                      .groupOptions()
+                      .apply(
+                          builder
+                              .ticker(settings.ticker())
+                              .random(new SplittableRandom(random.nextLong()))),
               topology -> loop.execute(() -> loop.adopt(topology)),
               () -> loop.execute(this::announce));
     } catch (RuntimeException | Error e) {
@@ -109,7 +139,8 @@ public final class Server implements Controller.Environment {
       }
       throw e;
     }
-    controller = new Controller(settings.cluster().members().keySet(), links, group, this, settings.nanos());
+    controller =
+        new Controller(settings.cluster().members().keySet(), links, group, this, settings.nanos());
   }
 
   Topology storedTopology() {
@@ -134,7 +165,9 @@ public final class Server implements Controller.Environment {
   public Draft found() {
     Map<Host, String> addresses = new LinkedHashMap<>();
     for (Host host : options.hosts()) {
-      addresses.put(host, Addresses.format(Objects.requireNonNull(settings.cluster().members().get(host.name()))));
+      addresses.put(
+          host,
+          Addresses.format(Objects.requireNonNull(settings.cluster().members().get(host.name()))));
     }
     return Draft.found(Murmur3.hash64(run) | 1, options.partitions(), disk != null, addresses);
   }
@@ -152,8 +185,11 @@ public final class Server implements Controller.Environment {
   /** Returns whether this node can take part in a cluster. If not, it fails. */
   boolean fits(Topology topology) {
     if (topology.hasDirectories() != (disk != null) && mismatch == null) {
-      mismatch = (disk == null ? "has no directory, but its cluster keeps data on disk" : "has a directory, but its cluster was founded without")
-          + ": start it as before. To change that, back the cluster up and restore it into a new one";
+      mismatch =
+          (disk == null
+                  ? "has no directory, but its cluster keeps data on disk"
+                  : "has a directory, but its cluster was founded without")
+              + ": start it as before. To change that, back the cluster up and restore it into a new one";
       LOG.error("{} {}", settings.name(), mismatch);
     }
     return mismatch == null;
@@ -193,7 +229,9 @@ public final class Server implements Controller.Environment {
   private void send(List<DiskLane.Output> outputs) {
     for (DiskLane.Output output : outputs) {
       ByteOutput batch = output.batch();
-      links.to(output.peer(), output.lane(), batch.size()).writeBytes(batch.array(), 0, batch.size());
+      links
+          .to(output.peer(), output.lane(), batch.size())
+          .writeBytes(batch.array(), 0, batch.size());
       budget.addQueued(-batch.size());
     }
   }
@@ -244,7 +282,8 @@ public final class Server implements Controller.Environment {
   }
 
   private Heartbeat heartbeat() {
-    return group.heartbeat(settings.clock().millis(), run, topology(), failure() != null, progress());
+    return group.heartbeat(
+        settings.clock().millis(), run, topology(), failure() != null, progress());
   }
 
   private void announce() {
@@ -260,7 +299,13 @@ public final class Server implements Controller.Environment {
   }
 
   private void sendHeartbeat(Neighbour neighbour, byte[] heartbeat) {
-    Message.write(links.to(neighbour, Lane.CONTROL, heartbeat.length), MessageType.HEARTBEAT, 0, null, 0, heartbeat);
+    Message.write(
+        links.to(neighbour, Lane.CONTROL, heartbeat.length),
+        MessageType.HEARTBEAT,
+        0,
+        null,
+        0,
+        heartbeat);
   }
 
   /** Called by any thread. */
@@ -289,7 +334,11 @@ public final class Server implements Controller.Environment {
                   .formatted(progress.toCatchUp());
       case FAILED -> String.valueOf(failure());
       case NOT_A_MEMBER -> "is not a member of the cluster, and holds no data: join it, or stop it";
-      default -> "is serving" + (progress.toCopy() == 0 ? "" : ", and has " + progress.toCopy() + " shards left to copy");
+      default ->
+          "is serving"
+              + (progress.toCopy() == 0
+                  ? ""
+                  : ", and has " + progress.toCopy() + " shards left to copy");
     };
   }
 
@@ -299,7 +348,9 @@ public final class Server implements Controller.Environment {
 
   /** Returns the shards, for checks of a node that stands still. */
   public List<Shard> shards() {
-    return Stream.concat(memory.shards().stream(), disk == null ? Stream.of() : disk.replica.shards().stream()).toList();
+    return Stream.concat(
+            memory.shards().stream(), disk == null ? Stream.of() : disk.replica.shards().stream())
+        .toList();
   }
 
   /** Stops the member of the group, which needs the event loop. Blocks. */

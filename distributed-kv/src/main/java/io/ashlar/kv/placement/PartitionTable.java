@@ -1,7 +1,5 @@
 package io.ashlar.kv.placement;
 
-import java.util.Set;
-
 import io.ashlar.loadbalancer.hash.KeyOwner;
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.hash.Placement;
@@ -12,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -90,10 +89,12 @@ public final class PartitionTable implements Placement<Host> {
   public static PartitionTable ofRows(List<List<Host>> rows) {
     int replicas = rows.isEmpty() ? 0 : rows.get(0).size();
     List<Host> sorted = checked(rows.stream().flatMap(List::stream).distinct().toList(), replicas);
-    if (rows.stream().anyMatch(row -> row.size() != replicas || Set.copyOf(row).size() != replicas)) {
+    if (rows.stream()
+        .anyMatch(row -> row.size() != replicas || Set.copyOf(row).size() != replicas)) {
       throw new IllegalArgumentException("each row must have " + replicas + " different hosts");
     }
-    return new PartitionTable(sorted, replicas, rows.stream().flatMap(List::stream).mapToInt(sorted::indexOf).toArray());
+    return new PartitionTable(
+        sorted, replicas, rows.stream().flatMap(List::stream).mapToInt(sorted::indexOf).toArray());
   }
 
   private static List<Host> checked(Collection<Host> hosts, int replicas) {

@@ -93,7 +93,8 @@ public final class Entries {
       bytes.put((byte) (flags & ~(SAME_WRITER | TAG_ONLY))).putLong(counter).putLong(writer);
       bytes.put(in.array(), in.position(), rest);
       in.skip(rest);
-      Cell cell = isWhole ? Cell.checked(bytes.array(), 0, bytes.capacity()) : Cell.of(bytes.array());
+      Cell cell =
+          isWhole ? Cell.checked(bytes.array(), 0, bytes.capacity()) : Cell.of(bytes.array());
       entries.add(new Entry(key, cell, isWhole));
     }
     return entries;

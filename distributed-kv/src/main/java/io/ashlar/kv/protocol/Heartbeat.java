@@ -32,7 +32,11 @@ public record Heartbeat(
 
   /** Returns whether the controller and the senders of requests would act alike on both. */
   public boolean hasSameEffect(@Nullable Heartbeat other) {
-    return other != null && leads == other.leads && votes == other.votes && version == other.version && progress.hasSameEffect(other.progress);
+    return other != null
+        && leads == other.leads
+        && votes == other.votes
+        && version == other.version
+        && progress.hasSameEffect(other.progress);
   }
 
   public void write(ByteOutput out) {
@@ -62,6 +66,10 @@ public record Heartbeat(
         Fields.readBoolean(in),
         Fields.readBoolean(in),
         new Progress(
-            in.readVarint(), in.readVarint(), Fields.readInt(in), Fields.readInt(in), in.readVarint()));
+            in.readVarint(),
+            in.readVarint(),
+            Fields.readInt(in),
+            Fields.readInt(in),
+            in.readVarint()));
   }
 }

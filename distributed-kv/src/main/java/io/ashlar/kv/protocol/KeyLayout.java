@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The layout of a key as it is stored and sent. It begins with bits of its hash, so that a shard and
- * a leaf of its Merkle tree are ranges of keys.
+ * The layout of a key as it is stored and sent. It begins with bits of its hash, so that a shard
+ * and a leaf of its Merkle tree are ranges of keys.
  *
  * <pre>
  * offset  size  field

@@ -6,8 +6,8 @@ import io.ashlar.network.bytes.ByteOutput;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message at the present position of a batch. The object is reused, and its body is a view of the
- * batch.
+ * The message at the present position of a batch. The object is reused, and its body is a view of
+ * the batch.
  *
  * <p>All messages have the same fields, so a receiver can skip or reject one without understanding
  * it: a type, the number of the call, a key, a number and a body.
@@ -79,14 +79,24 @@ public final class Message {
 
   /** Appends a message with a body. */
   public static void write(
-      ByteOutput batch, MessageType type, long call, byte @Nullable [] key, long number, byte[] body) {
+      ByteOutput batch,
+      MessageType type,
+      long call,
+      byte @Nullable [] key,
+      long number,
+      byte[] body) {
     writeHeader(batch, type, call, key, number);
     batch.writeArray(body);
   }
 
   /** Appends a message whose body is a cell. */
   public static void write(
-      ByteOutput batch, MessageType type, long call, byte @Nullable [] key, long number, Cell cell) {
+      ByteOutput batch,
+      MessageType type,
+      long call,
+      byte @Nullable [] key,
+      long number,
+      Cell cell) {
     writeHeader(batch, type, call, key, number);
     batch.writeVarint(cell.length + 1L);
     batch.writeBytes(cell.array, cell.offset, cell.length);

@@ -10,7 +10,9 @@ public enum Rejection {
   BUSY(true, "has too many unsent responses"),
   BELOW_FLOOR(false, "has purged the tombstones of later writes"),
   FULL(false, "has reached its memory budget: delete values, add nodes or raise memoryBytes"),
-  TOO_LARGE(false, "has a value or siblings above the size limit, which is 1 MB for a client: use a node for larger ones"),
+  TOO_LARGE(
+      false,
+      "has a value or siblings above the size limit, which is 1 MB for a client: use a node for larger ones"),
   STORAGE(false, "cannot use its disk");
 
   /** Whether the same request can succeed a moment later. */

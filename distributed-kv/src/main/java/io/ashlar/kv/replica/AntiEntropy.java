@@ -148,7 +148,9 @@ final class AntiEntropy {
       List<Summary> own = shared.stream().map(HeldShard::summary).toList();
       send(
           new Comparison(member.name(), holdings.nanos(), member.id(), bucket, own),
-          new Pull.Step(MessageType.COMPARE, shared.get(0).shard.prefix,
+          new Pull.Step(
+              MessageType.COMPARE,
+              shared.get(0).shard.prefix,
               Fields.encode(out -> out.writeLong(Summary.fingerprint(own)))));
     }
   }
@@ -157,8 +159,13 @@ final class AntiEntropy {
     exchanges.put(++lastCall, exchange);
     int size = step.key().length + step.body().length;
     holdings.settings.stats().repairBytes.add(size);
-    Message.write(outbox.to(exchange.peer(), holdings.lane, size), step.type(), lastCall, step.key(),
-        holdings.topology.layout(), step.body());
+    Message.write(
+        outbox.to(exchange.peer(), holdings.lane, size),
+        step.type(),
+        lastCall,
+        step.key(),
+        holdings.topology.layout(),
+        step.body());
   }
 
   void onResponse(String peer, Message response) {
@@ -268,7 +275,10 @@ final class AntiEntropy {
   private void warnOfMemory() {
     if (!hasWarnedOfMemory) {
       hasWarnedOfMemory = true;
-      LOG.warn("{} cannot copy its buckets in memory: it {}", holdings.settings.name(), Rejection.FULL.text);
+      LOG.warn(
+          "{} cannot copy its buckets in memory: it {}",
+          holdings.settings.name(),
+          Rejection.FULL.text);
     }
   }
 

@@ -145,8 +145,8 @@ final class CallServer {
   }
 
   /**
-   * Returns whether a write would change what is sealed. Siblings need no seal: each is created at a
-   * replica, above that replica's seal.
+   * Returns whether a write would change what is sealed. Siblings need no seal: each is created at
+   * a replica, above that replica's seal.
    */
   private static boolean isDelayed(Shard shard, @Nullable Cell stored, Cell cell) {
     if (cell.hasSiblings() || cell.counter() > shard.sealed()) {
@@ -175,7 +175,9 @@ final class CallServer {
     Shard shard = held.shard;
     Cell stored = shard.get(key);
     lastDot = Math.max(Math.max(lastDot, shard.high()), context.lastCounter()) + 1;
-    long actor = (long) holdings.self << Cell.MEMBER_SHIFT | holdings.settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
+    long actor =
+        (long) holdings.self << Cell.MEMBER_SHIFT
+            | holdings.settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
     SiblingSet rest = SiblingSet.of(stored).merge(0, context, 0);
     Cell next = Cell.siblings(lastDot, value == null ? rest : rest.with(actor, lastDot, value));
     if (next.length > MAX_SIBLING_BYTES) {
@@ -192,19 +194,24 @@ final class CallServer {
     Entries page = new Entries();
     boolean isLast = true;
     for (int leaf = KeyLayout.leaf(after); isLast && leaf < MerkleTree.LEAVES; leaf++) {
-      isLast = shard.scan(leaf, after, (key, cell) -> {
-        boolean fits = page.fits(cell);
-        if (fits) {
-          page.add(key, cell);
-        }
-        return fits;
-      });
+      isLast =
+          shard.scan(
+              leaf,
+              after,
+              (key, cell) -> {
+                boolean fits = page.fits(cell);
+                if (fits) {
+                  page.add(key, cell);
+                }
+                return fits;
+              });
     }
     ByteOutput body = new ByteOutput(1 << 10);
     Fields.writeBoolean(body, isLast);
     page.writeTo(body);
     if (admits(body.size())) {
-      Message.write(response(body.size()), MessageType.OK, call, null, shard.purged(), body.toByteArray());
+      Message.write(
+          response(body.size()), MessageType.OK, call, null, shard.purged(), body.toByteArray());
     }
   }
 

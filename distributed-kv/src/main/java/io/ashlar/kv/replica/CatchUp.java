@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * shard moves to this node.
  *
  * <p>Each acknowledged write is on a majority of the current replicas. So it suffices to pull from
- * enough <i>complete</i> replicas to meet each majority. This node counts as one only if its data is
- * from the last incarnation that has served. The pulls begin in a new epoch, which their sources
+ * enough <i>complete</i> replicas to meet each majority. This node counts as one only if its data
+ * is from the last incarnation that has served. The pulls begin in a new epoch, which their sources
  * then have too. A write that was in progress must therefore collect its quorum again, and the
  * acknowledgement of a lost incarnation stops counting (E. Michael, D. Ports, N. Sharma and A.
  * Szekeres, <i>Recovering Shared Objects Without Stable Storage</i>, DISC 2017).
@@ -64,7 +64,9 @@ final class CatchUp {
     }
     long found = holdings.store.completeSince(BucketStorage.SYNC);
     if (holdings.lane == Lane.DISK && found < self.served()) {
-      LOG.warn("{} has {}, and serves after it has copied from the other replicas", self.name(),
+      LOG.warn(
+          "{} has {}, and serves after it has copied from the other replicas",
+          self.name(),
           found == 0 ? "an empty directory" : "an older copy of its directory");
     }
     if (toCatchUp.isEmpty() && !self.isServing()) {
@@ -115,12 +117,16 @@ final class CatchUp {
       hasWarned = true;
       LOG.warn(
           "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
-          holdings.settings.name(), replicas - complete, replicas, held.bucket.name());
+          holdings.settings.name(),
+          replicas - complete,
+          replicas,
+          held.bucket.name());
     }
     return meetsEachMajority || hasAll;
   }
 
   Progress progress() {
-    return new Progress(holdings.incarnation(), holdings.topology.layout(), toCatchUp.size(), toCopy.size(), bytes);
+    return new Progress(
+        holdings.incarnation(), holdings.topology.layout(), toCatchUp.size(), toCopy.size(), bytes);
   }
 }

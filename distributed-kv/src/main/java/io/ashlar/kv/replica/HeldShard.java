@@ -85,6 +85,7 @@ final class HeldShard {
   }
 
   Summary summary() {
-    return new Summary(partition, shard.tree.root(), shard.high(), shard.sealed(), synced(), shard.purged());
+    return new Summary(
+        partition, shard.tree.root(), shard.high(), shard.sealed(), synced(), shard.purged());
   }
 }

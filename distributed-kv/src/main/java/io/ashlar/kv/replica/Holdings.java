@@ -35,7 +35,9 @@ final class Holdings {
   /** The shards of each bucket by partition; null where this node is no replica. */
   private Map<Integer, @Nullable HeldShard[]> buckets = new HashMap<>();
 
-  /** The bucket of the last look-up, which is usually that of the next one. No bucket has the id 0. */
+  /**
+   * The bucket of the last look-up, which is usually that of the next one. No bucket has the id 0.
+   */
   private int lastBucket;
 
   private @Nullable HeldShard @Nullable [] lastShards;
@@ -110,7 +112,9 @@ final class Holdings {
 
   /** Returns the shard of a key or a prefix, or null. */
   @Nullable HeldShard find(byte[] key) {
-    return key.length < KeyLayout.PREFIX_SIZE ? null : find(KeyLayout.bucket(key), KeyLayout.partition(key));
+    return key.length < KeyLayout.PREFIX_SIZE
+        ? null
+        : find(KeyLayout.bucket(key), KeyLayout.partition(key));
   }
 
   @Nullable HeldShard find(int bucket, int partition) {

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@code TREE} compares the branches, and then the leaves of those that differ.
- *   <li>{@code DIFF} lists the hashes of this shard's entries in those leaves. The source offers its
- *       other entries.
+ *   <li>{@code DIFF} lists the hashes of this shard's entries in those leaves. The source offers
+ *       its other entries.
  *   <li>{@code WANT} fetches the offered cells that are newer.
  * </ol>
  *
@@ -121,20 +121,28 @@ final class Pull {
     listed.clear();
     BitSet listedLeaves = new BitSet();
     ByteOutput hashes = new ByteOutput(256);
-    for (int leaf = leaves.nextSetBit(0); leaf >= 0 && listed.size() < MAX_LISTED; leaf = leaves.nextSetBit(leaf + 1)) {
+    for (int leaf = leaves.nextSetBit(0);
+        leaf >= 0 && listed.size() < MAX_LISTED;
+        leaf = leaves.nextSetBit(leaf + 1)) {
       int before = listed.size();
-      shard.scan(leaf, after, (key, cell) -> {
-        hashes.writeLong(MerkleTree.hash(key, cell));
-        return listed.add(key);
-      });
+      shard.scan(
+          leaf,
+          after,
+          (key, cell) -> {
+            hashes.writeLong(MerkleTree.hash(key, cell));
+            return listed.add(key);
+          });
       requested.set(leaf);
       listedLeaves.set(leaf, listed.size() > before);
     }
-    return new Step(MessageType.DIFF, after, Fields.encode(out -> {
-      out.writeArray(requested.toByteArray());
-      out.writeArray(listedLeaves.toByteArray());
-      out.writeBytes(hashes.array(), 0, hashes.size());
-    }));
+    return new Step(
+        MessageType.DIFF,
+        after,
+        Fields.encode(out -> {
+          out.writeArray(requested.toByteArray());
+          out.writeArray(listedLeaves.toByteArray());
+          out.writeBytes(hashes.array(), 0, hashes.size());
+        }));
   }
 
   private void readOffers(ByteInput in) {
@@ -169,7 +177,8 @@ final class Pull {
 
   private boolean wants(byte[] key, Cell tag) {
     Cell stored = shard.get(key);
-    return tag.hasSiblings() || Merge.changes(stored, Merge.of(stored, shard.purged(), tag, sourceFloor()));
+    return tag.hasSiblings()
+        || Merge.changes(stored, Merge.of(stored, shard.purged(), tag, sourceFloor()));
   }
 
   /** Returns the source's purge floor if it knows of deletions that this shard may have missed. */
@@ -181,7 +190,8 @@ final class Pull {
   private Step want() {
     awaited = MessageType.WANT;
     ByteOutput out = new ByteOutput(256);
-    for (Iterator<byte[]> keys = wanted.iterator(); keys.hasNext() && out.size() < MAX_WANTED_BYTES; ) {
+    for (Iterator<byte[]> keys = wanted.iterator();
+        keys.hasNext() && out.size() < MAX_WANTED_BYTES; ) {
       out.writeArray(KeyLayout.encoded(keys.next()));
     }
     return new Step(MessageType.WANT, shard.prefix, out.toByteArray());

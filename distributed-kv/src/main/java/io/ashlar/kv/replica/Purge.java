@@ -14,8 +14,8 @@ import java.util.Set;
  * rules out both in three steps, which the replicas learn from each other's summaries:
  *
  * <ol>
- *   <li><b>Seal.</b> A replica rejects writes up to a counter. All replicas have been beyond it for a
- *       timeout, so no punctual write is hit. Time affects only that courtesy.
+ *   <li><b>Seal.</b> A replica rejects writes up to a counter. All replicas have been beyond it for
+ *       a timeout, so no punctual write is hit. Time affects only that courtesy.
  *   <li><b>Sync.</b> A replica has pulled from all others after they were sealed. It now has every
  *       write up to that counter that will ever exist.
  *   <li><b>Purge.</b> All replicas have synced, in one epoch. The counter becomes the purge floor,
@@ -51,7 +51,9 @@ final class Purge {
   void adopt(boolean hasNewEpoch) {
     isSettled = holdings.isServing() && !holdings.topology.isMoving();
     serving.clear();
-    holdings.topology.members().stream().filter(Member::isServing).forEach(member -> serving.add(member.id()));
+    holdings.topology.members().stream()
+        .filter(Member::isServing)
+        .forEach(member -> serving.add(member.id()));
     shardsLeft = 0;
     if (hasNewEpoch) {
       for (HeldShard held : holdings.all) {

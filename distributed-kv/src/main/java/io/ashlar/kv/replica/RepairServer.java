@@ -35,7 +35,10 @@ final class RepairServer {
     Member puller = holdings.topology.member(peer);
     HeldShard held = holdings.find(request.key);
     // Before its registration, this node cannot tell whether its data is complete.
-    if (holdings.registered == null || puller == null || held == null || request.number != holdings.topology.layout()) {
+    if (holdings.registered == null
+        || puller == null
+        || held == null
+        || request.number != holdings.topology.layout()) {
       Message.reject(outbox.to(peer, holdings.lane, 0), request.call, 0, Rejection.OTHER_EPOCH);
       return;
     }
@@ -47,14 +50,21 @@ final class RepairServer {
       case WANT -> want(held.shard, request.body(), out);
       default -> throw new CodecException(request.type + " is no request to a replica");
     }
-    Message.write(outbox.to(peer, holdings.lane, out.size()), MessageType.OK, request.call, null,
-        holdings.topology.epoch(), out.toByteArray());
+    Message.write(
+        outbox.to(peer, holdings.lane, out.size()),
+        MessageType.OK,
+        request.call,
+        null,
+        holdings.topology.epoch(),
+        out.toByteArray());
   }
 
   /** Sends no summaries if the puller has the same ones, so replicas that agree exchange little. */
   private void compare(BucketDefinition bucket, Member puller, long fingerprint, ByteOutput out) {
     List<Summary> summaries =
-        holdings.shared(bucket.id(), puller.id(), holdings.self).stream().map(HeldShard::summary).toList();
+        holdings.shared(bucket.id(), puller.id(), holdings.self).stream()
+            .map(HeldShard::summary)
+            .toList();
     Fields.writeBoolean(out, holdings.isComplete(bucket));
     boolean isSame = Summary.fingerprint(summaries) == fingerprint;
     Fields.writeList(out, isSame ? List.of() : summaries, summary -> summary.write(out));
@@ -72,9 +82,9 @@ final class RepairServer {
   }
 
   /**
-   * Sends a page of the entries whose hashes the puller has not listed, and which of the listed ones
-   * this replica has. Where the puller has entries, it may be the one that is ahead. So it gets only
-   * the tags, and asks for the cells that it wants.
+   * Sends a page of the entries whose hashes the puller has not listed, and which of the listed
+   * ones this replica has. Where the puller has entries, it may be the one that is ahead. So it
+   * gets only the tags, and asks for the cells that it wants.
    */
   private static void diff(Shard shard, byte[] after, ByteInput in, ByteOutput out) {
     BitSet leaves = BitSet.valueOf(Fields.readArray(in));
@@ -90,19 +100,23 @@ final class RepairServer {
         isLast && leaf >= 0 && leaf < MerkleTree.LEAVES;
         leaf = leaves.nextSetBit(leaf + 1)) {
       boolean sendsCells = !listedLeaves.get(leaf);
-      isLast = shard.scan(leaf, after, (key, cell) -> {
-        Integer position = sendsCells ? null : listed.get(MerkleTree.hash(key, cell));
-        if (position != null) {
-          matched.set(position);
-        } else if (!page.fits(sendsCells ? cell : null)) {
-          return false;
-        } else if (sendsCells) {
-          page.add(key, cell);
-        } else {
-          page.addTag(key, cell);
-        }
-        return true;
-      });
+      isLast =
+          shard.scan(
+              leaf,
+              after,
+              (key, cell) -> {
+                Integer position = sendsCells ? null : listed.get(MerkleTree.hash(key, cell));
+                if (position != null) {
+                  matched.set(position);
+                } else if (!page.fits(sendsCells ? cell : null)) {
+                  return false;
+                } else if (sendsCells) {
+                  page.add(key, cell);
+                } else {
+                  page.addTag(key, cell);
+                }
+                return true;
+              });
     }
     Fields.writeBoolean(out, isLast);
     out.writeArray(matched.toByteArray());
@@ -113,7 +127,11 @@ final class RepairServer {
   private void want(Shard shard, ByteInput keys, ByteOutput out) {
     Entries page = new Entries();
     while (keys.remaining() > 0) {
-      byte[] key = KeyLayout.of(KeyLayout.bucket(shard.prefix), holdings.topology.partitions(), Fields.readArray(keys));
+      byte[] key =
+          KeyLayout.of(
+              KeyLayout.bucket(shard.prefix),
+              holdings.topology.partitions(),
+              Fields.readArray(keys));
       Cell cell = shard.get(key);
       if (!page.fits(cell)) {
         break;

@@ -1,24 +1,22 @@
 package io.ashlar.kv.replica;
 
-import io.ashlar.kv.storage.MerkleTree;
-
 import io.ashlar.kv.protocol.KeyLayout;
-import io.ashlar.kv.storage.CellTable;
-import java.util.Arrays;
-import java.util.stream.Stream;
-
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Outbox;
 import io.ashlar.kv.protocol.Progress;
 import io.ashlar.kv.protocol.Rejection;
+import io.ashlar.kv.storage.CellTable;
+import io.ashlar.kv.storage.MerkleTree;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.storage.ShardStore;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +37,8 @@ public final class Replica {
   private final CatchUp catchUp;
   private final AntiEntropy antiEntropy;
   private final Purge purge;
-  private final Message[] messages = Stream.generate(Message::new).limit(GROUP).toArray(Message[]::new);
+  private final Message[] messages =
+      Stream.generate(Message::new).limit(GROUP).toArray(Message[]::new);
   private final CellTable[] tables = new CellTable[GROUP];
   private final MerkleTree[] trees = new MerkleTree[GROUP];
   private final int[] hashes = new int[GROUP];
@@ -93,9 +92,9 @@ public final class Replica {
   }
 
   /**
-   * Loads the entries of a group of requests into the processor's cache. Each look-up waits for main
-   * memory several times. In short loops over all keys, the processor overlaps those waits (S. Chen
-   * and others, <i>Improving Hash Join Performance through Prefetching</i>, 2004).
+   * Loads the entries of a group of requests into the processor's cache. Each look-up waits for
+   * main memory several times. In short loops over all keys, the processor overlaps those waits (S.
+   * Chen and others, <i>Improving Hash Join Performance through Prefetching</i>, 2004).
    */
   private void prefetch(int count) {
     int found = 0;
@@ -140,7 +139,8 @@ public final class Replica {
 
   private void failed(StorageException e) {
     if (readFailure == null && e instanceof CorruptionException) {
-      readFailure = "has a corrupt file: restart it with an empty directory (" + e.getMessage() + ")";
+      readFailure =
+          "has a corrupt file: restart it with an empty directory (" + e.getMessage() + ")";
       LOG.error("{} {}", holdings.settings.name(), readFailure, e);
     }
   }

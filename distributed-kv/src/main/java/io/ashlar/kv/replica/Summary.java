@@ -26,7 +26,8 @@ record Summary(int partition, long root, long high, long sealed, long synced, lo
     long root = in.readLong();
     long high = in.readVarint();
     long sealed = high - in.readVarint();
-    return new Summary(partition, root, high, sealed, sealed - in.readVarint(), sealed - in.readVarint());
+    return new Summary(
+        partition, root, high, sealed, sealed - in.readVarint(), sealed - in.readVarint());
   }
 
   /** Returns a number that differs between lists of summaries, with near certainty. */

@@ -1,7 +1,5 @@
 package io.ashlar.kv.storage;
 
-import java.util.stream.Stream;
-
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import java.lang.invoke.MethodHandles;
@@ -12,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +76,9 @@ public final class CellTable {
       slot = wrap(slot + 1);
     }
     byte[] entry = entries[slot];
-    return entry == null ? 0 : entry[Math.min(entry.length - 1, 64)] + entry[Math.min(entry.length - 1, 128)];
+    return entry == null
+        ? 0
+        : entry[Math.min(entry.length - 1, 64)] + entry[Math.min(entry.length - 1, 128)];
   }
 
   /** Stores a copy of a cell. */
@@ -128,11 +129,13 @@ public final class CellTable {
     List<byte[]> found = new ArrayList<>();
     for (int slot = 0; slot < hashes.length; slot++) {
       byte[] entry = hashes[slot] >>> 24 == leaf ? entries[slot] : null;
-      if (entry != null && Arrays.compareUnsigned(entry, KEY, endOfKey(entry), after, 0, after.length) > 0) {
+      if (entry != null
+          && Arrays.compareUnsigned(entry, KEY, endOfKey(entry), after, 0, after.length) > 0) {
         found.add(entry);
       }
     }
-    found.sort((one, other) -> Arrays.compareUnsigned(one, KEY, endOfKey(one), other, KEY, endOfKey(other)));
+    found.sort((one, other) ->
+        Arrays.compareUnsigned(one, KEY, endOfKey(one), other, KEY, endOfKey(other)));
     for (byte[] entry : found) {
       if (!visitor.visit(Arrays.copyOfRange(entry, KEY, endOfKey(entry)), cellOf(entry))) {
         return false;
@@ -147,7 +150,8 @@ public final class CellTable {
     for (int slot = 0; slot < entries.length; slot++) {
       byte[] entry = entries[slot];
       if (entry != null) {
-        parts[(hashes[slot] >>> 24) * count >>> 8].put(Arrays.copyOfRange(entry, KEY, endOfKey(entry)), cellOf(entry));
+        parts[(hashes[slot] >>> 24) * count >>> 8].put(
+            Arrays.copyOfRange(entry, KEY, endOfKey(entry)), cellOf(entry));
       }
     }
     return parts;
@@ -175,7 +179,8 @@ public final class CellTable {
     for (int slot = wrap(hash); ; slot = wrap(slot + 1)) {
       byte[] entry = entries[slot];
       if (entry == null
-          || (hashes[slot] == hash && Arrays.equals(entry, KEY, endOfKey(entry), key, 0, key.length))) {
+          || (hashes[slot] == hash
+              && Arrays.equals(entry, KEY, endOfKey(entry), key, 0, key.length))) {
         return slot;
       }
     }

@@ -47,7 +47,12 @@ record DirectoryRecord(
   static DirectoryRecord decode(byte[] bytes) {
     ByteInput in = Fields.input(bytes);
     Fields.requireVersion(in, FORMAT, "the directory");
-    return new DirectoryRecord(Fields.readText(in), Fields.readText(in), in.readVarint(),
-        in.readVarint(), Fields.readText(in), Fields.readBoolean(in));
+    return new DirectoryRecord(
+        Fields.readText(in),
+        Fields.readText(in),
+        in.readVarint(),
+        in.readVarint(),
+        Fields.readText(in),
+        Fields.readBoolean(in));
   }
 }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The trees are stored, so that a start reads no cells. Rewriting a tree with each batch would
  * cost more than the cells. So a batch appends only its changed leaves to a <i>journal</i>, and an
- * occasional <i>checkpoint</i> rewrites the trees and starts the journal again. Both are in the same
- * batches as the cells, so trees and cells agree after any crash.
+ * occasional <i>checkpoint</i> rewrites the trees and starts the journal again. Both are in the
+ * same batches as the cells, so trees and cells agree after any crash.
  */
 public final class DiskStore implements ShardStore {
   private static final byte[] RECORD = {0, 0, 0, 0, 'r'};
@@ -84,7 +84,12 @@ public final class DiskStore implements ShardStore {
     if (!last.name().equals(cluster.self()) || !last.cluster().equals(cluster.name())) {
       throw new KvException(
           "%s belongs to the node %s of the cluster %s, not to %s of %s"
-              .formatted(cluster.directory().orElseThrow(), last.name(), last.cluster(), cluster.self(), cluster.name()));
+              .formatted(
+                  cluster.directory().orElseThrow(),
+                  last.name(),
+                  last.cluster(),
+                  cluster.self(),
+                  cluster.name()));
     }
     readTrees();
     record = last.started(bootId);
@@ -107,7 +112,8 @@ public final class DiskStore implements ShardStore {
     try (LsmIterator states = store.iterator(ReadOptions.ofDefaults().prefix(SHARDS))) {
       for (states.seekToFirst(); states.isValid(); states.next()) {
         byte[] key = states.key();
-        shard(Arrays.copyOfRange(key, SHARDS.length, key.length)).readState(Fields.input(states.value()));
+        shard(Arrays.copyOfRange(key, SHARDS.length, key.length))
+            .readState(Fields.input(states.value()));
       }
     }
     byte[] number = store.get(CHECKPOINT);
@@ -126,7 +132,10 @@ public final class DiskStore implements ShardStore {
   }
 
   private byte[] journalKey() {
-    return ByteBuffer.allocate(JOURNAL.length + Integer.BYTES).put(JOURNAL).putInt(journalEntries).array();
+    return ByteBuffer.allocate(JOURNAL.length + Integer.BYTES)
+        .put(JOURNAL)
+        .putInt(journalEntries)
+        .array();
   }
 
   private static byte[] concat(byte[] first, byte[] second) {
@@ -161,7 +170,8 @@ public final class DiskStore implements ShardStore {
       if (!kept.contains(shard)) {
         shards.remove(shard.prefix);
         changed.remove(shard);
-        byte[] end = KeyLayout.prefix(KeyLayout.bucket(shard.prefix), KeyLayout.partition(shard.prefix) + 1);
+        byte[] end =
+            KeyLayout.prefix(KeyLayout.bucket(shard.prefix), KeyLayout.partition(shard.prefix) + 1);
         if (shard.bytes() > 0) {
           batch.deleteRange(shard.prefix, end);
           deleted.merge(KeyLayout.bucket(shard.prefix), shard.bytes(), Long::sum);
@@ -205,7 +215,9 @@ public final class DiskStore implements ShardStore {
 
   /** Writes all changes. After an exception they remain, and the next commit tries again. */
   public void commit() {
-    if (hasDeletedShards || journalEntries >= MAX_JOURNAL_ENTRIES || journalBytes >= MAX_JOURNAL_BYTES) {
+    if (hasDeletedShards
+        || journalEntries >= MAX_JOURNAL_ENTRIES
+        || journalBytes >= MAX_JOURNAL_BYTES) {
       addCheckpoint();
     } else if (!changed.isEmpty()) {
       addJournalEntry();
@@ -217,7 +229,8 @@ public final class DiskStore implements ShardStore {
     if (hasDeletedShards) {
       recent.clear();
     } else {
-      uncommitted.forEach((key, cell) -> recent.put(key.array(), cell.length == 0 ? null : Cell.of(cell)));
+      uncommitted.forEach(
+          (key, cell) -> recent.put(key.array(), cell.length == 0 ? null : Cell.of(cell)));
     }
     uncommitted.clear();
     needsSync = false;
@@ -230,8 +243,8 @@ public final class DiskStore implements ShardStore {
   }
 
   /**
-   * Returns a blocking task that frees the space of deleted shards, or null. An idle store would keep
-   * it indefinitely. Call this after a commit.
+   * Returns a blocking task that frees the space of deleted shards, or null. An idle store would
+   * keep it indefinitely. Call this after a commit.
    */
   public @Nullable Runnable takeCompaction() {
     if (deleted.isEmpty()) {
@@ -240,7 +253,11 @@ public final class DiskStore implements ShardStore {
     deleted.values().removeIf(bytes -> bytes < MIN_COMPACTED_BYTES);
     List<Integer> buckets = List.copyOf(deleted.keySet());
     deleted.clear();
-    return buckets.isEmpty() ? null : () -> buckets.forEach(id -> store.compactRange(KeyLayout.prefix(id, 0), KeyLayout.prefix(id + 1, 0)));
+    return buckets.isEmpty()
+        ? null
+        : () ->
+            buckets.forEach(
+                id -> store.compactRange(KeyLayout.prefix(id, 0), KeyLayout.prefix(id + 1, 0)));
   }
 
   private void addJournalEntry() {
@@ -260,7 +277,9 @@ public final class DiskStore implements ShardStore {
     for (DiskShard shard : shards.values()) {
       if (shard.isInJournal) {
         BitSet used = new BitSet();
-        IntStream.range(0, MerkleTree.LEAVES).filter(leaf -> shard.tree.leaf(leaf) != 0).forEach(used::set);
+        IntStream.range(0, MerkleTree.LEAVES)
+            .filter(leaf -> shard.tree.leaf(leaf) != 0)
+            .forEach(used::set);
         batch.put(concat(SHARDS, shard.prefix), Fields.encode(out -> shard.writeState(out, used)));
         shard.isInJournal = false;
       }
@@ -356,7 +375,10 @@ public final class DiskStore implements ShardStore {
       byte[] start = concat(prefix, new byte[] {(byte) leaf});
       ReadOptions range = ReadOptions.ofDefaults().prefix(start).fillCache(false);
       try (LsmIterator cells = store.iterator(range)) {
-        cells.seek(Arrays.compareUnsigned(after, start) < 0 ? start : Arrays.copyOf(after, after.length + 1));
+        cells.seek(
+            Arrays.compareUnsigned(after, start) < 0
+                ? start
+                : Arrays.copyOf(after, after.length + 1));
         for (; cells.isValid(); cells.next()) {
           if (!visitor.visit(cells.key(), Cell.of(cells.value()))) {
             return false;

@@ -1,7 +1,5 @@
 package io.ashlar.kv.storage;
 
-import java.util.stream.Stream;
-
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.memory.Budget;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -11,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shards in hash tables, whose memory counts against the node's budget. */

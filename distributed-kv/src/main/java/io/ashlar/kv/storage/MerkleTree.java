@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A leaf is the <i>sum</i> of the hashes of its entries, and each inner node is the sum of its
  * children. So a write changes the tree in constant time, without reading the other entries (M.
- * Bellare and D. Micciancio, <i>A New Paradigm for Collision-free Hashing: Incrementality at Reduced
- * Cost</i>, 1997). The hash of an entry mixes its key with its cell. Otherwise opposite changes of
- * two keys would cancel out.
+ * Bellare and D. Micciancio, <i>A New Paradigm for Collision-free Hashing: Incrementality at
+ * Reduced Cost</i>, 1997). The hash of an entry mixes its key with its cell. Otherwise opposite
+ * changes of two keys would cancel out.
  */
 public final class MerkleTree {
   public static final int FANOUT = 16;

@@ -25,7 +25,9 @@ final class RecentCells {
     this.maxBytes = maxBytes;
   }
 
-  /** Returns the cell of a key, which is valid until the next change, or null if it is not cached. */
+  /**
+   * Returns the cell of a key, which is valid until the next change, or null if it is not cached.
+   */
   @Nullable Cell get(byte[] key) {
     return cells.get(key);
   }

@@ -48,7 +48,9 @@ public abstract class Shard {
   /** Returns the cell of a key, which is valid until the next change. */
   public abstract @Nullable Cell get(byte[] key);
 
-  /** Visits the entries of a leaf after a key, in order. Returns false if the visitor has ended it. */
+  /**
+   * Visits the entries of a leaf after a key, in order. Returns false if the visitor has ended it.
+   */
   public abstract boolean scan(int leaf, byte[] after, Visitor visitor);
 
   /** Returns the table in which {@link #get} looks first. */
@@ -150,7 +152,9 @@ public abstract class Shard {
 
   /** Returns whether a value may have expired without having been swept. */
   public final boolean mayHaveExpired(long nowMillis) {
-    return expiring > 0 && firstExpiry != null && Arrays.stream(firstExpiry).anyMatch(first -> first <= nowMillis);
+    return expiring > 0
+        && firstExpiry != null
+        && Arrays.stream(firstExpiry).anyMatch(first -> first <= nowMillis);
   }
 
   /** Returns the first leaf that may have expired values or purgeable tombstones, or -1. */
@@ -178,16 +182,19 @@ public abstract class Shard {
     List<byte[]> due = new ArrayList<>();
     long[] first = {Long.MAX_VALUE, Long.MAX_VALUE};
     int[] kept = {0};
-    scan(leaf, prefix, (key, cell) -> {
-      if (cell.isTombstone() ? cell.counter() <= purged : !cell.isLive(nowMillis)) {
-        due.add(key);
-      } else {
-        kept[0]++;
-        first[0] = Math.min(first[0], cell.expiresAt());
-        first[1] = Math.min(first[1], cell.isTombstone() ? cell.counter() : Long.MAX_VALUE);
-      }
-      return true;
-    });
+    scan(
+        leaf,
+        prefix,
+        (key, cell) -> {
+          if (cell.isTombstone() ? cell.counter() <= purged : !cell.isLive(nowMillis)) {
+            due.add(key);
+          } else {
+            kept[0]++;
+            first[0] = Math.min(first[0], cell.expiresAt());
+            first[1] = Math.min(first[1], cell.isTombstone() ? cell.counter() : Long.MAX_VALUE);
+          }
+          return true;
+        });
     if (firstExpiry != null) {
       firstExpiry[leaf] = first[0];
     }
@@ -213,7 +220,9 @@ public abstract class Shard {
     }
   }
 
-  /** Reads what {@link #writeState} has written. The next sweep reads all leaves that may need it. */
+  /**
+   * Reads what {@link #writeState} has written. The next sweep reads all leaves that may need it.
+   */
   final void readState(ByteInput in) {
     high = in.readVarint();
     sealed = in.readVarint();

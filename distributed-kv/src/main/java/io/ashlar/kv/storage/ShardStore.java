@@ -20,6 +20,8 @@ public interface ShardStore {
   /** Returns the last incarnation of which nothing is lost in buckets of a storage, or 0. */
   long completeSince(BucketStorage storage);
 
-  /** Records that an incarnation has caught up, and makes all changes durable with the next commit. */
+  /**
+   * Records that an incarnation has caught up, and makes all changes durable with the next commit.
+   */
   void markComplete(long incarnation);
 }

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The next topology while it is being changed. A method that throws a {@link KvException} leaves the
- * draft unusable. Not thread-safe.
+ * The next topology while it is being changed. A method that throws a {@link KvException} leaves
+ * the draft unusable. Not thread-safe.
  */
 public final class Draft {
   /** The limit of the metadata group's connections. */
@@ -55,13 +55,26 @@ public final class Draft {
     long epoch = clusterId >>> 40;
     Draft draft =
         new Draft(
-            new Topology(clusterId, 0, List.of(), 0, epoch, epoch, partitions, hasDirectories,
-                members.size(), members, List.of(), new TreeMap<>()));
+            new Topology(
+                clusterId,
+                0,
+                List.of(),
+                0,
+                epoch,
+                epoch,
+                partitions,
+                hasDirectories,
+                members.size(),
+                members,
+                List.of(),
+                new TreeMap<>()));
     draft.isChanged = true;
     return draft;
   }
 
-  /** Returns the same topology for a group that replaces a lost one. Any committed change beats it. */
+  /**
+   * Returns the same topology for a group that replaces a lost one. Any committed change beats it.
+   */
   public static Topology nextGeneration(Topology last) {
     List<String> founders =
         last.members().stream().map(Member::name).limit(Topology.MAX_VOTERS).toList();
@@ -106,13 +119,28 @@ public final class Draft {
   /** Begins an incarnation. The new epoch voids the acknowledgements of calls in progress. */
   public void register(Member member, long run, String address) {
     hasNewEpoch = true;
-    put(new Member(member.id(), member.host(), address, member.role(), run, base.epoch() + 1, member.served()));
+    put(
+        new Member(
+            member.id(),
+            member.host(),
+            address,
+            member.role(),
+            run,
+            base.epoch() + 1,
+            member.served()));
   }
 
   /** Admits an incarnation that has caught up to quorums. */
   public void serve(Member member) {
-    put(new Member(member.id(), member.host(), member.address(), member.role(), member.run(),
-        member.incarnation(), member.incarnation()));
+    put(
+        new Member(
+            member.id(),
+            member.host(),
+            member.address(),
+            member.role(),
+            member.run(),
+            member.incarnation(),
+            member.incarnation()));
   }
 
   /** Switches all partitions to their targets. */
@@ -159,8 +187,14 @@ public final class Draft {
               .formatted(bucket.name(), MAX_TYPES));
     }
     BucketDefinition next =
-        new BucketDefinition(bucket.id(), bucket.name(), bucket.model(), bucket.storage(),
-            bucket.replicas(), bucket.key(), types);
+        new BucketDefinition(
+            bucket.id(),
+            bucket.name(),
+            bucket.model(),
+            bucket.storage(),
+            bucket.replicas(),
+            bucket.key(),
+            types);
     isChanged |= !next.equals(buckets.put(next.name(), next));
   }
 
@@ -169,7 +203,11 @@ public final class Draft {
     BucketStorage storage = Objects.requireNonNullElse(request.storage(), usual);
     if (storage != BucketStorage.MEMORY && !base.hasDirectories()) {
       throw new KvException(
-          "storage=" + storage + " of the bucket " + request.name() + " needs nodes with a directory");
+          "storage="
+              + storage
+              + " of the bucket "
+              + request.name()
+              + " needs nodes with a directory");
     } else if (request.replicas() > Math.min(MAX_REPLICAS, holders())) {
       throw new KvException(
           "replicas=%d of the bucket %s, but there are %d nodes"
@@ -179,8 +217,14 @@ public final class Draft {
     tables.computeIfAbsent(
         replicas,
         unused -> newRows(replicas).stream().map(row -> new ReplicaSet(row, row)).toList());
-    return new BucketDefinition(++lastId, request.name(), request.model(), storage, replicas,
-        request.key(), List.of(request.value()));
+    return new BucketDefinition(
+        ++lastId,
+        request.name(),
+        request.model(),
+        storage,
+        replicas,
+        request.key(),
+        List.of(request.value()));
   }
 
   private void change(Request.Change request) {
@@ -221,7 +265,10 @@ public final class Draft {
   }
 
   private List<Host> stayingHosts() {
-    return members.values().stream().filter(member -> !member.isLeaving()).map(Member::host).toList();
+    return members.values().stream()
+        .filter(member -> !member.isLeaving())
+        .map(Member::host)
+        .toList();
   }
 
   /** Returns how many members can hold replicas after the move. */
@@ -230,7 +277,8 @@ public final class Draft {
   }
 
   private List<List<Integer>> newRows(int replicas) {
-    return rowsOf(PartitionTable.of(stayingHosts(), base.partitions(), Math.min(replicas, holders())));
+    return rowsOf(
+        PartitionTable.of(stayingHosts(), base.partitions(), Math.min(replicas, holders())));
   }
 
   private List<ReplicaSet> retarget(int replicas, List<ReplicaSet> table) {
@@ -245,7 +293,8 @@ public final class Draft {
             ? newRows(replicas)
             : rowsOf(currentOf(table).with(stayingHosts()));
     return IntStream.range(0, table.size())
-        .mapToObj(partition -> new ReplicaSet(table.get(partition).current(), targets.get(partition)))
+        .mapToObj(
+            partition -> new ReplicaSet(table.get(partition).current(), targets.get(partition)))
         .toList();
   }
 
@@ -254,7 +303,8 @@ public final class Draft {
     members.values().forEach(member -> hosts.put(member.id(), member.host()));
     return PartitionTable.ofRows(
         table.stream()
-            .map(set -> set.current().stream().map(id -> Objects.requireNonNull(hosts.get(id))).toList())
+            .map(set ->
+                set.current().stream().map(id -> Objects.requireNonNull(hosts.get(id))).toList())
             .toList());
   }
 

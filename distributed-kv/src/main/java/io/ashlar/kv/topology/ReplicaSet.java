@@ -20,7 +20,8 @@ public final class ReplicaSet {
   ReplicaSet(List<Integer> current, List<Integer> target) {
     this.current = current;
     this.target = target;
-    this.members = Stream.concat(current.stream(), target.stream()).distinct().mapToInt(id -> id).toArray();
+    this.members =
+        Stream.concat(current.stream(), target.stream()).distinct().mapToInt(id -> id).toArray();
     this.targetMask = target.stream().mapToInt(id -> 1 << positionOf(id)).sum();
   }
 

@@ -56,8 +56,13 @@ public sealed interface Request {
     public void requireCompatible(BucketDefinition bucket) {
       StoredType stored = bucket.values().get(0);
       require(model == bucket.model(), "the consistency", bucket.model(), model);
-      require(storage == null || storage == bucket.storage(), "the storage", bucket.storage(), storage);
-      require(replicas == 0 || replicas == bucket.replicas(), "the replication factor", bucket.replicas(), replicas);
+      require(
+          storage == null || storage == bucket.storage(), "the storage", bucket.storage(), storage);
+      require(
+          replicas == 0 || replicas == bucket.replicas(),
+          "the replication factor",
+          bucket.replicas(),
+          replicas);
       require(key.isVersionOf(bucket.key()), "keys of", bucket.key(), key);
       require(key.equals(bucket.key()), "keys of", "one structure", "one with other components");
       require(value.isVersionOf(stored), "values of", stored, value);

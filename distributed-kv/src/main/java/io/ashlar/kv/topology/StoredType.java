@@ -7,8 +7,8 @@ import io.ashlar.network.bytes.ByteOutput;
 /**
  * The type of keys or values, as a bucket remembers it.
  *
- * @param family the name of a JDK class, or a fixed string for all classes of the application, which
- *     may be renamed
+ * @param family the name of a JDK class, or a fixed string for all classes of the application,
+ *     which may be renamed
  * @param codec the id of the codec
  * @param description the codec's description of the type, in Base64
  */

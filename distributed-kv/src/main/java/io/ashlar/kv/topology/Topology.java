@@ -93,7 +93,8 @@ public record Topology(
 
   /** Returns whether the present move depends on a member, because it joins or gains partitions. */
   public boolean receives(Member member) {
-    return member.role() == Member.Role.JOINING || replicaSets().anyMatch(set -> set.isAdded(member.id()));
+    return member.role() == Member.Role.JOINING
+        || replicaSets().anyMatch(set -> set.isAdded(member.id()));
   }
 
   public byte[] encode() {
@@ -169,7 +170,8 @@ public record Topology(
   }
 
   static Host readHost(ByteInput in) {
-    return new Host(Fields.readText(in), Fields.readText(in), Double.longBitsToDouble(in.readLong()));
+    return new Host(
+        Fields.readText(in), Fields.readText(in), Double.longBitsToDouble(in.readLong()));
   }
 
   private static SortedMap<Integer, List<ReplicaSet>> readTables(ByteInput in) {

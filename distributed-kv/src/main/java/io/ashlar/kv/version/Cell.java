@@ -1,13 +1,12 @@
 package io.ashlar.kv.version;
 
-import java.nio.ByteBuffer;
-
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -192,7 +191,8 @@ public final class Cell {
 
   /** Reverses {@link #copyWithoutValue}. */
   public Cell withValue(byte[] value) {
-    return of(ByteBuffer.allocate(length + value.length).put(array, offset, length).put(value).array());
+    return of(
+        ByteBuffer.allocate(length + value.length).put(array, offset, length).put(value).array());
   }
 
   /** Returns a copy of the bytes. */

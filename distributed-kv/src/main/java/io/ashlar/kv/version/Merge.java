@@ -41,7 +41,8 @@ public final class Merge {
 
   private static @Nullable Cell ofSiblings(
       @Nullable Cell stored, long storedFloor, @Nullable Cell incoming, long incomingFloor) {
-    SiblingSet set = SiblingSet.of(stored).merge(storedFloor, SiblingSet.of(incoming), incomingFloor);
+    SiblingSet set =
+        SiblingSet.of(stored).merge(storedFloor, SiblingSet.of(incoming), incomingFloor);
     long counter =
         Math.max(stored == null ? 0 : stored.counter(), incoming == null ? 0 : incoming.counter());
     if (set.values().isEmpty() && counter <= Math.max(storedFloor, incomingFloor)) {

@@ -8,17 +8,16 @@ import io.ashlar.kv.KvStore;
 import io.ashlar.kv.KvStoreBuilder;
 import io.ashlar.kv.NodeState;
 import io.ashlar.network.Cluster;
+import io.ashlar.spring.HealthCheck;
+import io.ashlar.spring.config.Bundles;
+import io.ashlar.spring.config.Section;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-
-import io.ashlar.spring.HealthCheck;
-import io.ashlar.spring.config.Bundles;
-import io.ashlar.spring.config.Section;
-import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -43,7 +42,9 @@ class AshlarKvAutoConfiguration {
   static final class IsConfigured implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return Binder.get(context.getEnvironment()).bind("ashlar.kv", Bindable.of(KvProperties.class)).isBound();
+      return Binder.get(context.getEnvironment())
+          .bind("ashlar.kv", Bindable.of(KvProperties.class))
+          .isBound();
     }
   }
 
@@ -67,19 +68,38 @@ class AshlarKvAutoConfiguration {
   private static Cluster clusterOf(KvProperties properties, Bundles bundles) {
     String[] members = properties.members().toArray(String[]::new);
     String self = properties.self();
-    boolean hasOptionsOfANode = properties.directory() != null || properties.listenAddress() != null || properties.serveClients();
+    boolean hasOptionsOfANode =
+        properties.directory() != null
+            || properties.listenAddress() != null
+            || properties.serveClients();
     if (members.length == 0) {
       throw new IllegalArgumentException("members is required");
     } else if (self == null && hasOptionsOfANode) {
-      throw new IllegalArgumentException("directory, listen-address and serve-clients need self: a client holds no data");
+      throw new IllegalArgumentException(
+          "directory, listen-address and serve-clients need self: a client holds no data");
     }
-    Cluster cluster = (self == null ? Cluster.ofClient(members) : Cluster.of(self, members)).withName(properties.name());
-    cluster = Optional.ofNullable(properties.directory()).map(Path::of).map(cluster::withDirectory).orElse(cluster);
-    cluster = Optional.ofNullable(properties.listenAddress()).map(cluster::withListenAddress).orElse(cluster);
-    return Optional.ofNullable(properties.sslBundle()).map(bundles::tls).map(cluster::withTls).orElse(cluster);
+    Cluster cluster =
+        (self == null ? Cluster.ofClient(members) : Cluster.of(self, members))
+            .withName(properties.name());
+    cluster =
+        Optional.ofNullable(properties.directory())
+            .map(Path::of)
+            .map(cluster::withDirectory)
+            .orElse(cluster);
+    cluster =
+        Optional.ofNullable(properties.listenAddress())
+            .map(cluster::withListenAddress)
+            .orElse(cluster);
+    return Optional.ofNullable(properties.sslBundle())
+        .map(bundles::tls)
+        .map(cluster::withTls)
+        .orElse(cluster);
   }
 
-  /** Only a failed disk takes an instance down. A missing quorum would take all of them down together. */
+  /**
+   * Only a failed disk takes an instance down. A missing quorum would take all of them down
+   * together.
+   */
   @Bean
   HealthCheck ashlarKvHealth(@Qualifier("ashlarKvStore") KvStore store) {
     return new HealthCheck() {

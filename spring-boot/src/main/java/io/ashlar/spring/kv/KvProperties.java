@@ -3,10 +3,10 @@ package io.ashlar.spring.kv;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
+
 /**
  * The properties of this instance as a node or a client of the key-value store.
  *

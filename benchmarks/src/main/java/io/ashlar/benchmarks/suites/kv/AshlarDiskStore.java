@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Ashlar on disk: the last write wins, and a write is acknowledged when two operating systems have it. */
+/**
+ * Ashlar on disk: the last write wins, and a write is acknowledged when two operating systems have
+ * it.
+ */
 public final class AshlarDiskStore implements StoreSystem {
   /** Called by name. */
   public AshlarDiskStore() {}
@@ -19,7 +22,9 @@ public final class AshlarDiskStore implements StoreSystem {
         AshlarStore.Node.of(
             KvNode.builder(
                     AshlarStore.cluster(index, ports).withDirectory(folder.path().resolve("node")))
-                .build(), "entries", AshlarStore.LAST_WRITE_WINS));
+                .build(),
+            "entries",
+            AshlarStore.LAST_WRITE_WINS));
   }
 
   /**

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Ashlar in memory, with its defaults: linearizable, with majorities of three replicas. */
 public final class AshlarStore implements StoreSystem {
-  static final BucketOptions LAST_WRITE_WINS = BucketOptions.ofDefaults().withConsistency(Consistency.LAST_WRITE_WINS);
+  static final BucketOptions LAST_WRITE_WINS =
+      BucketOptions.ofDefaults().withConsistency(Consistency.LAST_WRITE_WINS);
 
   private static final long POLL_NANOS = 1_000_000;
 
@@ -27,12 +28,16 @@ public final class AshlarStore implements StoreSystem {
 
   @Override
   public StoreNode start(int index, List<Integer> ports) {
-    return Node.of(KvNode.builder(cluster(index, ports)).serveClients().build(), "entries", BucketOptions.ofDefaults());
+    return Node.of(
+        KvNode.builder(cluster(index, ports)).serveClients().build(),
+        "entries",
+        BucketOptions.ofDefaults());
   }
 
   @Override
   public StoreNode connect(List<Integer> ports) {
-    return Node.of(KvClient.connect(Cluster.ofClient(members(ports))), "entries", BucketOptions.ofDefaults());
+    return Node.of(
+        KvClient.connect(Cluster.ofClient(members(ports))), "entries", BucketOptions.ofDefaults());
   }
 
   static Cluster cluster(int index, List<Integer> ports) {
@@ -40,7 +45,9 @@ public final class AshlarStore implements StoreSystem {
   }
 
   static String[] members(List<Integer> ports) {
-    return IntStream.range(0, ports.size()).mapToObj(member -> "node-" + member + "=127.0.0.1:" + ports.get(member)).toArray(String[]::new);
+    return IntStream.range(0, ports.size())
+        .mapToObj(member -> "node-" + member + "=127.0.0.1:" + ports.get(member))
+        .toArray(String[]::new);
   }
 
   /** Waits for a condition. */

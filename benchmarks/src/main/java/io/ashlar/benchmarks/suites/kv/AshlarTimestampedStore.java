@@ -10,6 +10,9 @@ public final class AshlarTimestampedStore implements StoreSystem {
 
   @Override
   public StoreNode start(int index, List<Integer> ports) {
-    return AshlarStore.Node.of(KvNode.builder(AshlarStore.cluster(index, ports)).build(), "entries", AshlarStore.LAST_WRITE_WINS);
+    return AshlarStore.Node.of(
+        KvNode.builder(AshlarStore.cluster(index, ports)).build(),
+        "entries",
+        AshlarStore.LAST_WRITE_WINS);
   }
 }

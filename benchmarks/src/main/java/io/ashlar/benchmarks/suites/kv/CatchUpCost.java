@@ -36,10 +36,12 @@ public final class CatchUpCost implements Counting {
       KvNode returned = cluster.start(2);
       cluster.nodes.add(returned);
       AshlarStore.await(returned::isReadable);
-      Map<String, Double> figures = Map.of(TIME, (System.nanoTime() - start) / 1e9, BYTES, (cluster.bytes() - before) / 1e6);
+      Map<String, Double> figures =
+          Map.of(TIME, (System.nanoTime() - start) / 1e9, BYTES, (cluster.bytes() - before) / 1e6);
       for (int i = 0; i < MISSED; i++) {
         Explanation replicas = cluster.bucket.explain(Transfers.key((long) i * keys / MISSED));
-        if (!replicas.replicas().stream().allMatch(replica -> replica.state().equals("is current"))) {
+        if (!replicas.replicas().stream()
+            .allMatch(replica -> replica.state().equals("is current"))) {
           throw new AssertionError("a write was not copied: " + replicas);
         }
       }

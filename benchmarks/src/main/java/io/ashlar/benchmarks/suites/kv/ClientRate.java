@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Calls a second of a client that holds no data, half of them puts, to nodes in three processes. */
+/**
+ * Calls a second of a client that holds no data, half of them puts, to nodes in three processes.
+ */
 public final class ClientRate implements Counting {
   static final String MIXED = "mixed-64";
 

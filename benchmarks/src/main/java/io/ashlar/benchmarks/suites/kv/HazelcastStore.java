@@ -55,7 +55,10 @@ public final class HazelcastStore implements StoreSystem {
   /** Returns the default client, which sends each key to the member that owns it. */
   @Override
   public StoreNode connect(List<Integer> ports) {
-    ClientConfig config = new ClientConfig().setClusterName("bench-" + ports.get(0)).setProperty("hazelcast.logging.type", "none");
+    ClientConfig config =
+        new ClientConfig()
+            .setClusterName("bench-" + ports.get(0))
+            .setProperty("hazelcast.logging.type", "none");
     ports.forEach(port -> config.getNetworkConfig().addAddress("127.0.0.1:" + port));
     HazelcastInstance client = HazelcastClient.newHazelcastClient(config);
     return new Node(client, client.getMap(MAP), ports.size(), true);
@@ -68,7 +71,8 @@ public final class HazelcastStore implements StoreSystem {
    * @param map the map with all entries
    * @param size how many members there will be
    */
-  private record Node(HazelcastInstance instance, IMap<byte[], byte[]> map, int size, boolean isClient)
+  private record Node(
+      HazelcastInstance instance, IMap<byte[], byte[]> map, int size, boolean isClient)
       implements StoreNode {
     @Override
     public void awaitAll() {

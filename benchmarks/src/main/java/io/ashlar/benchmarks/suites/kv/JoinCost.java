@@ -36,7 +36,8 @@ public final class JoinCost implements Counting {
       String member = cluster.startAnother();
       double before = cluster.bytes();
       long start = System.nanoTime();
-      CompletableFuture<Void> join = CompletableFuture.runAsync(() -> cluster.nodes.get(0).join(member));
+      CompletableFuture<Void> join =
+          CompletableFuture.runAsync(() -> cluster.nodes.get(0).join(member));
       List<CompletableFuture<?>> calls = new ArrayList<>();
       while (!join.isDone()) {
         for (int i = 0; i < PAIRS_PER_PAUSE; i++) {
@@ -48,10 +49,15 @@ public final class JoinCost implements Counting {
       }
       join.join();
       double seconds = (System.nanoTime() - start) / 1e9;
-      // The new node takes a quarter of three replicas: the keys and values alone, without versions.
+      // The new node takes a quarter of three replicas: the keys and values alone, without
+      // versions.
       double ideal = 0.75 * keys * Transfers.ENTRY_BYTES;
       double overhead = (cluster.bytes() - before) / ideal;
-      double failed = (double) calls.stream().filter(call -> call.handle((result, failure) -> failure != null).join()).count();
+      double failed =
+          (double)
+              calls.stream()
+                  .filter(call -> call.handle((result, failure) -> failure != null).join())
+                  .count();
       return Map.of(OVERHEAD, overhead, FAILED, failed, TIME, seconds);
     }
   }

@@ -1,7 +1,5 @@
 package io.ashlar.benchmarks.suites.kv;
 
-import java.util.stream.Stream;
-
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Subject;
@@ -14,6 +12,7 @@ import io.ashlar.benchmarks.harness.jmh.ScheduledCase;
 import io.ashlar.benchmarks.harness.jmh.Versions;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The cases of the replicated key-value store: three nodes compared with those of two data grids.
@@ -41,7 +40,8 @@ public final class KvSuite {
   private List<Case> cases() {
     Contender ours = ours("Ashlar, majorities of three replicas", AshlarStore.class);
     Contender onDisk = ours("Ashlar on disk, OS_BUFFERED, W = 2", AshlarDiskStore.class);
-    Contender timestamped = ours("Ashlar, last write wins, R = W = 2", AshlarTimestampedStore.class);
+    Contender timestamped =
+        ours("Ashlar, last write wins, R = W = 2", AshlarTimestampedStore.class);
     Contender hazelcast =
         new Contender(
             Subject.peer(
@@ -61,17 +61,40 @@ public final class KvSuite {
     Metric puts = Metric.higherIsBetter(LoopFigures.PUT_64, "calls/s");
     String oneProcess = "; 16 + 100 bytes, three nodes in one process";
     return List.of(
-        counted("client", "calls a second of an outside client with 64 in flight, half of them puts; 16 + 100 bytes, in memory, three nodes in three processes",
-            ClientRate.class, List.of(Metric.higherIsBetter(ClientRate.MIXED, "calls/s")), List.of(ours, hazelcast)),
-        counted("in-memory", "calls a second with 64 in flight, with values of 100 bytes and of 16 KiB; in memory, three nodes in one process",
-            MemoryRates.class,
-            Stream.of(MemoryRates.PUT, MemoryRates.PUT_LAST_WRITE_WINS, MemoryRates.PUT_LARGE, MemoryRates.GET_LARGE)
-                .map(name -> Metric.higherIsBetter(name, "calls/s")).toList(),
+        counted(
+            "client",
+            "calls a second of an outside client with 64 in flight, half of them puts; 16 + 100 bytes, in memory, three nodes in three processes",
+            ClientRate.class,
+            List.of(Metric.higherIsBetter(ClientRate.MIXED, "calls/s")),
             List.of(ours, hazelcast)),
-        counted("catch-up", "a node returns to 5 million keys on disk, and has missed 1,000 writes" + oneProcess, CatchUpCost.class,
-            List.of(Metric.lowerIsBetter(CatchUpCost.BYTES, "MB"), Metric.lowerIsBetter(CatchUpCost.TIME, "s")), List.of(onDisk)),
-        counted("join", "a fourth node joins 1 million keys on disk, under load" + oneProcess, JoinCost.class,
-            List.of(Metric.lowerIsBetter(JoinCost.OVERHEAD, "times"), Metric.lowerIsBetter(JoinCost.FAILED, "calls"), Metric.lowerIsBetter(JoinCost.TIME, "s")),
+        counted(
+            "in-memory",
+            "calls a second with 64 in flight, with values of 100 bytes and of 16 KiB; in memory, three nodes in one process",
+            MemoryRates.class,
+            Stream.of(
+                    MemoryRates.PUT,
+                    MemoryRates.PUT_LAST_WRITE_WINS,
+                    MemoryRates.PUT_LARGE,
+                    MemoryRates.GET_LARGE)
+                .map(name -> Metric.higherIsBetter(name, "calls/s"))
+                .toList(),
+            List.of(ours, hazelcast)),
+        counted(
+            "catch-up",
+            "a node returns to 5 million keys on disk, and has missed 1,000 writes" + oneProcess,
+            CatchUpCost.class,
+            List.of(
+                Metric.lowerIsBetter(CatchUpCost.BYTES, "MB"),
+                Metric.lowerIsBetter(CatchUpCost.TIME, "s")),
+            List.of(onDisk)),
+        counted(
+            "join",
+            "a fourth node joins 1 million keys on disk, under load" + oneProcess,
+            JoinCost.class,
+            List.of(
+                Metric.lowerIsBetter(JoinCost.OVERHEAD, "times"),
+                Metric.lowerIsBetter(JoinCost.FAILED, "calls"),
+                Metric.lowerIsBetter(JoinCost.TIME, "s")),
             List.of(onDisk)),
         counted(
             LOOPS,

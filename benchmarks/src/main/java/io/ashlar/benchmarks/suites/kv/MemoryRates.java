@@ -4,7 +4,9 @@ import io.ashlar.benchmarks.harness.fork.Counting;
 import java.time.Duration;
 import java.util.Map;
 
-/** Calls a second with 64 in flight, for small and large values, on one warm cluster in this JVM. */
+/**
+ * Calls a second with 64 in flight, for small and large values, on one warm cluster in this JVM.
+ */
 public final class MemoryRates implements Counting {
   static final String PUT = "put-linearizable";
   static final String PUT_LAST_WRITE_WINS = "put-last-write-wins";
@@ -41,10 +43,14 @@ public final class MemoryRates implements Counting {
         node.putAndWait(Entries.key(number), Entries.LARGE_VALUE);
       }
       return Map.of(
-          PUT, puts,
-          PUT_LAST_WRITE_WINS, timestamped,
-          PUT_LARGE, LoopFigures.rate(node, Request.PUT_LARGE, second, second / 2),
-          GET_LARGE, LoopFigures.rate(node, Request.GET_LARGE, second, second / 2));
+          PUT,
+          puts,
+          PUT_LAST_WRITE_WINS,
+          timestamped,
+          PUT_LARGE,
+          LoopFigures.rate(node, Request.PUT_LARGE, second, second / 2),
+          GET_LARGE,
+          LoopFigures.rate(node, Request.GET_LARGE, second, second / 2));
     }
   }
 }

@@ -1,8 +1,7 @@
 package io.ashlar.benchmarks.suites.kv;
 
-import java.util.concurrent.ThreadLocalRandom;
-
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** A kind of request. Each one is about any entry. */
 enum Request {

@@ -1,7 +1,6 @@
 package io.ashlar.benchmarks.suites.kv;
 
 import java.util.Optional;
-
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,9 @@ public interface StoreNode extends AutoCloseable {
   /** Starts to read an entry. */
   CompletableFuture<byte @Nullable []> get(byte[] key);
 
-  /** Returns the entries of a map in which the last write wins, if the system has that as a choice. */
+  /**
+   * Returns the entries of a map in which the last write wins, if the system has that as a choice.
+   */
   default Optional<StoreNode> lastWriteWins() {
     return Optional.empty();
   }

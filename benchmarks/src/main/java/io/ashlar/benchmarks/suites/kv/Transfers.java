@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Three nodes on disk in this JVM, and the bytes by which they compare and copy their data. The bytes
- * are those of the meter {@code ashlar.kv.antientropy.bytes}: all requests and responses, without
- * about 30 bytes of framing each.
+ * Three nodes on disk in this JVM, and the bytes by which they compare and copy their data. The
+ * bytes are those of the meter {@code ashlar.kv.antientropy.bytes}: all requests and responses,
+ * without about 30 bytes of framing each.
  */
 final class Transfers implements AutoCloseable {
   static final int ENTRY_BYTES = 116;
@@ -37,7 +37,8 @@ final class Transfers implements AutoCloseable {
     for (int index = 0; index < ports.size(); index++) {
       nodes.add(start(index));
     }
-    AshlarStore.Node first = AshlarStore.Node.of(nodes.get(0), "entries", AshlarStore.LAST_WRITE_WINS);
+    AshlarStore.Node first =
+        AshlarStore.Node.of(nodes.get(0), "entries", AshlarStore.LAST_WRITE_WINS);
     first.awaitAll();
     bucket = first.bucket();
     for (int from = 0; from < keys; from += BATCH) {
@@ -50,7 +51,10 @@ final class Transfers implements AutoCloseable {
   }
 
   static byte[] key(long number) {
-    return ByteBuffer.allocate(KEY_BYTES).putLong(number * 0x9e3779b97f4a7c15L).putLong(number).array();
+    return ByteBuffer.allocate(KEY_BYTES)
+        .putLong(number * 0x9e3779b97f4a7c15L)
+        .putLong(number)
+        .array();
   }
 
   byte[] value() {
@@ -60,7 +64,11 @@ final class Transfers implements AutoCloseable {
   }
 
   KvNode start(int index) {
-    KvNode node = KvNode.builder(AshlarStore.cluster(index, ports).withDirectory(folder.path().resolve("node-" + index))).build();
+    KvNode node =
+        KvNode.builder(
+                AshlarStore.cluster(index, ports)
+                    .withDirectory(folder.path().resolve("node-" + index)))
+            .build();
     new KvMetrics(node).bindTo(registry);
     return node;
   }
@@ -74,7 +82,9 @@ final class Transfers implements AutoCloseable {
 
   /** Returns the bytes of all running nodes since their start. */
   double bytes() {
-    return registry.find("ashlar.kv.antientropy.bytes").functionCounters().stream().mapToDouble(FunctionCounter::count).sum();
+    return registry.find("ashlar.kv.antientropy.bytes").functionCounters().stream()
+        .mapToDouble(FunctionCounter::count)
+        .sum();
   }
 
   @Override

@@ -9,18 +9,28 @@ import picocli.CommandLine.Option;
 
 /** The options by which a command reaches a cluster. */
 final class ClientOptions {
-  @Option(names = "--members", required = true, description = "Some nodes, as a=host1:7000,b=host2:7000.")
+  @Option(
+      names = "--members",
+      required = true,
+      description = "Some nodes, as a=host1:7000,b=host2:7000.")
   String members = "";
 
   @Option(names = "--cluster", description = "The name of the cluster. Default: default.")
   String name = "default";
 
-  @Option(names = "--tls", arity = "3", paramLabel = "PEM", description = "Certificate, key and authority for mutual TLS.")
+  @Option(
+      names = "--tls",
+      arity = "3",
+      paramLabel = "PEM",
+      description = "Certificate, key and authority for mutual TLS.")
   Path[] tls = {};
 
   KvClient connect() {
     Cluster cluster = Cluster.ofClient(members).withName(name);
-    return KvClient.builder(tls.length == 0 ? cluster : cluster.withTls(Tls.ofIdentity(tls[0], tls[1]).withTrust(tls[2])))
+    return KvClient.builder(
+            tls.length == 0
+                ? cluster
+                : cluster.withTls(Tls.ofIdentity(tls[0], tls[1]).withTrust(tls[2])))
         .startupWait(Duration.ofSeconds(20))
         .build();
   }

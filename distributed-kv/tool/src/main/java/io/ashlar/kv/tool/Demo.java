@@ -20,21 +20,39 @@ record Demo(LocalProcesses processes, PrintWriter out) {
     out.println("Starting n1, n2 and n3, and a client that reads, writes and deletes 5,000 keys.");
     processes.await(ClusterStatus::isHealthy);
     try (Load load = new Load(client)) {
-      out.printf(Locale.ROOT, "%-28s %8s %13s %13s %7s %5s %8s%n", "step", "took", "longest call", "acknowledged", "failed", "lost", "revived");
-      step(load, "kill -9 n2, start it", () -> {
-        processes.kill("n2");
-        processes.start("n2");
-      });
-      step(load, "n3 returns without its disk", () -> {
-        processes.kill("n3");
-        processes.wipe("n3");
-        processes.start("n3");
-      });
+      out.printf(
+          Locale.ROOT,
+          "%-28s %8s %13s %13s %7s %5s %8s%n",
+          "step",
+          "took",
+          "longest call",
+          "acknowledged",
+          "failed",
+          "lost",
+          "revived");
+      step(
+          load,
+          "kill -9 n2, start it",
+          () -> {
+            processes.kill("n2");
+            processes.start("n2");
+          });
+      step(
+          load,
+          "n3 returns without its disk",
+          () -> {
+            processes.kill("n3");
+            processes.wipe("n3");
+            processes.start("n3");
+          });
       step(load, "n4 joins", () -> client.join(processes.member(processes.startNew())));
-      step(load, "n1 leaves", () -> {
-        client.leave("n1");
-        processes.retire("n1");
-      });
+      step(
+          load,
+          "n1 leaves",
+          () -> {
+            client.leave("n1");
+            processes.retire("n1");
+          });
       out.println(client.status());
       Load.Counts counts = load.verify();
       return counts.lost() + counts.revived() == 0;
@@ -49,7 +67,15 @@ record Demo(LocalProcesses processes, PrintWriter out) {
     double seconds = (System.nanoTime() - start) / 1e9;
     long longest = load.takeLongestCall().toMillis();
     Load.Counts counts = load.verify();
-    out.printf(Locale.ROOT, "%-28s %6.1f s %10d ms %,13d %7d %5d %8d%n", title, seconds, longest,
-        counts.acknowledged(), counts.failed(), counts.lost(), counts.revived());
+    out.printf(
+        Locale.ROOT,
+        "%-28s %6.1f s %10d ms %,13d %7d %5d %8d%n",
+        title,
+        seconds,
+        longest,
+        counts.acknowledged(),
+        counts.failed(),
+        counts.lost(),
+        counts.revived());
   }
 }

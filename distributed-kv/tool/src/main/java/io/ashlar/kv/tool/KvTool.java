@@ -1,5 +1,7 @@
 package io.ashlar.kv.tool;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.ClusterChange;
 import io.ashlar.kv.ClusterStatus;
@@ -14,12 +16,11 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The command line. Exit codes: 0 success, 1 failure or nothing found, 2 wrong usage. */
 @Command(
@@ -46,17 +47,25 @@ public final class KvTool {
   public static void main(String[] arguments) {
     Properties system = System.getProperties();
     system.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
-    system.putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", List.of(arguments).indexOf("server") == 0 ? "info" : "error");
-    System.exit(run(new PrintWriter(System.out, true, UTF_8), new PrintWriter(System.err, true, UTF_8), arguments));
+    system.putIfAbsent(
+        "org.slf4j.simpleLogger.defaultLogLevel",
+        List.of(arguments).indexOf("server") == 0 ? "info" : "error");
+    System.exit(
+        run(
+            new PrintWriter(System.out, true, UTF_8),
+            new PrintWriter(System.err, true, UTF_8),
+            arguments));
   }
 
   static int run(PrintWriter out, PrintWriter err, String... arguments) {
     // The JVM puts this character in place of bytes that it cannot decode.
     if (Stream.of(arguments).anyMatch(argument -> argument.contains(Character.toString(0xFFFD)))) {
-      err.println("the locale cannot decode an argument, which would be stored wrongly: set LC_ALL=C.UTF-8");
+      err.println(
+          "the locale cannot decode an argument, which would be stored wrongly: set LC_ALL=C.UTF-8");
       return CommandLine.ExitCode.USAGE;
     }
-    CommandLine line = new CommandLine(new KvTool(out)).setExpandAtFiles(false).setOut(out).setErr(err);
+    CommandLine line =
+        new CommandLine(new KvTool(out)).setExpandAtFiles(false).setOut(out).setErr(err);
     line.setExecutionExceptionHandler((failure, command, parsed) -> {
       err.println(failure instanceof IOException ? failure : failure.getMessage());
       return failure instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : 1;
@@ -66,7 +75,9 @@ public final class KvTool {
 
   @Command(description = "Runs a node until the process is stopped.")
   @SuppressWarnings("try") // the probes only need to be closed
-  void server(@Option(names = "--config", required = true, description = "A properties file.") Path file) throws IOException {
+  void server(
+      @Option(names = "--config", required = true, description = "A properties file.") Path file)
+      throws IOException {
     ServerConfig config = new ServerConfig(file, System.getenv());
     Optional<InetSocketAddress> http = config.http();
     try (KvNode node = config.builder().build();
@@ -85,7 +96,8 @@ public final class KvTool {
       @Parameters(paramLabel = "KEY") String key) {
     try (KvClient client = cluster.connect()) {
       // Opening a bucket with a mistyped name would create it.
-      String value = client.status().buckets().contains(bucket) ? strings(client, bucket).get(key) : null;
+      String value =
+          client.status().buckets().contains(bucket) ? strings(client, bucket).get(key) : null;
       Optional.ofNullable(value).ifPresent(out::println);
       return value == null ? 1 : 0;
     }
@@ -131,16 +143,31 @@ public final class KvTool {
   void join(
       @Mixin ClientOptions cluster,
       @Option(names = "--plan", description = PLAN) boolean isPlan,
-      @Option(names = "--replace", paramLabel = "NAME", description = "A node that leaves in the same move.") Optional<String> replaced,
-      @Option(names = "--zone", defaultValue = "", description = "The zone of the node.") String zone,
-      @Option(names = "--weight", defaultValue = "1", description = "Its share of the data. Default: 1.") double weight,
+      @Option(
+              names = "--replace",
+              paramLabel = "NAME",
+              description = "A node that leaves in the same move.")
+          Optional<String> replaced,
+      @Option(names = "--zone", defaultValue = "", description = "The zone of the node.")
+          String zone,
+      @Option(
+              names = "--weight",
+              defaultValue = "1",
+              description = "Its share of the data. Default: 1.")
+          double weight,
       @Parameters(paramLabel = MEMBER) String member) {
-    ClusterChange change = replaced.map(name -> ClusterChange.replace(name, member)).orElseGet(() -> ClusterChange.join(member));
+    ClusterChange change =
+        replaced
+            .map(name -> ClusterChange.replace(name, member))
+            .orElseGet(() -> ClusterChange.join(member));
     change(cluster, change.withPlacement(zone, weight), isPlan);
   }
 
   @Command(description = "Removes a node, and waits until its partitions have moved.")
-  void leave(@Mixin ClientOptions cluster, @Option(names = "--plan", description = PLAN) boolean isPlan, @Parameters(paramLabel = "NAME") String name) {
+  void leave(
+      @Mixin ClientOptions cluster,
+      @Option(names = "--plan", description = PLAN) boolean isPlan,
+      @Parameters(paramLabel = "NAME") String name) {
     change(cluster, ClusterChange.leave(name), isPlan);
   }
 
@@ -168,7 +195,9 @@ public final class KvTool {
     }
   }
 
-  @Command(description = "Starts processes on this machine, and kills, empties, adds and removes them under load.")
+  @Command(
+      description =
+          "Starts processes on this machine, and kills, empties, adds and removes them under load.")
   int demo() throws IOException {
     try (LocalProcesses processes = new LocalProcesses(3)) {
       return new Demo(processes, out).run() ? 0 : 1;

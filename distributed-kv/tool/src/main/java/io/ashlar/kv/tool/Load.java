@@ -74,8 +74,13 @@ final class Load implements AutoCloseable {
       lock.lock();
       try {
         CompletableFuture.allOf(
-                ThreadLocalRandom.current().ints(0, KEYS).distinct().limit(CALLS_AT_ONCE)
-                    .mapToObj(key -> readAndWrite(key, ThreadLocalRandom.current().nextInt(3) == 0 ? DELETED : value))
+                ThreadLocalRandom.current()
+                    .ints(0, KEYS)
+                    .distinct()
+                    .limit(CALLS_AT_ONCE)
+                    .mapToObj(key ->
+                        readAndWrite(
+                            key, ThreadLocalRandom.current().nextInt(3) == 0 ? DELETED : value))
                     .toArray(CompletableFuture<?>[]::new))
             .join();
       } finally {
@@ -89,7 +94,8 @@ final class Load implements AutoCloseable {
     return timed(bucket.getAsync(key))
         .thenCompose(read -> {
           check(key, read);
-          return timed(value.equals(DELETED) ? bucket.deleteAsync(key) : bucket.putAsync(key, value));
+          return timed(
+              value.equals(DELETED) ? bucket.deleteAsync(key) : bucket.putAsync(key, value));
         })
         .handle((done, failure) -> {
           if (failure == null) {
@@ -104,7 +110,8 @@ final class Load implements AutoCloseable {
 
   private <T extends @Nullable Object> CompletableFuture<T> timed(CompletableFuture<T> call) {
     long start = System.nanoTime();
-    return call.whenComplete((result, failure) -> longestNanos.accumulate(System.nanoTime() - start));
+    return call.whenComplete(
+        (result, failure) -> longestNanos.accumulate(System.nanoTime() - start));
   }
 
   private void check(int key, @Nullable String read) {

@@ -25,7 +25,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Servers in processes of this machine, with directories in a temporary folder. Not thread-safe. */
+/**
+ * Servers in processes of this machine, with directories in a temporary folder. Not thread-safe.
+ */
 final class LocalProcesses implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -45,7 +47,10 @@ final class LocalProcesses implements AutoCloseable {
     for (String name : members.keySet()) {
       start(name);
     }
-    client = KvClient.builder(Cluster.ofClient(members.values().toArray(String[]::new))).startupWait(PATIENCE).build();
+    client =
+        KvClient.builder(Cluster.ofClient(members.values().toArray(String[]::new)))
+            .startupWait(PATIENCE)
+            .build();
   }
 
   /** Takes a port below the ephemeral range, which no outgoing connection can occupy meanwhile. */
@@ -82,12 +87,23 @@ final class LocalProcesses implements AutoCloseable {
 
   void start(String name) throws IOException {
     Path config = folder.resolve(name + ".properties");
-    Files.writeString(config, "self=%s\nmembers=%s\ndirectory=%s\n".formatted(name, String.join(",", members.values()), name));
-    List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java")));
-    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath()));
+    Files.writeString(
+        config,
+        "self=%s\nmembers=%s\ndirectory=%s\n"
+            .formatted(name, String.join(",", members.values()), name));
+    List<String> command =
+        new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java")));
+    command.addAll(
+        List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath()));
     command.addAll(List.of(KvTool.class.getName(), "server", "--config", config.toString()));
-    ProcessBuilder process = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-    running.put(name, process.redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile())).start());
+    ProcessBuilder process =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+    running.put(
+        name,
+        process
+            .redirectOutput(
+                ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()))
+            .start());
   }
 
   private static String classPath() {
@@ -99,7 +115,9 @@ final class LocalProcesses implements AutoCloseable {
   /** Ends a process as {@code kill -9} does. */
   void kill(String name) {
     Process unused = Objects.requireNonNull(running.remove(name)).destroyForcibly().onExit().join();
-    await(status -> status.nodes().stream().noneMatch(node -> node.name().equals(name) && node.state() != NodeState.UNREACHABLE));
+    await(status ->
+        status.nodes().stream()
+            .noneMatch(node -> node.name().equals(name) && node.state() != NodeState.UNREACHABLE));
   }
 
   /** Deletes the directory of a node that does not run. */

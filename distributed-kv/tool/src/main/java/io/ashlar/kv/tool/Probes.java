@@ -1,5 +1,7 @@
 package io.ashlar.kv.tool;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.kv.KvMetrics;
@@ -11,7 +13,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The HTTP endpoints of a server. */
 final class Probes implements AutoCloseable {
@@ -25,15 +26,19 @@ final class Probes implements AutoCloseable {
     new KvMetrics(node).bindTo(registry);
     server = HttpServer.create(address, 0);
     server.setExecutor(threads);
-    server.createContext("/", exchange -> {
-      switch (exchange.getRequestURI().getPath()) {
-        case "/metrics" -> respond(exchange, 200, registry.scrape());
-        // A missing quorum is no reason to restart a node, and would restart all of them.
-        case "/health" -> respond(exchange, node.state() == NodeState.FAILED ? 503 : 200, node.describe() + "\n");
-        case "/ready" -> respond(exchange, node.isReady() ? 200 : 503, node.state() + "\n");
-        default -> respond(exchange, 404, "known are /metrics, /health and /ready\n");
-      }
-    });
+    server.createContext(
+        "/",
+        exchange -> {
+          switch (exchange.getRequestURI().getPath()) {
+            case "/metrics" -> respond(exchange, 200, registry.scrape());
+            // A missing quorum is no reason to restart a node, and would restart all of them.
+            case "/health" ->
+                respond(
+                    exchange, node.state() == NodeState.FAILED ? 503 : 200, node.describe() + "\n");
+            case "/ready" -> respond(exchange, node.isReady() ? 200 : 503, node.state() + "\n");
+            default -> respond(exchange, 404, "known are /metrics, /health and /ready\n");
+          }
+        });
     server.start();
   }
 

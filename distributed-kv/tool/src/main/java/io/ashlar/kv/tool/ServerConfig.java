@@ -1,14 +1,12 @@
 package io.ashlar.kv.tool;
 
-import java.io.StringReader;
-
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.KvNodeBuilder;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +20,30 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The file of {@code server --config}: Java properties, in which {@code ${NAME}} is an environment variable. */
+/**
+ * The file of {@code server --config}: Java properties, in which {@code ${NAME}} is an environment
+ * variable.
+ */
 final class ServerConfig {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,9})\\s*([KMG]iB)?");
   private static final SortedSet<String> KEYS =
-      new TreeSet<>(List.of("self", "members", "cluster", "directory", "listen", "http", "partitions", "memory", "store-memory",
-          "repair-rate", "tls-certificate", "tls-key", "tls-authority", "administrators"));
+      new TreeSet<>(
+          List.of(
+              "self",
+              "members",
+              "cluster",
+              "directory",
+              "listen",
+              "http",
+              "partitions",
+              "memory",
+              "store-memory",
+              "repair-rate",
+              "tls-certificate",
+              "tls-key",
+              "tls-authority",
+              "administrators"));
 
   private final Path file;
   private final Map<String, String> values = new HashMap<>();
@@ -36,18 +51,25 @@ final class ServerConfig {
   ServerConfig(Path file, Map<String, String> environment) throws IOException {
     this.file = file;
     Properties properties = new Properties();
-    properties.load(new StringReader(Files.readString(file).replaceFirst("^\\x{FEFF}", ""))); // a byte order mark
+    properties.load(
+        new StringReader(
+            Files.readString(file).replaceFirst("^\\x{FEFF}", ""))); // a byte order mark
     for (String key : properties.stringPropertyNames()) {
       if (!KEYS.contains(key)) {
         throw invalid("the key " + key + " is unknown; known are " + KEYS);
       }
-      values.put(key, VARIABLE.matcher(properties.getProperty(key).strip()).replaceAll(name -> {
-        String value = environment.get(name.group(1));
-        if (value == null) {
-          throw invalid("the environment variable " + name.group(1) + " of " + key + " is not set");
-        }
-        return Matcher.quoteReplacement(value);
-      }));
+      values.put(
+          key,
+          VARIABLE
+              .matcher(properties.getProperty(key).strip())
+              .replaceAll(name -> {
+                String value = environment.get(name.group(1));
+                if (value == null) {
+                  throw invalid(
+                      "the environment variable " + name.group(1) + " of " + key + " is not set");
+                }
+                return Matcher.quoteReplacement(value);
+              }));
     }
   }
 
@@ -60,31 +82,49 @@ final class ServerConfig {
   }
 
   private String required(String key) {
-    return optional(key).filter(value -> !value.isEmpty()).orElseThrow(() -> invalid(key + " is required"));
+    return optional(key)
+        .filter(value -> !value.isEmpty())
+        .orElseThrow(() -> invalid(key + " is required"));
   }
 
   private Optional<Long> number(String key) {
-    return optional(key).map(value -> {
-      Matcher size = SIZE.matcher(value);
-      if (!size.matches()) {
-        throw invalid(key + "=" + value + ", must be a whole number, for a size with KiB, MiB or GiB");
-      }
-      return Long.parseLong(size.group(1)) << (size.group(2) == null ? 0 : 10 * (1 + "KMG".indexOf(size.group(2).charAt(0))));
-    });
+    return optional(key)
+        .map(value -> {
+          Matcher size = SIZE.matcher(value);
+          if (!size.matches()) {
+            throw invalid(
+                key + "=" + value + ", must be a whole number, for a size with KiB, MiB or GiB");
+          }
+          return Long.parseLong(size.group(1))
+              << (size.group(2) == null ? 0 : 10 * (1 + "KMG".indexOf(size.group(2).charAt(0))));
+        });
   }
 
-  /** Returns the address of {@code /metrics}, {@code /health} and {@code /ready}, if there is one. */
+  /**
+   * Returns the address of {@code /metrics}, {@code /health} and {@code /ready}, if there is one.
+   */
   Optional<InetSocketAddress> http() {
-    return optional("http").map(Addresses::parse).map(address -> new InetSocketAddress(address.getHostString(), address.getPort()));
+    return optional("http")
+        .map(Addresses::parse)
+        .map(address -> new InetSocketAddress(address.getHostString(), address.getPort()));
   }
 
-  /** A server keeps its data on disk unless the file says otherwise, so a forgotten key loses nothing. */
+  /**
+   * A server keeps its data on disk unless the file says otherwise, so a forgotten key loses
+   * nothing.
+   */
   private Cluster cluster() {
-    Cluster cluster = Cluster.of(required("self"), required("members")).withName(optional("cluster").orElse("default"));
-    cluster = required("directory").equals("none") ? cluster : cluster.withDirectory(Path.of(required("directory")));
+    Cluster cluster =
+        Cluster.of(required("self"), required("members"))
+            .withName(optional("cluster").orElse("default"));
+    cluster =
+        required("directory").equals("none")
+            ? cluster
+            : cluster.withDirectory(Path.of(required("directory")));
     cluster = optional("listen").map(cluster::withListenAddress).orElse(cluster);
     if (values.keySet().stream().anyMatch(key -> key.startsWith("tls-"))) {
-      Tls identity = Tls.ofIdentity(Path.of(required("tls-certificate")), Path.of(required("tls-key")));
+      Tls identity =
+          Tls.ofIdentity(Path.of(required("tls-certificate")), Path.of(required("tls-key")));
       return cluster.withTls(identity.withTrust(Path.of(required("tls-authority"))));
     }
     return cluster;
@@ -92,11 +132,13 @@ final class ServerConfig {
 
   KvNodeBuilder builder() {
     KvNodeBuilder builder = KvNode.builder(cluster()).serveClients();
-    number("partitions").ifPresent(count -> builder.partitions((int) Math.min(count, Integer.MAX_VALUE)));
+    number("partitions")
+        .ifPresent(count -> builder.partitions((int) Math.min(count, Integer.MAX_VALUE)));
     number("memory").ifPresent(builder::memoryBytes);
     number("store-memory").ifPresent(builder::storeMemoryBytes);
     number("repair-rate").ifPresent(builder::repairBytesPerSecond);
-    optional("administrators").ifPresent(names -> builder.administrators(names.split("\\s*,\\s*", -1)));
+    optional("administrators")
+        .ifPresent(names -> builder.administrators(names.split("\\s*,\\s*", -1)));
     return builder;
   }
 }

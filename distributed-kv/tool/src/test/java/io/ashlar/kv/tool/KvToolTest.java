@@ -1,5 +1,9 @@
 package io.ashlar.kv.tool;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.ashlar.conventions.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,9 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The commands, against servers in threads of this JVM. */
 class KvToolTest {
@@ -43,7 +44,9 @@ class KvToolTest {
   }
 
   private int client(String command, String... arguments) {
-    return kv(Stream.concat(Stream.of(command, "--members", a), Stream.of(arguments)).toArray(String[]::new));
+    return kv(
+        Stream.concat(Stream.of(command, "--members", a), Stream.of(arguments))
+            .toArray(String[]::new));
   }
 
   private Path config(String... lines) throws IOException {
@@ -67,18 +70,29 @@ class KvToolTest {
   }
 
   private static HttpResponse<String> http(int port, String path) throws Exception {
-    HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + port + path)).build();
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://localhost:" + port + path)).build();
     return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
   }
 
   private static void awaitReady(int port) {
-    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> http(port, "/ready").statusCode() == 200);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> http(port, "/ready").statusCode() == 200);
   }
 
   @Test
   void storesValuesBacksThemUpAndMovesThemToAnotherNode() throws Exception {
     int port = FreePorts.next();
-    serve("self=a", "members=" + a, "directory=none", "http=localhost:" + port, "partitions=4", "memory=64MiB", "repair-rate=1 MiB");
+    serve(
+        "self=a",
+        "members=" + a,
+        "directory=none",
+        "http=localhost:" + port,
+        "partitions=4",
+        "memory=64MiB",
+        "repair-rate=1 MiB");
     awaitReady(port);
 
     assertThat(client("put", "France", "Paris")).as(output).isZero();
@@ -106,7 +120,11 @@ class KvToolTest {
   @Test
   void nodeJoinsAndLeaves() throws Exception {
     serve("self=a", "members=" + a, "directory=" + directory.resolve("a"), "store-memory=8MiB");
-    serve("self=b", "members=" + a + "," + b, "directory=" + directory.resolve("b"), "administrators=ops, root");
+    serve(
+        "self=b",
+        "members=" + a + "," + b,
+        "directory=" + directory.resolve("b"),
+        "administrators=ops, root");
 
     assertThat(client("join", b)).as(output).isZero();
     assertThat(client("status")).as(output).isZero();
@@ -133,14 +151,16 @@ class KvToolTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {
-    "memroy=1 | the key memroy is unknown",
-    "memory=1GB | memory=1GB, must be a whole number",
-    "memory=1 | memoryBytes=1, must be >=",
-    "directory= | directory is required",
-    "tls-key=a.key | tls-certificate is required",
-    "listen=${NOWHERE_DEFINED} | NOWHERE_DEFINED of listen is not set"
-  })
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "memroy=1 | the key memroy is unknown",
+        "memory=1GB | memory=1GB, must be a whole number",
+        "memory=1 | memoryBytes=1, must be >=",
+        "directory= | directory is required",
+        "tls-key=a.key | tls-certificate is required",
+        "listen=${NOWHERE_DEFINED} | NOWHERE_DEFINED of listen is not set"
+      })
   void mistakeInTheConfigurationIsNamed(String line, String message) throws IOException {
     Path file = config("self=a", "members=" + a, "directory=none", line);
 
@@ -150,7 +170,8 @@ class KvToolTest {
 
   @Test
   void configurationReadsTheEnvironment() throws IOException {
-    ServerConfig config = new ServerConfig(config("http=${POD_IP}:8080"), Map.of("POD_IP", "127.0.0.1"));
+    ServerConfig config =
+        new ServerConfig(config("http=${POD_IP}:8080"), Map.of("POD_IP", "127.0.0.1"));
 
     assertThat(config.http()).contains(new InetSocketAddress("127.0.0.1", 8080));
   }

@@ -1,5 +1,7 @@
 package io.ashlar.kv.tool;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.NodeState;
 import io.ashlar.testkit.random.SeededRandom;
@@ -10,7 +12,6 @@ import java.io.StringWriter;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Servers in processes of their own. */
 @Tag("ci")
@@ -28,7 +29,10 @@ class ProcessesTest {
     assertThat(out.toString()).containsPattern("n1 leaves .* 0 +0\\R").contains("3 nodes");
   }
 
-  /** In each round one node joins, one is killed during that move, one leaves, and one returns empty. */
+  /**
+   * In each round one node joins, one is killed during that move, one leaves, and one returns
+   * empty.
+   */
   @Seeds(1)
   @Tag("soak")
   void fiveProcessesLoseAndReviveNothingInThirtyRounds(SeededRandom random) throws IOException {
@@ -47,7 +51,14 @@ class ProcessesTest {
           processes.await(ClusterStatus::isHealthy);
 
           Load.Counts counts = load.verify();
-          System.out.println("round " + round + ": " + counts + ", longest call " + load.takeLongestCall().toMillis() + " ms");
+          System.out.println(
+              "round "
+                  + round
+                  + ": "
+                  + counts
+                  + ", longest call "
+                  + load.takeLongestCall().toMillis()
+                  + " ms");
           assertThat(counts.lost()).isZero();
           assertThat(counts.revived()).isZero();
         }
@@ -55,13 +66,21 @@ class ProcessesTest {
     }
   }
 
-  private static void joinAndKill(LocalProcesses processes, SeededRandom random) throws IOException {
+  private static void joinAndKill(LocalProcesses processes, SeededRandom random)
+      throws IOException {
     String victim = any(processes, random);
     String joiner = processes.startNew();
-    CompletableFuture<Void> join = CompletableFuture.runAsync(() -> processes.client.join(processes.member(joiner)));
+    CompletableFuture<Void> join =
+        CompletableFuture.runAsync(() -> processes.client.join(processes.member(joiner)));
     processes.await(status ->
-        join.isDone() || status.nodes().stream().anyMatch(node -> node.isJoining() && node.state() != NodeState.UNREACHABLE));
-    System.out.println(victim + " is killed " + (processes.client.status().isMoving() ? "during" : "after") + " the move");
+        join.isDone()
+            || status.nodes().stream()
+                .anyMatch(node -> node.isJoining() && node.state() != NodeState.UNREACHABLE));
+    System.out.println(
+        victim
+            + " is killed "
+            + (processes.client.status().isMoving() ? "during" : "after")
+            + " the move");
     processes.kill(victim);
     processes.start(victim);
     join.join();
