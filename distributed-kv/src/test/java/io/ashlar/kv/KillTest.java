@@ -1,5 +1,7 @@
 package io.ashlar.kv;
 
+import org.junit.jupiter.api.Tag;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.Cluster;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is lost as well. Node b is stopped by a signal during every second incarnation of node a, and
  * continues afterwards. Node c, in this JVM, must then find all that was acknowledged.
  */
+@Tag("ci")
 class KillTest {
   private static final int CYCLES =
       Integer.getInteger("ashlar.kv.kills", Tier.select(1, 10, 1_000));

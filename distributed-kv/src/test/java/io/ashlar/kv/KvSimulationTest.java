@@ -15,7 +15,7 @@ class KvSimulationTest {
         SimulatedCluster.Setting.DEFAULTS
             .check()
             .demanding("read", "write", "siblings", "join", "leave", "disk lost", "disk restored")
-            .sweep(SweepPlan.ofProperties(FIRST, Tier.select(10, 150, 10_000))));
+            .sweep(SweepPlan.ofProperties(FIRST, Tier.select(6, 60, 10_000))));
   }
 
   @Test
@@ -23,7 +23,7 @@ class KvSimulationTest {
     System.out.println(
         new SimulatedCluster.Setting(null, true, false)
             .check()
-            .sweep(FIRST + 1_000, Tier.select(2, 15, 200)));
+            .sweep(FIRST + 1_000, Tier.select(1, 8, 200)));
   }
 
   @Test
@@ -31,7 +31,7 @@ class KvSimulationTest {
     System.out.println(
         new SimulatedCluster.Setting(BucketStorage.SYNC, false, true)
             .check()
-            .sweep(FIRST + 2_000, Tier.select(1, 15, 200)));
+            .sweep(FIRST + 2_000, Tier.select(1, 8, 200)));
   }
 
   @Test

@@ -8,5 +8,6 @@ class TrapsTest {
   @Test
   void eachTrapHasATest() {
     TestedTraps.assertTested("docs/traps.md", "src/test/java");
+    TestedTraps.assertTested("docs/operations.md", "src/test/java");
   }
 }

@@ -31,6 +31,7 @@ public final class Entries {
 
   private final ByteOutput out = new ByteOutput(256);
   private long writer;
+  private long counter;
 
   /** Returns whether a cell belongs on this page. The first one always does. */
   public boolean fits(@Nullable Cell cell) {
@@ -62,7 +63,8 @@ public final class Entries {
     writeKey(key);
     boolean isSame = cell.writer() == writer;
     out.writeByte(cell.flags() | flags | (isSame ? SAME_WRITER : 0));
-    out.writeVarint(cell.counter());
+    out.writeSigned(cell.counter() - counter);
+    counter = cell.counter();
     if (!isSame) {
       writer = cell.writer();
       out.writeLong(writer);
@@ -78,6 +80,7 @@ public final class Entries {
   public static List<Entry> read(ByteInput in, int bucket, int partitions) {
     List<Entry> entries = new ArrayList<>();
     long writer = 0;
+    long counter = 0;
     while (in.remaining() > 0) {
       byte[] key = KeyLayout.of(bucket, partitions, Fields.readArray(in));
       int flags = in.readByte();
@@ -85,7 +88,7 @@ public final class Entries {
         entries.add(new Entry(key, null, true));
         continue;
       }
-      long counter = in.readVarint();
+      counter += in.readSigned();
       writer = (flags & SAME_WRITER) != 0 ? writer : in.readLong();
       boolean isWhole = (flags & TAG_ONLY) == 0;
       int rest = isWhole ? Math.max(0, in.readLength()) : 0;

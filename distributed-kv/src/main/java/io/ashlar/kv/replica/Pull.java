@@ -119,7 +119,7 @@ final class Pull {
     awaited = MessageType.DIFF;
     requested.clear();
     listed.clear();
-    BitSet listedLeaves = new BitSet();
+    BitSet tagsOnly = new BitSet();
     ByteOutput hashes = new ByteOutput(256);
     for (int leaf = leaves.nextSetBit(0);
         leaf >= 0 && listed.size() < MAX_LISTED;
@@ -133,14 +133,15 @@ final class Pull {
             return listed.add(key);
           });
       requested.set(leaf);
-      listedLeaves.set(leaf, listed.size() > before);
+      // A new replica has only the latest writes, so offering tags first would save it nothing.
+      tagsOnly.set(leaf, held.isCurrent && listed.size() > before);
     }
     return new Step(
         MessageType.DIFF,
         after,
         Fields.encode(out -> {
           out.writeArray(requested.toByteArray());
-          out.writeArray(listedLeaves.toByteArray());
+          out.writeArray(tagsOnly.toByteArray());
           out.writeBytes(hashes.array(), 0, hashes.size());
         }));
   }
@@ -151,13 +152,11 @@ final class Pull {
     List<Entries.Entry> offers = read(in);
     Set<ByteBuffer> offered = new HashSet<>();
     for (Entries.Entry offer : offers) {
+      offered.add(ByteBuffer.wrap(offer.key()));
       if (offer.isWhole()) {
         merge(offer.key(), offer.cell());
-      } else {
-        offered.add(ByteBuffer.wrap(offer.key()));
-        if (wants(offer.key(), Fields.present(offer.cell()))) {
-          wanted.add(offer.key());
-        }
+      } else if (wants(offer.key(), Fields.present(offer.cell()))) {
+        wanted.add(offer.key());
       }
     }
     if (isLast) {

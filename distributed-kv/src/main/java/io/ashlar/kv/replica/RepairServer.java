@@ -88,7 +88,7 @@ final class RepairServer {
    */
   private static void diff(Shard shard, byte[] after, ByteInput in, ByteOutput out) {
     BitSet leaves = BitSet.valueOf(Fields.readArray(in));
-    BitSet listedLeaves = BitSet.valueOf(Fields.readArray(in));
+    BitSet tagsOnly = BitSet.valueOf(Fields.readArray(in));
     Map<Long, Integer> listed = new HashMap<>();
     for (int position = 0; in.remaining() > 0; position++) {
       listed.put(in.readLong(), position);
@@ -99,13 +99,13 @@ final class RepairServer {
     for (int leaf = leaves.nextSetBit(0);
         isLast && leaf >= 0 && leaf < MerkleTree.LEAVES;
         leaf = leaves.nextSetBit(leaf + 1)) {
-      boolean sendsCells = !listedLeaves.get(leaf);
+      boolean sendsCells = !tagsOnly.get(leaf);
       isLast =
           shard.scan(
               leaf,
               after,
               (key, cell) -> {
-                Integer position = sendsCells ? null : listed.get(MerkleTree.hash(key, cell));
+                Integer position = listed.isEmpty() ? null : listed.get(MerkleTree.hash(key, cell));
                 if (position != null) {
                   matched.set(position);
                 } else if (!page.fits(sendsCells ? cell : null)) {

@@ -1,0 +1,89 @@
+package io.ashlar.kv.storage;
+
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.Cluster;
+import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Both kinds of shards against a sorted map. */
+class ShardTest {
+  private static final Cluster CLUSTER = Cluster.of("a", "a=localhost:1");
+
+  private static byte[] key(int number) {
+    return KeyLayout.of(1, 1, ByteBuffer.allocate(4).putInt(number).array());
+  }
+
+  private static void change(Shard shard, SortedMap<byte[], Cell> model, SeededRandom random, int keys) {
+    byte[] key = key(random.nextInt(keys));
+    Cell next = random.nextInt(4) == 0 ? null : Cell.value(new byte[random.nextInt(60)], Cell.NEVER).stamp(shard.high() + 1, 1, 0);
+    shard.replace(key, shard.get(key), next);
+    model.compute(key, (unused, last) -> next);
+  }
+
+  private static void assertSame(Shard shard, SortedMap<byte[], Cell> model) {
+    List<String> found = new ArrayList<>();
+    for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
+      shard.scan(leaf, shard.prefix, (key, cell) -> found.add(Arrays.toString(key) + Arrays.toString(cell.toByteArray())));
+    }
+    assertThat(found).isEqualTo(model.entrySet().stream().map(entry -> Arrays.toString(entry.getKey()) + Arrays.toString(entry.getValue().toByteArray())).toList());
+    assertThat(shard.values()).isEqualTo(model.size());
+    assertThat(shard.tree.root()).isEqualTo(model.entrySet().stream().mapToLong(entry -> MerkleTree.hash(entry.getKey(), entry.getValue())).sum());
+  }
+
+  @Seeds(2)
+  void shardInMemoryKeepsItsEntriesInOrderAndReturnsItsMemory(SeededRandom random) {
+    Budget budget = new Budget(1 << 30);
+    MemoryStore store = new MemoryStore(budget);
+    Shard shard = store.open(1, 0, BucketStorage.MEMORY);
+    SortedMap<byte[], Cell> model = new TreeMap<>(Arrays::compareUnsigned);
+
+    IntStream.range(0, 8_000).forEach(i -> change(shard, model, random, 3_000));
+    assertSame(shard, model);
+    long full = budget.used();
+    model.keySet().forEach(key -> shard.replace(key, shard.get(key), null));
+
+    assertThat(budget.used()).isLessThan(full / 20);
+    store.retain(Set.of());
+    assertThat(budget.used()).isZero();
+  }
+
+  /** More commits than a journal holds, so the crash finds a checkpoint and a part of a journal. */
+  @Seeds(1)
+  void startAfterACrashFindsTheTreeWithoutReadingCells(SeededRandom random, @TempDir Path directory) {
+    SortedMap<byte[], Cell> model = new TreeMap<>(Arrays::compareUnsigned);
+    try (LsmStore lsm = LsmStore.open(directory)) {
+      DiskStore store = new DiskStore(lsm, CLUSTER, "boot", 1 << 14);
+      Shard shard = store.open(1, 0, BucketStorage.OS_BUFFERED);
+      store.markComplete(7);
+      for (int i = 0; i < 8_500; i++) {
+        change(shard, model, random, 500);
+        store.commit();
+      }
+
+      DiskStore restarted = new DiskStore(lsm, CLUSTER, "boot", 1 << 14);
+      assertSame(restarted.open(1, 0, BucketStorage.OS_BUFFERED), model);
+      assertThat(restarted.completeSince(BucketStorage.OS_BUFFERED)).isEqualTo(7);
+
+      lsm.deletePrefix(shard.prefix);
+      DiskStore rebooted = new DiskStore(lsm, CLUSTER, "another boot", 1 << 14);
+      assertThat(rebooted.open(1, 0, BucketStorage.OS_BUFFERED).tree.root()).isEqualTo(shard.tree.root());
+      assertThat(rebooted.completeSince(BucketStorage.OS_BUFFERED)).isZero();
+      assertThat(rebooted.completeSince(BucketStorage.SYNC)).isEqualTo(7);
+    }
+  }
+}

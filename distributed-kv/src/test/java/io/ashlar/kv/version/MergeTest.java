@@ -1,0 +1,92 @@
+package io.ashlar.kv.version;
+
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The rules by which cells merge. */
+class MergeTest {
+  private static Cell value(long counter, long writer) {
+    return Cell.value(new byte[] {7}, 1_000).stamp(counter, writer, 0);
+  }
+
+  @Test
+  void greaterTagWinsAndWritersBreakTiesWithoutASign() {
+    Cell low = value(5, 1);
+    Cell high = value(5, -1);
+
+    assertThat(Merge.of(low, 0, high, 0)).isSameAs(high);
+    assertThat(Merge.of(high, 0, low, 0)).isSameAs(high);
+    assertThat(Merge.of(high, 0, value(6, 0), 0).counter()).isEqualTo(6);
+  }
+
+  @Test
+  void expiredValueReplacesItselfInEitherOrder() {
+    Cell live = value(5, 1);
+    Cell expired = live.expired();
+
+    assertThat(Merge.of(live, 0, expired, 0)).isSameAs(expired);
+    assertThat(Merge.of(expired, 0, live, 0)).isSameAs(expired);
+    assertThat(live.isLive(999)).isTrue();
+    assertThat(live.isLive(1_000)).isFalse();
+  }
+
+  @Test
+  void absenceBelowThePurgeFloorIsADeletion() {
+    assertThat(Merge.of(null, 5, value(5, 1), 0)).isNull();
+    assertThat(Merge.of(value(5, 1), 0, null, 5)).isNull();
+    assertThat(Merge.of(value(6, 1), 0, null, 5)).isNotNull();
+    assertThat(Merge.of(value(5, 1), 0, value(4, 1), 5).counter()).isEqualTo(4);
+  }
+
+  @Test
+  void twoWritersThatReadBeforeTheyWriteNeverHaveMoreThanTwoSiblings() {
+    SiblingSet stored = SiblingSet.EMPTY;
+    SiblingSet[] read = {stored, stored};
+
+    for (int counter = 1; counter < 20; counter++) {
+      stored = stored.merge(0, read[counter % 2].context(), 0).with(1, counter, new byte[1]);
+      read[counter % 2] = stored;
+      assertThat(stored.values()).hasSizeLessThanOrEqualTo(2);
+    }
+  }
+
+  @Seeds(20)
+  void siblingsConvergeInAnyOrder(SeededRandom random) {
+    Cell[] replicas = new Cell[3];
+    List<Cell> cells = new ArrayList<>();
+    for (int counter = 1; counter < 30; counter++) {
+      int actor = random.nextInt(3);
+      SiblingSet context = SiblingSet.of(replicas[random.nextInt(3)]).context();
+      replicas[actor] = Cell.siblings(counter, SiblingSet.of(replicas[actor]).merge(0, context, 0).with(actor, counter, new byte[] {1}));
+      cells.add(replicas[actor]);
+    }
+
+    Cell forwards = cells.stream().reduce(null, (one, other) -> Merge.of(one, 0, other, 0));
+    Collections.shuffle(cells, new Random(random.nextLong()));
+    Cell shuffled = cells.stream().reduce(null, (one, other) -> Merge.of(one, 0, other, 0));
+
+    assertThat(shuffled.toByteArray()).isEqualTo(forwards.toByteArray());
+  }
+
+  @Seeds(3)
+  void anyBytesAreACellOrReported(SeededRandom random) {
+    byte[] valid = Cell.siblings(9, SiblingSet.EMPTY.with(1, 9, new byte[3])).toByteArray();
+    for (int i = 0; i < 2_000; i++) {
+      byte[] bytes = Arrays.copyOf(valid, 1 + random.nextInt(valid.length + 4));
+      bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+      try {
+        assertThat(SiblingSet.of(Cell.checked(bytes, 0, bytes.length)).toString()).contains("up to");
+      } catch (CodecException expected) {
+        assertThat(expected).hasMessageMatching(".+");
+      }
+    }
+  }
+}
