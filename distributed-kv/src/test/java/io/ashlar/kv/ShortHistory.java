@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import io.ashlar.testkit.history.Verdict;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.LinearizabilityChecker;
