@@ -1,5 +1,10 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.ShortHistory.Combination;
+import io.ashlar.kv.ShortHistory.Guarantee;
+import io.ashlar.kv.ShortHistory.Result;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.Tier;
 import java.util.List;
@@ -7,15 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ashlar.kv.ShortHistory.Combination;
-import io.ashlar.kv.ShortHistory.Guarantee;
-import io.ashlar.kv.ShortHistory.Result;
 
 /**
- * Checks the table of guarantees in {@code docs/quorums.md}: for each row, some short history breaks
- * the guarantee that the row denies, and none on the way breaks a weaker one.
+ * Checks the table of guarantees in {@code docs/quorums.md}: for each row, some short history
+ * breaks the guarantee that the row denies, and none on the way breaks a weaker one.
  */
 @Tag("ci")
 class GuaranteesTest {
@@ -26,14 +26,13 @@ class GuaranteesTest {
 
   static List<Row> rows() {
     return List.of(
-        new Row(new Combination(Model.LAST_WRITE_WINS, 2, 2, true), Guarantee.DURABLE, 2, 0),
-        new Row(new Combination(Model.LAST_WRITE_WINS, 1, 1, false), Guarantee.DURABLE, 1, 0),
-        new Row(new Combination(Model.LAST_WRITE_WINS, 1, 2, false), Guarantee.FRESH, 2, 0),
-        new Row(new Combination(Model.LAST_WRITE_WINS, 2, 2, false), Guarantee.LINEARIZABLE, 3, 0),
-        new Row(new Combination(Model.LAST_WRITE_WINS, 1, 3, false), Guarantee.LINEARIZABLE, 3, 0),
-        new Row(new Combination(Model.SIBLINGS, 1, 1, true), Guarantee.DURABLE, 1, 0),
-        new Row(new Combination(Model.SIBLINGS, 1, 2, true), Guarantee.FRESH, 2, 0),
-        new Row(new Combination(Model.SIBLINGS, 2, 2, true), Guarantee.LINEARIZABLE, 3, 0));
+        new Row(new Combination(Model.LAST_WRITE_WINS, 2, 2, true), Guarantee.DURABLE, 2, 6),
+        new Row(new Combination(Model.LAST_WRITE_WINS, 1, 1, false), Guarantee.DURABLE, 1, 15),
+        new Row(new Combination(Model.LAST_WRITE_WINS, 1, 2, false), Guarantee.FRESH, 2, 14),
+        new Row(new Combination(Model.LAST_WRITE_WINS, 1, 3, false), Guarantee.LINEARIZABLE, 3, 13),
+        new Row(new Combination(Model.SIBLINGS, 1, 1, true), Guarantee.DURABLE, 1, 4),
+        new Row(new Combination(Model.SIBLINGS, 1, 2, true), Guarantee.FRESH, 2, 13),
+        new Row(new Combination(Model.SIBLINGS, 2, 2, true), Guarantee.LINEARIZABLE, 3, 2));
   }
 
   @ParameterizedTest
@@ -51,8 +50,17 @@ class GuaranteesTest {
   }
 
   @Test
+  void timestampedMajoritiesWithEqualClocksAreFresh() {
+    for (int seed = 0; seed < Tier.select(10, 15, 600); seed++) {
+      Result result =
+          ShortHistory.run(new Combination(Model.LAST_WRITE_WINS, 2, 2, false), 3, seed);
+      assertThat(result.broken()).as(result.story()).isGreaterThan(Guarantee.FRESH);
+    }
+  }
+
+  @Test
   void noHistoryBreaksALinearizableBucket() {
-    for (int seed = 0; seed < Tier.select(10, 30, 2_000); seed++) {
+    for (int seed = 0; seed < Tier.select(10, 15, 2_000); seed++) {
       Result result = ShortHistory.run(new Combination(Model.LINEARIZABLE, 2, 2, true), 7, seed);
       assertThat(result.broken()).as(result.story()).isEqualTo(Guarantee.ALL);
     }

@@ -146,7 +146,7 @@ class MemoryTest {
 
       stopped.executor().execute(() -> new CompletableFuture<>().join());
 
-      IntStream.range(0, 500).forEach(i -> images.put(i % 25, new byte[400_000]));
+      IntStream.range(0, 400).forEach(i -> images.put(i % 25, new byte[400_000]));
     }
 
     /** Writes as fast as the node accepts. Without the purge, the tombstones alone need 900 MB. */

@@ -98,7 +98,7 @@ enum Mutant {
       "store.completeSince(bucket.storage()) >= registered.served()",
       "true"),
   ACKNOWLEDGES_BEFORE_THE_SYNC(
-      simulated(new SimulatedCluster.Setting(BucketStorage.SYNC, false, true), 0, "linearizable"),
+      scripted(BucketStorage.SYNC, Scripts::syncedWritesSurviveABlackout, "blackout"),
       "storage/DiskStore",
       "needsSync |= isSynced;",
       ""),

@@ -60,6 +60,11 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  void syncedWritesSurviveABlackout() {
+    Scripts.run(BucketStorage.SYNC, Scripts::syncedWritesSurviveABlackout);
+  }
+
+  @Test
   void oppositeChangesOfTwoKeysChangeTheTree() {
     Scripts.oppositeChangesOfTwoKeysChangeTheTree();
   }
@@ -221,14 +226,18 @@ class ScriptedFaultsTest {
 
   @Test
   void cashMachineThatIsCutOffRejectsOrOverdraws() {
-    Scripts.run(BucketStorage.MEMORY, script -> {
-      script.call("n0", at -> at.last().withQuorums(3, 3).putAsync("balance", "100"));
-      script.simulation.network().partition(List.of("n2"), List.of("n0", "n1"));
-      script.call("n0", at -> at.last().putAsync("balance", "0"));
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          script.call("n0", at -> at.last().withQuorums(3, 3).putAsync("balance", "100"));
+          script.simulation.network().partition(List.of("n2"), List.of("n0", "n1"));
+          script.call("n0", at -> at.last().putAsync("balance", "0"));
 
-      assertThat(script.nodes.call("n2", at -> at.last().getAsync("balance"))).isCompletedExceptionally();
-      assertThat(script.nodes.call("n2", at -> at.last().withQuorums(1, 1).getAsync("balance"))).isCompletedWithValue("100");
-    });
+          assertThat(script.nodes.call("n2", at -> at.last().getAsync("balance")))
+              .isCompletedExceptionally();
+          assertThat(script.nodes.call("n2", at -> at.last().withQuorums(1, 1).getAsync("balance")))
+              .isCompletedWithValue("100");
+        });
   }
 
   @Test

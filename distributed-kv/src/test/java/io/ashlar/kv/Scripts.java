@@ -310,6 +310,18 @@ final class Scripts {
         .isEqualTo(NodeState.CATCHING_UP);
   }
 
+  /** All nodes lose power immediately after a write. */
+  void syncedWritesSurviveABlackout() {
+    for (int round = 0; round < 5; round++) {
+      put("n0", "k", "v" + round);
+      nodes.founders.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
+      nodes.founders.forEach(this::start);
+      nodes.awaitHealthy();
+
+      assertThat(get("n0", "k")).as("the value after a blackout").isEqualTo("v" + round);
+    }
+  }
+
   /** Two keys of one leaf exchange their cells, which leaves a sum of cells unchanged. */
   static void oppositeChangesOfTwoKeysChangeTheTree() {
     Shard shard = new MemoryStore(new Budget(1 << 20)).open(1, 0, BucketStorage.MEMORY);

@@ -1,11 +1,12 @@
 package io.ashlar.kv;
 
-import io.ashlar.testkit.history.Verdict;
+import io.ashlar.kv.SimulatedNodes.Incarnation;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.RegisterModel;
 import io.ashlar.testkit.history.Reply;
+import io.ashlar.testkit.history.Verdict;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Latency;
@@ -19,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
-import io.ashlar.kv.SimulatedNodes.Incarnation;
 
 /**
  * A few calls on one key of three nodes, and at most one fault. Each direction of each link has its
@@ -65,7 +64,9 @@ final class ShortHistory {
     }
 
     String outcome() {
-      return written != null ? "is acknowledged" : "returns " + (read.isEmpty() ? "nothing" : String.join(" and ", read));
+      return written != null
+          ? "is acknowledged"
+          : "returns " + (read.isEmpty() ? "nothing" : String.join(" and ", read));
     }
   }
 
@@ -75,7 +76,8 @@ final class ShortHistory {
   private final SimulatedNodes nodes;
   private final List<Call> calls = new ArrayList<>();
   private final TreeMap<Long, String> events = new TreeMap<>();
-  private final HistoryRecorder<RegisterModel.Input<String>, Reply<String>> history = HistoryRecorder.timedBy(this::now);
+  private final HistoryRecorder<RegisterModel.Input<String>, Reply<String>> history =
+      HistoryRecorder.timedBy(this::now);
 
   /** The node that loses its data when it has acknowledged a write, or nothing. */
   private String doomed = "";
@@ -101,10 +103,15 @@ final class ShortHistory {
     nodes.call("n0", at -> read(at)).join();
     simulation.runFor(Duration.ofMillis(300));
     for (String from : nodes.founders) {
-      simulation.node(from).clock().jump(Duration.ofMillis(combination.hasSkew ? random.nextInt(1_000) : 0));
+      simulation
+          .node(from)
+          .clock()
+          .jump(Duration.ofMillis(combination.hasSkew ? random.nextInt(1_000) : 0));
       for (String to : others(from)) {
         Duration delay = Duration.ofMillis(random.nextBoolean() ? 1 : 80);
-        simulation.network().conditions(from, to, LinkConditions.ofDefaults().withLatency(Latency.constant(delay)));
+        simulation
+            .network()
+            .conditions(from, to, LinkConditions.ofDefaults().withLatency(Latency.constant(delay)));
       }
     }
     if (random.nextInt(4) == 0) {
@@ -113,7 +120,11 @@ final class ShortHistory {
       simulation.network().partition(List.of(doomed), others(doomed));
     }
     for (int i = 0, written = 0; i < size; i++) {
-      Call call = new Call(anyNode(), i == 0 || random.nextInt(3) == 0 ? String.valueOf(++written) : null, now());
+      Call call =
+          new Call(
+              anyNode(),
+              i == 0 || random.nextInt(3) == 0 ? String.valueOf(++written) : null,
+              now());
       begin(call);
       simulation.runFor(Duration.ofMillis(1 + random.nextInt(15)));
     }
@@ -126,8 +137,12 @@ final class ShortHistory {
     if (isStale(last)) {
       return new Result(Guarantee.DURABLE, story() + "; in the end, a read " + last.outcome());
     }
-    boolean isFresh = calls.stream().noneMatch(call -> call.written == null && call.end != Calls.NEVER && isStale(call));
-    return new Result(!isFresh ? Guarantee.FRESH : isLinearizable() ? Guarantee.ALL : Guarantee.LINEARIZABLE, story());
+    boolean isFresh =
+        calls.stream()
+            .noneMatch(call -> call.written == null && call.end != Calls.NEVER && isStale(call));
+    return new Result(
+        !isFresh ? Guarantee.FRESH : isLinearizable() ? Guarantee.ALL : Guarantee.LINEARIZABLE,
+        story());
   }
 
   private String anyNode() {
@@ -147,18 +162,24 @@ final class ShortHistory {
   }
 
   private Bucket<String, String> bucket(Incarnation at) {
-    return (combination.model == Model.LINEARIZABLE ? at.linear() : at.last()).withQuorums(combination.read, combination.write);
+    return (combination.model == Model.LINEARIZABLE ? at.linear() : at.last())
+        .withQuorums(combination.read, combination.write);
   }
 
   private CompletableFuture<List<String>> read(Incarnation at) {
     return combination.model == Model.SIBLINGS
-        ? at.all().withQuorums(combination.read, combination.write).getAsync(KEY).thenApply(Versions::values)
+        ? at.all()
+            .withQuorums(combination.read, combination.write)
+            .getAsync(KEY)
+            .thenApply(Versions::values)
         : bucket(at).getAsync(KEY).thenApply(value -> Stream.ofNullable(value).toList());
   }
 
   private CompletableFuture<List<String>> write(Incarnation at, String value) {
     return (combination.model == Model.SIBLINGS
-            ? at.all().withQuorums(combination.read, combination.write).putAsync(KEY, value, at.all().emptyContext(KEY))
+            ? at.all()
+                .withQuorums(combination.read, combination.write)
+                .putAsync(KEY, value, at.all().emptyContext(KEY))
             : bucket(at).putAsync(KEY, value))
         .thenApply(done -> List.of());
   }
@@ -169,34 +190,54 @@ final class ShortHistory {
     }
     calls.add(call);
     tell(call.name() + " begins");
-    var recorded = history.invoke(history.newProcess(), call.written == null ? new RegisterModel.Read<>() : new RegisterModel.Write<>(call.written));
-    nodes.begin(call.node, at -> call.written == null ? read(at) : write(at, call.written)).thenAccept(values -> {
-      call.read = values.stream().sorted().toList();
-      call.end = now();
-      recorded.ok(call.written == null ? Reply.value(String.join("", call.read)) : Reply.done());
-      tell(call.name() + " " + call.outcome());
-      if (call.node.equals(doomed) && call.written != null) {
-        doomed = "";
-        tell(call.node + " loses its data");
-        simulation.executor().execute(() -> simulation.node(call.node).crash(CrashKind.PROCESS_KILL));
-        simulation.executor().schedule(() -> simulation.node(call.node).restart(), 200, TimeUnit.MILLISECONDS);
-      }
-    });
+    var recorded =
+        history.invoke(
+            history.newProcess(),
+            call.written == null
+                ? new RegisterModel.Read<>()
+                : new RegisterModel.Write<>(call.written));
+    nodes
+        .begin(call.node, at -> call.written == null ? read(at) : write(at, call.written))
+        .thenAccept(values -> {
+          call.read = values.stream().sorted().toList();
+          call.end = now();
+          recorded.ok(
+              call.written == null ? Reply.value(String.join("", call.read)) : Reply.done());
+          tell(call.name() + " " + call.outcome());
+          if (call.node.equals(doomed) && call.written != null) {
+            doomed = "";
+            tell(call.node + " loses its data");
+            simulation
+                .executor()
+                .execute(() -> simulation.node(call.node).crash(CrashKind.PROCESS_KILL));
+            simulation
+                .executor()
+                .schedule(() -> simulation.node(call.node).restart(), 200, TimeUnit.MILLISECONDS);
+          }
+        });
   }
 
-  /** Returns whether a read misses a write that was acknowledged before it, and that nothing has replaced. */
+  /**
+   * Returns whether a read misses a write that was acknowledged before it, and that nothing has
+   * replaced.
+   */
   private boolean isStale(Call read) {
     List<Call> writes = calls.stream().filter(call -> call.written != null).toList();
-    Call source = writes.stream().filter(write -> read.read.contains(write.written)).findFirst().orElse(null);
+    Call source =
+        writes.stream().filter(write -> read.read.contains(write.written)).findFirst().orElse(null);
     return writes.stream()
         .filter(write -> write.isBefore(read))
-        .anyMatch(write -> combination.model == Model.SIBLINGS ? !read.read.contains(write.written) : source == null || source.isBefore(write));
+        .anyMatch(write ->
+            combination.model == Model.SIBLINGS
+                ? !read.read.contains(write.written)
+                : source == null || source.isBefore(write));
   }
 
   private boolean isLinearizable() {
     return combination.model == Model.SIBLINGS
         ? calls.stream().allMatch(call -> call.read.size() <= 1)
-        : LinearizabilityChecker.ofDefaults(new RegisterModel<>("")).check(history.history()).kind() != Verdict.Kind.VIOLATION;
+        : LinearizabilityChecker.ofDefaults(new RegisterModel<>("")).check(history.history()).kind()
+            != Verdict.Kind.VIOLATION;
   }
 
   /** Tells the events in order. A call during which nothing else happens is one event. */

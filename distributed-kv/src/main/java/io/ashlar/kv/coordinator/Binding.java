@@ -30,6 +30,9 @@ public final class Binding {
   /** The request to define the bucket, while it is in progress. Confined to the event loop. */
   @Nullable CompletableFuture<?> definition;
 
+  /** The size of the last cell that was read or written. Confined to the event loop. */
+  int cellBytes;
+
   public Binding(Request.Define request) {
     this.request = request;
   }

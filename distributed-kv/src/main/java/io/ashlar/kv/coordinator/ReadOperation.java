@@ -38,6 +38,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
 
   private boolean hasRequestedCell;
   private boolean isStale;
+  private int reserved;
   private @Nullable Cell merged;
   private byte[] value = NO_VALUE;
   private long floor;
@@ -82,6 +83,20 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     startRound(Round.QUERY, atLeastMajority(readQuorum), 0);
   }
 
+  /**
+   * Reserves the likely size in advance. Otherwise replicas would read what this call must reject.
+   */
+  @Override
+  boolean maySend() {
+    return reserveUpTo(binding.cellBytes);
+  }
+
+  private boolean reserveUpTo(int bytes) {
+    int more = bytes - reserved;
+    reserved = Math.max(reserved, bytes);
+    return reserve(more);
+  }
+
   @Override
   void send(Neighbour replica) {
     if (round == Round.UPDATE) {
@@ -114,9 +129,10 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     }
     Cell cell = response.hasBody() ? response.cell() : null;
     digests[position] = cell == null ? 0 : cell.digest();
+    binding.cellBytes = cell == null ? binding.cellBytes : cell.length;
     Cell next = Merge.of(merged, floor, cell, response.number);
     floor = Math.max(floor, response.number);
-    if (next != merged && (next == null || reserve(next.length))) {
+    if (next != merged && (next == null || reserveUpTo(next.length))) {
       merged = next;
       value = NO_VALUE;
       if (cell != null && next == cell) {

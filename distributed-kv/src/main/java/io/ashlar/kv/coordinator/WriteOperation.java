@@ -84,6 +84,7 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   private void stamp(long counter) {
     cell.stamp(counter, coordinator.writer(), bound.type());
     isStamped = true;
+    binding.cellBytes = cell.length;
   }
 
   @Override

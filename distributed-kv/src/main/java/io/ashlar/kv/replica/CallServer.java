@@ -100,6 +100,10 @@ final class CallServer {
   }
 
   private void fetch(Shard shard, byte[] key, boolean wantsCell) {
+    if (holdings.lane == Lane.DISK && outbox.isCongested(peer)) {
+      reject(Rejection.BUSY); // before the read, which costs more than the response
+      return;
+    }
     Cell cell = shard.get(key);
     if (cell == null) {
       Message.write(response(0), MessageType.OK, call, null, shard.purged());

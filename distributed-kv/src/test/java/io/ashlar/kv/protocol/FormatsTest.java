@@ -1,5 +1,9 @@
 package io.ashlar.kv.protocol;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.version.Cell;
@@ -12,15 +16,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** The bytes between nodes. */
 class FormatsTest {
   @Test
   void messageHasTheDocumentedBytes() {
-    byte[] bytes = Fields.encode(out -> Message.write(out, MessageType.PROBE, 5, KeyLayout.prefix(4, 2), 100));
+    byte[] bytes =
+        Fields.encode(out -> Message.write(out, MessageType.PROBE, 5, KeyLayout.prefix(4, 2), 100));
 
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("0305070000000400026400");
   }
@@ -31,10 +33,13 @@ class FormatsTest {
     byte[] newer = own.encode();
     newer[0]++;
 
-    assertThatThrownBy(() -> Handshake.decode(newer)).hasMessageContaining("format version 4, this release reads 3");
+    assertThatThrownBy(() -> Handshake.decode(newer))
+        .hasMessageContaining("format version 4, this release reads 3");
     assertThat(own.conflict("a", Handshake.decode(own.encode()), "b")).isNull();
-    assertThat(own.conflict("a", new Handshake(2, true, ""), "b")).contains("another or an earlier cluster");
-    assertThat(own.conflict("a", new Handshake(0, false, ""), "b")).contains("a has a directory and b has none");
+    assertThat(own.conflict("a", new Handshake(2, true, ""), "b"))
+        .contains("another or an earlier cluster");
+    assertThat(own.conflict("a", new Handshake(0, false, ""), "b"))
+        .contains("a has a directory and b has none");
   }
 
   @Test
@@ -57,12 +62,20 @@ class FormatsTest {
 
   @Seeds(3)
   void anyBytesAreReadOrReported(SeededRandom random) {
-    List<Consumer<ByteInput>> readers = List.of(new Message()::read, Heartbeat::read, Request::read, BucketDefinition::read, in -> Entries.read(in, 1, 4));
+    List<Consumer<ByteInput>> readers =
+        List.of(
+            new Message()::read,
+            Heartbeat::read,
+            Request::read,
+            BucketDefinition::read,
+            in -> Entries.read(in, 1, 4));
     for (int i = 0; i < 5_000; i++) {
       byte[] bytes = new byte[random.nextInt(40)];
       IntStream.range(0, bytes.length).forEach(at -> bytes[at] = (byte) random.nextInt(-2, 6));
 
-      Throwable failure = catchThrowable(() -> readers.get(random.nextInt(readers.size())).accept(Fields.input(bytes)));
+      Throwable failure =
+          catchThrowable(
+              () -> readers.get(random.nextInt(readers.size())).accept(Fields.input(bytes)));
 
       if (failure != null) {
         assertThat(failure).isInstanceOfAny(CodecException.class, IllegalArgumentException.class);

@@ -1,5 +1,7 @@
 package io.ashlar.kv.storage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.memory.Budget;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -18,7 +20,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Both kinds of shards against a sorted map. */
 class ShardTest {
@@ -28,9 +29,13 @@ class ShardTest {
     return KeyLayout.of(1, 1, ByteBuffer.allocate(4).putInt(number).array());
   }
 
-  private static void change(Shard shard, SortedMap<byte[], Cell> model, SeededRandom random, int keys) {
+  private static void change(
+      Shard shard, SortedMap<byte[], Cell> model, SeededRandom random, int keys) {
     byte[] key = key(random.nextInt(keys));
-    Cell next = random.nextInt(4) == 0 ? null : Cell.value(new byte[random.nextInt(60)], Cell.NEVER).stamp(shard.high() + 1, 1, 0);
+    Cell next =
+        random.nextInt(4) == 0
+            ? null
+            : Cell.value(new byte[random.nextInt(60)], Cell.NEVER).stamp(shard.high() + 1, 1, 0);
     shard.replace(key, shard.get(key), next);
     model.compute(key, (unused, last) -> next);
   }
@@ -38,11 +43,24 @@ class ShardTest {
   private static void assertSame(Shard shard, SortedMap<byte[], Cell> model) {
     List<String> found = new ArrayList<>();
     for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
-      shard.scan(leaf, shard.prefix, (key, cell) -> found.add(Arrays.toString(key) + Arrays.toString(cell.toByteArray())));
+      shard.scan(
+          leaf,
+          shard.prefix,
+          (key, cell) -> found.add(Arrays.toString(key) + Arrays.toString(cell.toByteArray())));
     }
-    assertThat(found).isEqualTo(model.entrySet().stream().map(entry -> Arrays.toString(entry.getKey()) + Arrays.toString(entry.getValue().toByteArray())).toList());
+    assertThat(found)
+        .isEqualTo(
+            model.entrySet().stream()
+                .map(entry ->
+                    Arrays.toString(entry.getKey())
+                        + Arrays.toString(entry.getValue().toByteArray()))
+                .toList());
     assertThat(shard.values()).isEqualTo(model.size());
-    assertThat(shard.tree.root()).isEqualTo(model.entrySet().stream().mapToLong(entry -> MerkleTree.hash(entry.getKey(), entry.getValue())).sum());
+    assertThat(shard.tree.root())
+        .isEqualTo(
+            model.entrySet().stream()
+                .mapToLong(entry -> MerkleTree.hash(entry.getKey(), entry.getValue()))
+                .sum());
   }
 
   @Seeds(2)
@@ -64,7 +82,8 @@ class ShardTest {
 
   /** More commits than a journal holds, so the crash finds a checkpoint and a part of a journal. */
   @Seeds(1)
-  void startAfterACrashFindsTheTreeWithoutReadingCells(SeededRandom random, @TempDir Path directory) {
+  void startAfterACrashFindsTheTreeWithoutReadingCells(
+      SeededRandom random, @TempDir Path directory) {
     SortedMap<byte[], Cell> model = new TreeMap<>(Arrays::compareUnsigned);
     try (LsmStore lsm = LsmStore.open(directory)) {
       DiskStore store = new DiskStore(lsm, CLUSTER, "boot", 1 << 14);
@@ -81,7 +100,8 @@ class ShardTest {
 
       lsm.deletePrefix(shard.prefix);
       DiskStore rebooted = new DiskStore(lsm, CLUSTER, "another boot", 1 << 14);
-      assertThat(rebooted.open(1, 0, BucketStorage.OS_BUFFERED).tree.root()).isEqualTo(shard.tree.root());
+      assertThat(rebooted.open(1, 0, BucketStorage.OS_BUFFERED).tree.root())
+          .isEqualTo(shard.tree.root());
       assertThat(rebooted.completeSince(BucketStorage.OS_BUFFERED)).isZero();
       assertThat(rebooted.completeSince(BucketStorage.SYNC)).isEqualTo(7);
     }

@@ -1,5 +1,8 @@
 package io.ashlar.kv.topology;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.placement.Host;
@@ -8,8 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The changes of a topology. */
 class DraftTest {
@@ -34,7 +35,9 @@ class DraftTest {
     Topology moving = apply(threeNodes(), new Request.Change(Host.of("d"), "d:1", null));
     int added = moving.member("d").id();
 
-    assertThat(moving.replicaSets().filter(ReplicaSet::isMoving)).hasSize(192).allMatch(set -> set.isAdded(added) && set.size() == 4);
+    assertThat(moving.replicaSets().filter(ReplicaSet::isMoving))
+        .hasSize(192)
+        .allMatch(set -> set.isAdded(added) && set.size() == 4);
     assertThat(moving.epoch()).isEqualTo(threeNodes().epoch() + 1);
     assertThat(Topology.read(Fields.input(moving.encode())).encode()).isEqualTo(moving.encode());
     assertThat(apply(moving, new Request.Change(Host.of("d"), "d:1", null))).isSameAs(moving);
@@ -57,9 +60,13 @@ class DraftTest {
             "a member already", new Request.Change(Host.of("a"), "elsewhere:1", null),
             "has the address", new Request.Change(Host.of("d"), "a:1", null),
             "need 3 nodes", new Request.Change(null, "", "a"),
-            "with a directory", new Request.Define("synced", Model.SIBLINGS, BucketStorage.SYNC, 0, TEXT, TEXT),
+            "with a directory",
+                new Request.Define("synced", Model.SIBLINGS, BucketStorage.SYNC, 0, TEXT, TEXT),
             "exceed 1 MB", define("large", new StoredType("text", 1, "x".repeat(1 << 20))));
 
-    requests.forEach((message, request) -> assertThatThrownBy(() -> apply(topology, request)).isInstanceOf(KvException.class).hasMessageContaining(message));
+    requests.forEach((message, request) ->
+        assertThatThrownBy(() -> apply(topology, request))
+            .isInstanceOf(KvException.class)
+            .hasMessageContaining(message));
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.kv.version;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -9,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The rules by which cells merge. */
 class MergeTest {
@@ -65,7 +66,12 @@ class MergeTest {
     for (int counter = 1; counter < 30; counter++) {
       int actor = random.nextInt(3);
       SiblingSet context = SiblingSet.of(replicas[random.nextInt(3)]).context();
-      replicas[actor] = Cell.siblings(counter, SiblingSet.of(replicas[actor]).merge(0, context, 0).with(actor, counter, new byte[] {1}));
+      replicas[actor] =
+          Cell.siblings(
+              counter,
+              SiblingSet.of(replicas[actor])
+                  .merge(0, context, 0)
+                  .with(actor, counter, new byte[] {1}));
       cells.add(replicas[actor]);
     }
 
@@ -83,7 +89,8 @@ class MergeTest {
       byte[] bytes = Arrays.copyOf(valid, 1 + random.nextInt(valid.length + 4));
       bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       try {
-        assertThat(SiblingSet.of(Cell.checked(bytes, 0, bytes.length)).toString()).contains("up to");
+        assertThat(SiblingSet.of(Cell.checked(bytes, 0, bytes.length)).toString())
+            .contains("up to");
       } catch (CodecException expected) {
         assertThat(expected).hasMessageMatching(".+");
       }

@@ -47,14 +47,16 @@ public final class KvTool {
   public static void main(String[] arguments) {
     Properties system = System.getProperties();
     system.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
-    system.putIfAbsent(
-        "org.slf4j.simpleLogger.defaultLogLevel",
-        List.of(arguments).indexOf("server") == 0 ? "info" : "error");
+    system.putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel(arguments));
     System.exit(
         run(
             new PrintWriter(System.out, true, UTF_8),
             new PrintWriter(System.err, true, UTF_8),
             arguments));
+  }
+
+  static String logLevel(String... arguments) {
+    return List.of(arguments).indexOf("server") == 0 ? "info" : "error";
   }
 
   static int run(PrintWriter out, PrintWriter err, String... arguments) {

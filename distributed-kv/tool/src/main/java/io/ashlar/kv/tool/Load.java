@@ -128,10 +128,14 @@ final class Load implements AutoCloseable {
     try {
       Map<Integer, String> found = bucket.getAll(IntStream.range(0, KEYS).boxed().toList());
       IntStream.range(0, KEYS).forEach(key -> check(key, found.get(key)));
-      return new Counts(writes.sum(), failed.sum(), lost.sum(), revived.sum());
+      return counts();
     } finally {
       lock.unlock();
     }
+  }
+
+  Counts counts() {
+    return new Counts(writes.sum(), failed.sum(), lost.sum(), revived.sum());
   }
 
   /** Returns the longest call since the last time. */

@@ -143,6 +143,7 @@ class KvToolTest {
 
     serve("self=a", "members=" + a + "," + b, "directory=none", "http=localhost:" + first);
     awaitReady(first);
+    assertThat(http(first, "/health").statusCode()).isEqualTo(200);
     assertThat(http(first, "/ready").body()).contains("STARTING");
     serve("self=b", "members=" + a + "," + b, "directory=none", "http=localhost:" + second);
     awaitReady(second);
@@ -174,6 +175,12 @@ class KvToolTest {
         new ServerConfig(config("http=${POD_IP}:8080"), Map.of("POD_IP", "127.0.0.1"));
 
     assertThat(config.http()).contains(new InetSocketAddress("127.0.0.1", 8080));
+  }
+
+  @Test
+  void onlyAServerLogsItsProgress() {
+    assertThat(KvTool.logLevel("server", "--config", "file")).isEqualTo("info");
+    assertThat(KvTool.logLevel("get", "server")).isEqualTo("error");
   }
 
   @Test

@@ -1,0 +1,41 @@
+package io.ashlar.kv.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.kv.Bucket;
+import io.ashlar.kv.KvNode;
+import io.ashlar.network.Cluster;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The load of the demonstration notices what it claims to count. */
+class LoadTest {
+  @Test
+  void countsLostAndRevivedValuesAndFailedCalls() {
+    Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next());
+    Duration patience = Duration.ofMinutes(1);
+    try (KvNode node =
+            KvNode.builder(cluster).partitions(2).timeout(patience).startupWait(patience).build();
+        Load load = new Load(node)) {
+      Bucket<Integer, String> bucket = node.bucket("load", Integer.class, String.class);
+      await().atMost(patience).until(() -> bucket.size() < 4_990);
+      Load.Counts before = load.verify();
+
+      bucket.putAll(
+          IntStream.range(0, 5_000)
+              .boxed()
+              .collect(Collectors.toMap(key -> key, key -> "foreign")));
+      Load.Counts after = load.verify();
+
+      assertThat(before.lost() + before.revived()).isZero();
+      assertThat(after.lost()).isPositive();
+      assertThat(after.revived()).isPositive();
+      bucket.drop();
+      await().atMost(patience).until(() -> load.counts().failed() > 0);
+    }
+  }
+}
