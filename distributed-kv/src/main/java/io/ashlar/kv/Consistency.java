@@ -1,6 +1,6 @@
 package io.ashlar.kv;
 
-/** What the reads of a {@link Bucket} can rely on. A bucket keeps its consistency for life. */
+/** The consistency model of a {@link Bucket}. A bucket keeps its consistency for life. */
 public enum Consistency {
   /**
    * Each call takes effect at one moment between its start and its end, whatever the clocks say. A

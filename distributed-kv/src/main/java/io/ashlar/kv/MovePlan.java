@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a change of the members will move. {@link #toString} is meant to be read.
+ * The transfers that a change of the members will cause. {@link #toString} is meant to be read.
  *
  * @param transfers one for each node that gains or loses partitions
  */

@@ -218,7 +218,8 @@ class EverydayTroubleTest {
   void eventLoopMustNotBlockButMayCloseItsNode() {
     try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "ada");
         Peers peers = Peers.open(cluster.cluster("ada"))) {
-      KvNode ada = LocalCluster.awaitServing(KvNode.builder(peers).build());
+      KvNode ada =
+          LocalCluster.awaitServing(KvNode.builder(peers).timeout(LocalCluster.PATIENCE).build());
       Bucket<String, String> capitals = capitals(ada);
 
       assertThat(
@@ -234,7 +235,8 @@ class EverydayTroubleTest {
           await()
               .atMost(LocalCluster.PATIENCE)
               .ignoreExceptions()
-              .until(() -> KvNode.builder(peers).build(), node -> true);
+              .until(
+                  () -> KvNode.builder(peers).timeout(LocalCluster.PATIENCE).build(), node -> true);
       assertThat(capitals(LocalCluster.awaitServing(again)).size()).isZero();
       again.close();
     }

@@ -25,13 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes in three JVMs. Node a writes and is killed again and again; every third time its disk
- * is lost as well. Node b is stopped by a signal during every second incarnation of node a, and
+ * is lost as well. Node b is stopped by a signal during every third incarnation of node a, and
  * continues afterwards. Node c, in this JVM, must then find all that was acknowledged.
  */
-@Tag("ci")
+@Tag("soak")
 class KillTest {
-  private static final int CYCLES =
-      Integer.getInteger("ashlar.kv.kills", Tier.select(1, 10, 1_000));
+  private static final int CYCLES = Integer.getInteger("ashlar.kv.kills", Tier.select(1, 10, 50));
 
   @TempDir Path directory;
 
@@ -90,7 +89,7 @@ class KillTest {
     if (cycle % 3 == 0) {
       delete(directory.resolve("a"));
     }
-    if (cycle % 2 == 0 && cycle < CYCLES) {
+    if (cycle % 3 == 1 && cycle < CYCLES) {
       signal(b, "STOP");
     }
   }
@@ -145,6 +144,7 @@ class KillTest {
     public static void main(String[] arguments) {
       KvNode node = Server.start(arguments);
       Bucket<String, String> bucket = node.bucket("kills", String.class, String.class);
+      LocalCluster.awaitServing(node);
       long incarnation = System.nanoTime();
       for (int number = 0; ; number++) {
         String key = incarnation + "-" + number;

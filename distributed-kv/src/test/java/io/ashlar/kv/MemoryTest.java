@@ -74,7 +74,7 @@ class MemoryTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("soak")
   void stoppedMemberDoesNotFillTheHeapOfOthers() {
     runInHeap("128m", "stopped");
   }

@@ -2,6 +2,7 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.kv.replica.Replica;
 import java.io.IOException;
@@ -37,7 +38,14 @@ class OperationsTest {
   }
 
   private static void assertComplete(KvStore store) {
-    assertThat(data(store).getAll(ENTRIES.keySet())).isEqualTo(ENTRIES);
+    // The process may still be reconnecting. The first result counts.
+    Map<Integer, String> found =
+        await()
+            .pollDelay(Duration.ZERO)
+            .atMost(LocalCluster.PATIENCE)
+            .ignoreExceptionsInstanceOf(NotEnoughReplicasException.class)
+            .until(() -> data(store).getAll(ENTRIES.keySet()), result -> true);
+    assertThat(found).isEqualTo(ENTRIES);
   }
 
   private LocalCluster onDisk(String... names) {

@@ -68,7 +68,7 @@ public final class Controller {
     this.lastIntactNanos = now;
   }
 
-  /** Takes a request. Its sender repeats it if this node does not lead. */
+  /** Queues a request. Its sender repeats it if this node does not lead. */
   public void onRequest(Neighbour from, long call, Request request) {
     requests.put(new Caller(from, call), request);
     step();

@@ -62,11 +62,11 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Ends the call before it has a result. */
   abstract void abort(String circumstance);
 
-  /** Takes the call's share of the limits, or returns why it cannot. */
+  /** Acquires the call's share of the limits, or returns why it cannot. */
   public final @Nullable OverloadedException admit(long start, long deadline) {
     startNanos = start;
     deadlineNanos = deadline;
-    reservedBytes = OVERHEAD + size();
+    reservedBytes = (long) OVERHEAD + size();
     return coordinator.admission.tryAcquire(reservedBytes);
   }
 

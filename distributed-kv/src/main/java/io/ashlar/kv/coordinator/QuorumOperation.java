@@ -96,7 +96,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   /** Writes the round's request. */
   abstract void send(Neighbour replica);
 
-  /** Takes a successful response. */
+  /** Handles a successful response. */
   abstract void accept(int position, Message response);
 
   abstract void onQuorum();

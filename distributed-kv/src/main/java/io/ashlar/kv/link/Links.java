@@ -133,7 +133,7 @@ public final class Links implements Outbox, PeerHandler {
     return open == null ? peers.status() : peers.status(open);
   }
 
-  /** Looks for silent neighbours. */
+  /** Updates the suspicion of each neighbour. */
   public void judge(long nanos) {
     neighbours.values().forEach(neighbour -> neighbour.judge(nanos));
   }

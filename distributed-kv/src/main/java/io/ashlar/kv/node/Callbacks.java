@@ -72,7 +72,7 @@ final class Callbacks {
     return worker.get() == 0 && queue.isEmpty();
   }
 
-  /** Has the queue drained. */
+  /** Starts a worker if callbacks wait without one. */
   void wake() {
     if (worker.get() == 0 && !queue.isEmpty()) {
       replaceWorker();

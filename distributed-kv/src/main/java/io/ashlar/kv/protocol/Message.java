@@ -47,7 +47,7 @@ public final class Message {
     return true;
   }
 
-  /** Lets go of the batch, which may be large. */
+  /** Releases the batch, which may be large. */
   public void release() {
     array = NONE;
   }

@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
@@ -42,7 +41,7 @@ final class Transfers implements AutoCloseable {
     first.awaitAll();
     bucket = first.bucket();
     for (int from = 0; from < keys; from += BATCH) {
-      Map<byte[], byte[]> batch = new IdentityHashMap<>();
+      IdentityHashMap<byte[], byte[]> batch = new IdentityHashMap<>();
       for (int number = from; number < Math.min(keys, from + BATCH); number++) {
         batch.put(key(number), value());
       }

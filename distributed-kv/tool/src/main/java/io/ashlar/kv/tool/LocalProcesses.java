@@ -50,10 +50,13 @@ final class LocalProcesses implements AutoCloseable {
     client =
         KvClient.builder(Cluster.ofClient(members.values().toArray(String[]::new)))
             .startupWait(PATIENCE)
+            .timeout(PATIENCE)
             .build();
   }
 
-  /** Takes a port below the ephemeral range, which no outgoing connection can occupy meanwhile. */
+  /**
+   * Chooses a port below the ephemeral range, which no outgoing connection can occupy meanwhile.
+   */
   private String allocate() {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(10_000, 20_000);
