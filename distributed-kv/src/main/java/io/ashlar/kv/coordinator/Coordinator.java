@@ -15,6 +15,7 @@ import io.ashlar.network.bytes.ByteInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -359,7 +360,9 @@ public final class Coordinator {
   long nextTimestamp() {
     Instant time = settings.clock().instant();
     int fraction =
-        (int) (((long) (time.getNano() % NANOS_PER_MILLI) << Short.SIZE) / NANOS_PER_MILLI);
+        (int)
+            (((long) (time.get(ChronoField.NANO_OF_SECOND) % NANOS_PER_MILLI) << Short.SIZE)
+                / NANOS_PER_MILLI);
     clock.restore(HybridLogicalClock.timestamp(time.toEpochMilli(), fraction));
     return clock.next();
   }

@@ -88,7 +88,7 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     return isDone;
   }
 
-  final void succeed(T value) {
+  final void succeed(@Nullable T value) {
     result = value;
     end();
   }

@@ -164,7 +164,7 @@ final class CallServer {
   private boolean fits(@Nullable Cell stored, Cell next, boolean isAdmitted) {
     int growth = next.length - (stored == null ? 0 : stored.length);
     return growth <= 0
-        || (isAdmitted || next.isTombstone()
+        || ((isAdmitted || next.isTombstone())
             ? holdings.store.fitsRepair(growth)
             : holdings.store.fitsWrite(growth));
   }

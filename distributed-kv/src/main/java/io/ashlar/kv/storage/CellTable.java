@@ -150,7 +150,7 @@ public final class CellTable {
     for (int slot = 0; slot < entries.length; slot++) {
       byte[] entry = entries[slot];
       if (entry != null) {
-        parts[(hashes[slot] >>> 24) * count >>> 8].put(
+        parts[((hashes[slot] >>> 24) * count) >>> 8].put(
             Arrays.copyOfRange(entry, KEY, endOfKey(entry)), cellOf(entry));
       }
     }

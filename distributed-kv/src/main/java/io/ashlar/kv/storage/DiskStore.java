@@ -214,6 +214,7 @@ public final class DiskStore implements ShardStore {
   }
 
   /** Writes all changes. After an exception they remain, and the next commit tries again. */
+  @SuppressWarnings("ByteBufferBackingArray") // each key wraps a whole array
   public void commit() {
     if (hasDeletedShards
         || journalEntries >= MAX_JOURNAL_ENTRIES
