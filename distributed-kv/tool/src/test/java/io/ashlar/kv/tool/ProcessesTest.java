@@ -39,8 +39,9 @@ class ProcessesTest {
     try (LocalProcesses processes = new LocalProcesses(5)) {
       processes.await(ClusterStatus::isHealthy);
       try (Load load = new Load(processes.client)) {
+        int interruptedMoves = 0;
         for (int round = 1; round <= ROUNDS; round++) {
-          joinAndKill(processes, random);
+          interruptedMoves += joinAndKill(processes, random) ? 1 : 0;
           String leaver = any(processes, random);
           processes.client.leave(leaver);
           processes.retire(leaver);
@@ -62,11 +63,14 @@ class ProcessesTest {
           assertThat(counts.lost()).isZero();
           assertThat(counts.revived()).isZero();
         }
+        System.out.println(interruptedMoves + " of " + ROUNDS + " kills were during a move");
+        assertThat(interruptedMoves).as("kills during a move").isGreaterThan(ROUNDS / 2);
       }
     }
   }
 
-  private static void joinAndKill(LocalProcesses processes, SeededRandom random)
+  /** Returns whether the move was still in progress at the kill. */
+  private static boolean joinAndKill(LocalProcesses processes, SeededRandom random)
       throws IOException {
     String victim = any(processes, random);
     String joiner = processes.startNew();
@@ -76,15 +80,12 @@ class ProcessesTest {
         join.isDone()
             || status.nodes().stream()
                 .anyMatch(node -> node.isJoining() && node.state() != NodeState.UNREACHABLE));
-    System.out.println(
-        victim
-            + " is killed "
-            + (processes.client.status().isMoving() ? "during" : "after")
-            + " the move");
+    boolean isMoving = processes.client.status().isMoving();
     processes.kill(victim);
     processes.start(victim);
     join.join();
     processes.await(ClusterStatus::isHealthy);
+    return isMoving;
   }
 
   private static String any(LocalProcesses processes, SeededRandom random) {
