@@ -1,0 +1,56 @@
+package io.ashlar.kv.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class BudgetTest {
+  private static final long MIB = 1 << 20;
+
+  private final Budget budget = new Budget(64 * MIB);
+
+  @Test
+  void callsGetHalfOfWhatIsFree() {
+    budget.addStored(32 * MIB);
+    assertThat(budget.tryReserve(0, 16 * MIB)).isTrue();
+
+    assertThat(budget.tryReserve(0, 1)).isFalse();
+
+    assertThat(budget.used()).isEqualTo(48 * MIB);
+    budget.release(MIB);
+    assertThat(budget.tryReserve(0, MIB)).isTrue();
+  }
+
+  @Test
+  void onlyCallMayExceedTheBudget() {
+    assertThat(budget.tryReserve(0, 100 * MIB)).isTrue();
+    assertThat(budget.tryReserve(100 * MIB, MIB)).isTrue();
+    assertThat(budget.tryReserve(0, 1)).isFalse();
+  }
+
+  @Test
+  void fullNodeStillRepairsAndAdmitsCalls() {
+    budget.addStored(48 * MIB);
+    assertThat(budget.fitsWrite(0)).isTrue();
+    assertThat(budget.fitsWrite(1)).isFalse();
+    assertThat(budget.fitsRepair(16 * MIB)).isTrue();
+
+    budget.addStored(16 * MIB);
+
+    assertThat(budget.fitsRepair(1)).isFalse();
+    assertThat(budget.tryReserve(0, MIB)).isTrue();
+    assertThat(budget.tryReserve(0, MIB)).isTrue();
+  }
+
+  @Test
+  void queuesShrinkWhenManyPeersStall() {
+    assertThat(budget.queueBytes()).isEqualTo(4 * MIB);
+
+    budget.addQueued(17 * MIB);
+    assertThat(budget.queueBytes()).isEqualTo(MIB);
+    assertThat(budget.hasLongQueues()).isFalse();
+
+    budget.addQueued(16 * MIB);
+    assertThat(budget.hasLongQueues()).isTrue();
+  }
+}
