@@ -10,6 +10,7 @@ import io.ashlar.testkit.simulation.CrashKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Particular faults in virtual time. */
@@ -60,6 +61,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  @Tag("ci")
   void syncedWritesSurviveABlackout() {
     Scripts.run(BucketStorage.SYNC, Scripts::syncedWritesSurviveABlackout);
   }

@@ -312,13 +312,14 @@ final class Scripts {
 
   /** All nodes lose power immediately after a write. */
   void syncedWritesSurviveABlackout() {
-    for (int round = 0; round < 5; round++) {
+    // Each disk may keep unsynced bytes by chance, and one of the three would save the value.
+    for (int round = 0; round < 40; round++) {
       put("n0", "k", "v" + round);
       nodes.founders.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
       nodes.founders.forEach(this::start);
       nodes.awaitHealthy();
 
-      assertThat(get("n0", "k")).as("the value after a blackout").isEqualTo("v" + round);
+      assertThat(get("n0", "k")).as("the value after blackout %d", round).isEqualTo("v" + round);
     }
   }
 

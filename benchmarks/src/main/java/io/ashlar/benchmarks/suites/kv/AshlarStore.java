@@ -8,6 +8,7 @@ import io.ashlar.kv.KvNode;
 import io.ashlar.kv.KvStore;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.network.Cluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,13 +24,16 @@ public final class AshlarStore implements StoreSystem {
 
   private static final long POLL_NANOS = 1_000_000;
 
+  /** Covers the start of other processes. It ends with the first call, before anything is timed. */
+  private static final Duration STARTUP_WAIT = Duration.ofMinutes(2);
+
   /** Called by name. */
   public AshlarStore() {}
 
   @Override
   public StoreNode start(int index, List<Integer> ports) {
     return Node.of(
-        KvNode.builder(cluster(index, ports)).serveClients().build(),
+        KvNode.builder(cluster(index, ports)).startupWait(STARTUP_WAIT).serveClients().build(),
         "entries",
         BucketOptions.ofDefaults());
   }
@@ -37,7 +41,9 @@ public final class AshlarStore implements StoreSystem {
   @Override
   public StoreNode connect(List<Integer> ports) {
     return Node.of(
-        KvClient.connect(Cluster.ofClient(members(ports))), "entries", BucketOptions.ofDefaults());
+        KvClient.builder(Cluster.ofClient(members(ports))).startupWait(STARTUP_WAIT).build(),
+        "entries",
+        BucketOptions.ofDefaults());
   }
 
   static Cluster cluster(int index, List<Integer> ports) {

@@ -38,6 +38,8 @@ public final class CatchUpCost implements Counting {
       AshlarStore.await(returned::isReadable);
       Map<String, Double> figures =
           Map.of(TIME, (System.nanoTime() - start) / 1e9, BYTES, (cluster.bytes() - before) / 1e6);
+      // The node may have caught up from the second one before the first has connected with it.
+      AshlarStore.await(() -> cluster.nodes.get(0).status().isHealthy());
       for (int i = 0; i < MISSED; i++) {
         Explanation replicas = cluster.bucket.explain(Transfers.key((long) i * keys / MISSED));
         if (!replicas.replicas().stream()

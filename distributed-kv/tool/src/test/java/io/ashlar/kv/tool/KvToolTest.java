@@ -127,7 +127,10 @@ class KvToolTest {
         "administrators=ops, root");
 
     assertThat(client("join", b)).as(output).isZero();
-    assertThat(client("status")).as(output).isZero();
+    // A new client reports a node as unreachable if it has not heard from it within a second.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(client("status")).as(output).isZero());
     assertThat(output).contains("2 nodes");
     assertThat(client("leave", "c")).isOne();
     assertThat(output).contains("c is not among the members [a, b]");
