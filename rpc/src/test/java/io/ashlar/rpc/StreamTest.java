@@ -330,6 +330,24 @@ class StreamTest {
         .hasMessageContainingAll("OUT_OF_RANGE", "maxMessageBytes");
   }
 
+  /** The handler's success once raced with the abort, and sometimes reached the caller. */
+  @Test
+  void rejectedMessageFailsTheCallEvenIfTheHandlerIgnoresIt() {
+    CompletableFuture<String> outcome = new CompletableFuture<>();
+    Sink sink =
+        sink(
+            RpcServer.builder()
+                .maxMessageBytes(2_000)
+                .interceptor((call, next) -> {
+                  call.onEnd(failure -> outcome.complete(String.valueOf(failure)));
+                  return next.call();
+                }));
+
+    assertThatThrownBy(sink.take(source(i -> new byte[3_000]), 1)::join)
+        .hasMessageContaining("OUT_OF_RANGE");
+    assertThat(outcome.join()).contains("OUT_OF_RANGE");
+  }
+
   @Test
   void iteratorOfACallThatIsNeverMadeIsClosed() {
     RpcClient client =

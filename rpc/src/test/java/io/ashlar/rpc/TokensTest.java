@@ -28,6 +28,10 @@ import io.ashlar.testkit.Tier;
 import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,9 +100,20 @@ class TokensTest {
   private RpcClient client;
 
   @BeforeAll
-  static void startProvider() throws JOSEException {
+  static void startProvider() throws Exception {
     provider = new MockOAuth2Server();
     provider.start();
+    // On a busy machine, the provider's first token takes longer than ClientCredentials waits.
+    HttpRequest first =
+        HttpRequest.newBuilder(provider.tokenEndpointUrl("shop").uri())
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(
+                BodyPublishers.ofString(
+                    "grant_type=client_credentials&client_id=a&client_secret=b"))
+            .build();
+    assertThat(HttpClient.newHttpClient().send(first, BodyHandlers.ofString()).body())
+        .contains("access_token");
+    keyOf("shop");
     attacker = new RSAKeyGenerator(2_048).generate();
   }
 

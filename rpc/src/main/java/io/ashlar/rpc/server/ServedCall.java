@@ -403,7 +403,7 @@ public class ServedCall extends CallScope implements Runnable, Call<@Nullable Ob
   }
 
   /** Ends the call; null is a success. */
-  final void end(@Nullable Failure reason) {
+  void end(@Nullable Failure reason) {
     if (reason != null) {
       setFailure(reason);
     }

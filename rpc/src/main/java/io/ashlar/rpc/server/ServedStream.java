@@ -47,6 +47,9 @@ final class ServedStream extends ServedCall implements Inbound.Receiver {
   /** That of the handler, within the interceptors. */
   private volatile CallerContext context = CallerContext.NONE;
 
+  /** Why a message of the caller was rejected, or null. */
+  private volatile @Nullable Failure malformedMessage;
+
   /** Confined to the connection's thread. */
   private boolean detached;
 
@@ -182,6 +185,13 @@ final class ServedStream extends ServedCall implements Inbound.Receiver {
     }
   }
 
+  /** A rejected message fails the call, even if the handler's response overtakes the abort. */
+  @Override
+  void end(@Nullable Failure reason) {
+    Failure rejection = malformedMessage;
+    super.end(rejection == null ? reason : rejection);
+  }
+
   @Override
   void cancel() {
     cancel(
@@ -227,6 +237,7 @@ final class ServedStream extends ServedCall implements Inbound.Receiver {
 
   @Override
   public void onMalformed(Failure reason) {
+    malformedMessage = reason;
     try {
       thread.execute(() -> abortInThread(reason));
     } catch (RejectedExecutionException e) {
