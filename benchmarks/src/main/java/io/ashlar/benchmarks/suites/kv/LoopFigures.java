@@ -65,15 +65,15 @@ public final class LoopFigures implements Counting {
    * @param nanos the time for each of the two
    */
   static double rate(StoreNode node, Request request, long warmUpNanos, long nanos) {
-    ClosedLoop.rate(node, request, IN_FLIGHT, warmUpNanos / 2);
-    ClosedLoop.rateOfThreads(node, request, IN_FLIGHT, warmUpNanos / 2);
+    Callers.rate(node, request, IN_FLIGHT, warmUpNanos / 2);
+    Callers.rateOfThreads(node, request, IN_FLIGHT, warmUpNanos / 2);
     return Math.max(
-        ClosedLoop.rate(node, request, IN_FLIGHT, nanos),
-        ClosedLoop.rateOfThreads(node, request, IN_FLIGHT, nanos));
+        Callers.rate(node, request, IN_FLIGHT, nanos),
+        Callers.rateOfThreads(node, request, IN_FLIGHT, nanos));
   }
 
   private double median(Runnable request) {
-    ClosedLoop.median(request, second / 2);
-    return ClosedLoop.median(request, second);
+    Callers.median(request, second / 2);
+    return Callers.median(request, second);
   }
 }

@@ -48,9 +48,9 @@ public final class MemoryRates implements Counting {
           PUT_LAST_WRITE_WINS,
           timestamped,
           PUT_LARGE,
-          LoopFigures.rate(node, Request.PUT_LARGE, second, second / 2),
+          LoopFigures.rate(node, Request.PUT_LARGE, 4 * second, second),
           GET_LARGE,
-          LoopFigures.rate(node, Request.GET_LARGE, second, second / 2));
+          LoopFigures.rate(node, Request.GET_LARGE, 2 * second, second));
     }
   }
 }

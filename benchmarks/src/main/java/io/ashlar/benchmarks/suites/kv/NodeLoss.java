@@ -41,11 +41,12 @@ public final class NodeLoss implements Counting {
       node.awaitAll();
       LoopFigures.fill(node);
       StoreConformance.checkFilled(adapter, node);
-      OpenLoop.run(node, RATE, 3 * second, Request.PUT, Request.GET);
+      ScheduledRequests.run(node, RATE, 3 * second, Request.PUT, Request.GET);
 
       Executor soon = CompletableFuture.delayedExecutor(second, TimeUnit.NANOSECONDS);
       CompletableFuture<Void> killed = CompletableFuture.runAsync(victim::kill, soon);
-      OpenLoop measured = OpenLoop.run(node, RATE, 5 * second, Request.PUT, Request.GET);
+      ScheduledRequests measured =
+          ScheduledRequests.run(node, RATE, 5 * second, Request.PUT, Request.GET);
       killed.join();
       if (!survivor.isAlive()) {
         throw new IllegalStateException("a node ended that was not killed");

@@ -38,10 +38,10 @@ public final class PutLatency implements Counting {
         return Map.of(
             Schedule.RATE, LoopFigures.rate(node, Request.PUT, 4 * second, 3 * second / 2));
       }
-      ClosedLoop.rate(node, Request.PUT, LoopFigures.IN_FLIGHT, 3 * second);
+      Callers.rate(node, Request.PUT, LoopFigures.IN_FLIGHT, 3 * second);
       System.gc(); // Promotes what the start has left, as in a process that has run for a while.
-      OpenLoop.run(node, rate, 4 * second, Request.PUT);
-      OpenLoop measured = OpenLoop.run(node, rate, 6 * second, Request.PUT);
+      ScheduledRequests.run(node, rate, 4 * second, Request.PUT);
+      ScheduledRequests measured = ScheduledRequests.run(node, rate, 6 * second, Request.PUT);
       return Map.of(
           P999,
           measured.latencies.getValueAtPercentile(99.9) / NANOS_PER_MICRO,

@@ -42,7 +42,7 @@ public final class RequestAllocation implements Counting {
       long before = allocatedBytes();
       ClosedLoop.Result counted = ClosedLoop.run(client, LINES, 0, Duration.ZERO, measuring);
       long bytes = allocatedBytes() - before;
-      return Map.of(ALLOCATION, (double) bytes / counted.answers());
+      return Map.of(ALLOCATION, (double) bytes / counted.responses());
     }
   }
 

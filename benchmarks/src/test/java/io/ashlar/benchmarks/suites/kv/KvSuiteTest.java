@@ -153,10 +153,12 @@ class KvSuiteTest {
     long nanos = MOMENT.toNanos();
     long minute = TimeUnit.MINUTES.toNanos(1);
 
-    assertThat(OpenLoop.run(new Broken(), 1_000, nanos, Request.PUT, Request.GET).failedPercent())
+    assertThat(
+            ScheduledRequests.run(new Broken(), 1_000, nanos, Request.PUT, Request.GET)
+                .failedPercent())
         .isEqualTo(100);
     assertThatExceptionOfType(CompletionException.class)
-        .isThrownBy(() -> ClosedLoop.rate(new Broken(), Request.PUT, 1, minute))
+        .isThrownBy(() -> Callers.rate(new Broken(), Request.PUT, 1, minute))
         .withMessageContaining("broken");
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> Request.GET.make(new Forgetful()))

@@ -17,18 +17,18 @@ public final class ClosedLoop {
   private static final long DRAIN_NANOS = 5_000_000_000L;
 
   private final LoadClient client;
-  private final LongAdder answers = new LongAdder();
+  private final LongAdder responses = new LongAdder();
   private int inFlight;
   private boolean isEnding;
 
   /**
    * The results of a closed loop.
    *
-   * @param answers all responses, those of the warm-up included
+   * @param responses all responses, those of the warm-up included
    * @param rate responses per second
    * @param cpuNanosPerRequest CPU time of the server process per request; NaN if it is unknown
    */
-  public record Result(long answers, double rate, double cpuNanosPerRequest) {}
+  public record Result(long responses, double rate, double cpuNanosPerRequest) {}
 
   private ClosedLoop(LoadClient client) {
     this.client = client;
@@ -52,7 +52,7 @@ public final class ClosedLoop {
   private Result run(int lines, long serverPid, long warmUpNanos, long measuringNanos)
       throws IOException {
     long from = System.nanoTime() + warmUpNanos;
-    CpuProbe probe = new CpuProbe(serverPid, from, from + measuringNanos, answers::sum);
+    CpuProbe probe = new CpuProbe(serverPid, from, from + measuringNanos, responses::sum);
     probe.start();
     for (int line = 0; line < lines; line++) {
       inFlight++;
@@ -60,21 +60,21 @@ public final class ClosedLoop {
     }
     pollUntil(from);
     long start = System.nanoTime();
-    long before = answers.sum();
+    long before = responses.sum();
     pollUntil(from + measuringNanos);
     // A stall may have taken the whole period.
     long giveUp = System.nanoTime() + DRAIN_NANOS;
-    while (answers.sum() == before && System.nanoTime() - giveUp < 0) {
+    while (responses.sum() == before && System.nanoTime() - giveUp < 0) {
       client.poll(WAIT_MILLIS, this::onResponse);
     }
-    double rate = (answers.sum() - before) * 1e9 / (System.nanoTime() - start);
+    double rate = (responses.sum() - before) * 1e9 / (System.nanoTime() - start);
     isEnding = true;
     pollUntil(System.nanoTime() + DRAIN_NANOS);
     if (inFlight > 0) {
       throw new IOException(inFlight + " requests got no response");
     }
     join(probe);
-    return new Result(answers.sum(), rate, probe.nanosPerRequest());
+    return new Result(responses.sum(), rate, probe.nanosPerRequest());
   }
 
   private void pollUntil(long nanoTime) throws IOException {
@@ -85,9 +85,10 @@ public final class ClosedLoop {
 
   private void onResponse(int line, boolean ok) {
     if (!ok) {
-      throw new IllegalStateException("a wrong response after " + answers.sum() + " correct ones");
+      throw new IllegalStateException(
+          "a wrong response after " + responses.sum() + " correct ones");
     }
-    answers.increment();
+    responses.increment();
     if (isEnding) {
       inFlight--;
       return;

@@ -67,7 +67,7 @@ public class HttpClient implements LoadClient {
   }
 
   @Override
-  public void poll(long waitMillis, Answers callback) throws IOException {
+  public void poll(long waitMillis, Listener callback) throws IOException {
     int ready = waitMillis > 0 ? selector.select(waitMillis) : selector.selectNow();
     if (ready > 0) {
       for (SelectionKey key : selector.selectedKeys()) {
@@ -102,7 +102,7 @@ public class HttpClient implements LoadClient {
     }
   }
 
-  private void receive(Connection connection, Answers callback) throws IOException {
+  private void receive(Connection connection, Listener callback) throws IOException {
     Outcome response;
     try {
       if (connection.request.hasRemaining() && connection.underWay) {

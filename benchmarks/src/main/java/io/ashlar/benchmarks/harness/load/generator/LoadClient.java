@@ -15,7 +15,7 @@ public interface LoadClient extends Closeable {
 
   /** Receives the responses. */
   @FunctionalInterface
-  interface Answers {
+  interface Listener {
 
     /**
      * Called when the request on a line has ended.
@@ -48,5 +48,5 @@ public interface LoadClient extends Closeable {
    * @param waitMillis longest time to wait; 0 means not to wait
    * @throws IOException if a line broke and cannot be opened again
    */
-  void poll(long waitMillis, Answers answers) throws IOException;
+  void poll(long waitMillis, Listener listener) throws IOException;
 }

@@ -122,13 +122,13 @@ class GeneratorTest {
       client.abandon(0);
       client.abandon(0);
       client.send(0);
-      int[] answers = {0};
-      while (answers[0] == 0) {
-        client.poll(1_000, (line, ok) -> answers[0] += ok ? 1 : 100);
+      int[] responses = {0};
+      while (responses[0] == 0) {
+        client.poll(1_000, (line, ok) -> responses[0] += ok ? 1 : 100);
       }
-      client.poll(0, (line, ok) -> answers[0]++);
+      client.poll(0, (line, ok) -> responses[0]++);
 
-      assertThat(answers[0]).isEqualTo(1);
+      assertThat(responses[0]).isEqualTo(1);
     }
   }
 
@@ -194,7 +194,7 @@ class GeneratorTest {
       ClosedLoop.Result result =
           ClosedLoop.run(client, 2, 0, Duration.ofMillis(20), Duration.ofMillis(100));
 
-      assertThat(result.answers()).isGreaterThan(2).isEqualTo(requests.get());
+      assertThat(result.responses()).isGreaterThan(2).isEqualTo(requests.get());
       assertThat(result.rate()).isPositive();
       assertThat(result.cpuNanosPerRequest()).isNaN();
     }
@@ -251,8 +251,8 @@ class GeneratorTest {
     private final Deque<Integer> inFlight = new ArrayDeque<>();
     private int responsesLeft;
 
-    Deaf(int answers) {
-      responsesLeft = answers;
+    Deaf(int responses) {
+      responsesLeft = responses;
     }
 
     @Override
@@ -272,10 +272,10 @@ class GeneratorTest {
     }
 
     @Override
-    public void poll(long waitMillis, Answers answers) {
+    public void poll(long waitMillis, Listener listener) {
       if (responsesLeft > 0 && !inFlight.isEmpty()) {
         responsesLeft--;
-        answers.completed(inFlight.remove(), true);
+        listener.completed(inFlight.remove(), true);
       }
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.suites.kv;
 
+import io.ashlar.benchmarks.harness.loop.OpenLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,14 +9,12 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Requests that come by a schedule, whatever the store does. The latency of each one runs from when
- * it was due. A store that stops for a second makes all requests wait that were due meanwhile; a
- * caller that waits for each response would have seen a single slow one.
+ * Requests in an {@link OpenLoop} that may fail or never end, as when a node is killed.
  *
  * <p>The thread that starts the requests sleeps between them, because the nodes need both cores. It
  * wakes up some tens of microseconds late, which counts for all systems alike.
  */
-final class OpenLoop {
+final class ScheduledRequests {
   private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -23,14 +22,12 @@ final class OpenLoop {
   final Histogram latencies = new ConcurrentHistogram(3);
 
   private final StoreNode node;
-  private final double interval;
   private final AtomicLong open = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
   private long count;
 
-  private OpenLoop(StoreNode node, double rate) {
+  private ScheduledRequests(StoreNode node) {
     this.node = node;
-    this.interval = NANOS_PER_SECOND / rate;
   }
 
   /**
@@ -38,24 +35,14 @@ final class OpenLoop {
    *
    * @param rate requests a second
    */
-  static OpenLoop run(StoreNode node, double rate, long nanos, Request... requests) {
-    OpenLoop loop = new OpenLoop(node, rate);
-    long start = System.nanoTime();
-    long due = start;
-    while (due - start < nanos) {
-      sleepUntil(due);
-      loop.begin(requests[(int) (loop.count % requests.length)], due);
-      loop.count++;
-      due = start + (long) (loop.count * loop.interval);
-    }
-    loop.awaitEnd();
-    return loop;
-  }
-
-  private static void sleepUntil(long due) {
-    for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-    }
+  static ScheduledRequests run(StoreNode node, double rate, long nanos, Request... requests) {
+    ScheduledRequests made = new ScheduledRequests(node);
+    new OpenLoop(rate, LockSupport::parkNanos)
+        .run(
+            count -> count < rate * nanos / NANOS_PER_SECOND,
+            due -> made.begin(requests[(int) (made.count++ % requests.length)], due));
+    made.awaitEnd();
+    return made;
   }
 
   private void begin(Request request, long due) {

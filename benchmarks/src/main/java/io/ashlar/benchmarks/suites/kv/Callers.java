@@ -11,12 +11,15 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Callers that make a request when the one before has ended. */
-final class ClosedLoop {
+/**
+ * Callers that make a request when the one before has ended. The harness's closed loop does not fit
+ * here, because a peer's local reads complete immediately and would make it recurse.
+ */
+final class Callers {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double NANOS_PER_MICRO = 1e3;
 
-  private ClosedLoop() {}
+  private Callers() {}
 
   /** Makes requests for some time, of which some are always in flight; returns those a second. */
   static double rate(StoreNode node, Request request, int inFlight, long nanos) {
