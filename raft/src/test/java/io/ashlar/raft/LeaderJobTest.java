@@ -2,6 +2,7 @@ package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import example.LeaderJob;
 import io.ashlar.testkit.process.ChildJvm;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,14 +1,13 @@
-package io.ashlar.raft;
+package example;
 
+// snippet: program
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.Leadership;
+import io.ashlar.raft.RaftNode;
 import java.nio.file.Path;
 
-/** The example of the README. {@link LeaderJobTest} runs it in three processes. */
-final class LeaderJob {
-  private LeaderJob() {}
-
+public class LeaderJob {
   public static void main(String[] arguments) throws InterruptedException {
-    // snippet: leader job
     String name = arguments[0]; // alpha, beta or gamma
     String members = arguments[1]; // alpha=host1:7100,beta=host2:7100,gamma=host3:7100
     Cluster cluster = Cluster.of(name, members).withDirectory(Path.of(arguments[2], name));
@@ -19,6 +18,6 @@ final class LeaderJob {
       Thread.currentThread().join(); // the work, until another process leads
     });
     Thread.currentThread().join(); // the rest of the application
-    // end
   }
 }
+// end

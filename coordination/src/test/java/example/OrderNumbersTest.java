@@ -1,0 +1,17 @@
+package example;
+
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.ashlar.conventions.FreePorts;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the complete program of the README. */
+class OrderNumbersTest {
+  @Test
+  void runs(@TempDir Path directory) {
+    String[] arguments = {"alpha=localhost:" + FreePorts.next(), directory.toString()};
+    assertThatNoException().isThrownBy(() -> OrderNumbers.main(arguments));
+  }
+}
