@@ -46,7 +46,7 @@ public record CountCase(
     List<Contender> contenders)
     implements Case {
 
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public CountCase {
