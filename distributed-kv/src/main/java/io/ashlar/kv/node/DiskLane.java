@@ -130,7 +130,10 @@ final class DiskLane implements Outbox {
     lsm = opened;
     compactions = settings.machine().occasional(name, "kv-compaction");
     replica = new Replica(replicaSettings, Lane.DISK, store, this);
-    ownThread = Executors.newSingleThreadExecutor(work -> Machine.daemon(work, name + "-kv-disk"));
+    // The JDK's cleaner holds the thread factory, so capturing this object would keep an unclosed
+    // node in memory forever.
+    String threadName = name + "-kv-disk";
+    ownThread = Executors.newSingleThreadExecutor(work -> Machine.daemon(work, threadName));
     Function<String, Executor> given = settings.machine().threads();
     thread = given == null ? ownThread : given.apply("kv-disk");
   }
