@@ -255,7 +255,7 @@ class DeadlineTest {
           }
         };
 
-    client(server(middle)).block();
+    resources.closing(Resources.clientOf(server(middle)).build()).service(Work.class).block();
 
     assertThat(remembered.get()).isBetween(1, 20);
   }
