@@ -18,6 +18,12 @@ class KvSimulationTest {
             .sweep(SweepPlan.ofProperties(FIRST, Tier.select(6, 60, 10_000))));
   }
 
+  /** This seed cuts the power while an old copy of a directory is being restored. */
+  @Test
+  void interruptedRestoreIsRepeated() {
+    SimulatedCluster.Setting.DEFAULTS.check().check(FIRST + 3_065);
+  }
+
   @Test
   void keepsEachPromiseWhileOneClockIsWrongByAnHour() {
     System.out.println(

@@ -126,9 +126,13 @@ final class SimulatedNodes implements NodeProgram {
 
   private void backUpOrRestore(SimulatedNode node) {
     Path directory = node.fileSystem().getPath("/data");
-    if (restoring.remove(node.name())) {
+    if (restoring.contains(node.name())) {
       copy(backups.get(node.name()).getPath("/data"), directory);
       ((CrashFileSystem) node.fileSystem()).sync();
+      // If the power has failed meanwhile, the operator copies again before the next start.
+      if (node.isUp()) {
+        restoring.remove(node.name());
+      }
     } else if (Files.exists(directory) && !hasBackup(node.name())) {
       backups.put(
           node.name(),
