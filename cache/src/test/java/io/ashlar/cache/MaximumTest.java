@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -112,6 +113,7 @@ class MaximumTest {
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
+  @Tag("ci")
   void servesAsWellAsOneThatBeganSo(String name, PolicyFactory policy) {
     double expected = hitRate(policy, 100, 100);
 

@@ -7,8 +7,10 @@ import io.ashlar.coordination.redis.RedisLocks;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class RedisBackendTest extends DistributedLockContract {
   RedisBackendTest() {
     super(Backend.REDIS);

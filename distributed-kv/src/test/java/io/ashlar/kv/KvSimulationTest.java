@@ -3,6 +3,7 @@ package io.ashlar.kv;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SweepPlan;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cluster of {@link SimulatedCluster} with many seeds. */
@@ -20,6 +21,7 @@ class KvSimulationTest {
 
   /** This seed cuts the power while an old copy of a directory is being restored. */
   @Test
+  @Tag("ci")
   void interruptedRestoreIsRepeated() {
     SimulatedCluster.Setting.DEFAULTS.check().check(FIRST + 3_065);
   }

@@ -8,10 +8,12 @@ import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes over connections on which both sides present a certificate. */
+@Tag("ci")
 class MutualTlsTest {
   @TempDir Path directory;
 

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("ci")
   void aCallerOfAFollowerLearnsThatItsLeaderIsLost() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       CountDownLatch closing = new CountDownLatch(1);

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -269,6 +270,7 @@ class SnapshotExampleTest {
 
   /** Reading a large snapshot takes long, and meanwhile the leader sends a newer one. */
   @Test
+  @Tag("ci")
   void snapshotIsNotDeletedWhileTheStateMachineReadsIt() throws Exception {
     Map<String, ExecutorService> threads = new TreeMap<>();
     try (TestCluster cluster = TestCluster.started(directory, NAMES)) {

@@ -57,6 +57,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import no.nav.security.mock.oauth2.MockOAuth2Server;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -285,6 +286,7 @@ class TokensTest {
 
   /** Each new key signs tokens from the moment at which it is published. */
   @Test
+  @Tag("ci")
   void keysRotateUnderLoadWhileAnAttackerSendsRandomKeyIds() throws Exception {
     start();
     JWTClaimsSet claims = validClaims();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -178,6 +179,7 @@ class CacheTest {
   }
 
   @Test
+  @Tag("ci")
   void yieldsToTheChoiceOfTheApplication() {
     runner
         .withBean(CacheManager.class, ConcurrentMapCacheManager::new)

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -58,6 +59,7 @@ class KvTest {
   }
 
   @Test
+  @Tag("ci")
   void nothingStartsWithoutProperties() {
     runner().run(context -> assertThat(context).doesNotHaveBean(KvStore.class));
   }

@@ -7,6 +7,7 @@ import io.ashlar.spring.rpc.RpcClients;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -61,6 +62,7 @@ class MistakesTest {
         "rpc.clients.a.max-message-size=4GB rpc.clients.a.addresses=host:80",
         "rpc.clients.a.services=java.lang.String rpc.clients.a.addresses=host:80"
       })
+  @Tag("ci")
   void wrongPropertyIsNamed(String properties) {
     String[] all = Stream.of(properties.split(" ")).map(p -> "ashlar." + p).toArray(String[]::new);
 

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -231,6 +232,7 @@ class ReplicatedMapTest {
   }
 
   @Test
+  @Tag("ci")
   void operationsWaitForALeader() {
     result(clients.get("alpha").putAsync("color", new byte[] {1}));
     stop("beta");

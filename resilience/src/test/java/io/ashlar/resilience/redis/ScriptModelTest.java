@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -106,6 +107,7 @@ class ScriptModelTest {
    * {@code sliding-window.lua} adds nothing to the server's time.
    */
   @Seeds(4)
+  @Tag("ci")
   void keepAStrictLimitWhileTheServersTimeGoesBack(SeededRandom random) {
     Rate rate = Rate.of(10, Duration.ofSeconds(1));
     Charge charge = Charge.slidingWindow(rate, 10);

@@ -96,6 +96,7 @@ class EverydayTroubleTest {
 
   /** Red when closing does not wait for small merges: none of them would ever begin. */
   @Test
+  @Tag("ci")
   void aStoreThatIsAlwaysClosedImmediatelyHasFewTables() {
     LsmOptions options = LsmOptions.builder().memoryBytes(1 << 20).build();
     for (int i = 0; i < 100; i++) {

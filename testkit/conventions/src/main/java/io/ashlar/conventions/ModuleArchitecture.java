@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.platform.commons.annotation.Testable;
@@ -40,6 +41,7 @@ import org.junit.platform.commons.annotation.Testable;
  * others. The root package counts as a package of its own, so a cycle between it and another
  * package is found, too.
  */
+@Tag("ci") // Like a linter: importing the classes takes seconds in each module.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // All rules share the imported classes.
 public abstract class ModuleArchitecture {
   private static final Pattern TEST_CLASS = Pattern.compile(".*/\\w*Test(\\$[^/]*)?\\.class");

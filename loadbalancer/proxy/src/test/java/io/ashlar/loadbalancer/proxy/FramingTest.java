@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,7 @@ class FramingTest {
 
   @ParameterizedTest
   @MethodSource("cases")
+  @Tag("ci")
   void respondsTheSameThroughTls(Case tested) throws Exception {
     check(tested, new Client(ca.connect(proxy.addresses().get(1), "a", "http/1.1")));
   }
@@ -86,6 +88,7 @@ class FramingTest {
   /** The lines of the head become fields, with their flaws. The body has the declared 5 bytes. */
   @ParameterizedTest
   @MethodSource("http2Cases")
+  @Tag("ci")
   void rejectsTheSameThroughHttp2(Case tested) throws Exception {
     int before = origin.requests.size();
     String[] lines = tested.request().split("\r\n\r\n", -1)[0].split("\r\n", -1);

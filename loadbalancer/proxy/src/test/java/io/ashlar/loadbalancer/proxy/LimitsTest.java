@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -261,6 +262,7 @@ class LimitsTest {
 
   /** Clients that never complete a request. Red if they occupy what others need. */
   @Test
+  @Tag("ci")
   void slowClientsDoNotDisturbOthers() throws Exception {
     List<Client> slow = new ArrayList<>();
     try (Origin origin = Origin.of(BackEnd.RESPONSE);

@@ -273,6 +273,7 @@ class ReverseProxyTest {
 
   /** Red if a POST, which is not repeated, gets a connection that the server is closing. */
   @Test
+  @Tag("ci")
   void sendsNoPostOnAConnectionThatTheServerMayClose() throws IOException {
     try (Origin origin =
             new Origin((request, out) -> {

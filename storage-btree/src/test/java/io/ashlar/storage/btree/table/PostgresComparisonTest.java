@@ -33,8 +33,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Random tables, changes and queries have the same outcome as in PostgreSQL. */
+@Tag("ci")
 class PostgresComparisonTest {
   enum Size {
     SMALL,
