@@ -126,12 +126,39 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * {@return a future of {@link #query}}
+   * Runs a linearizable query of a {@link TypedStateMachine}, which writes nothing to the log.
+   *
+   * @param types those of the state machine
+   * @param query the query
+   * @param <C> the type of commands and queries
+   * @param <R> the type of results
+   * @return the result of {@link TypedStateMachine#read}
+   */
+  public <C, R> R query(CommandTypes<C, R> types, C query) {
+    return types.decodeResult(query(types.encodeCommand(query)));
+  }
+
+  /**
+   * {@return a future of {@link #query(byte[])}}
    *
    * @param query at least one byte
    */
   public CompletableFuture<byte[]> queryAsync(byte[] query) {
     return caller.deliver(send(Request.Kind.QUERY, query));
+  }
+
+  /**
+   * {@return a future of {@link #query(CommandTypes, Object)}}
+   *
+   * @param types those of the state machine
+   * @param query the query
+   * @param <C> the type of commands and queries
+   * @param <R> the type of results
+   */
+  public <C, R> CompletableFuture<R> queryAsync(CommandTypes<C, R> types, C query) {
+    return CompletableFuture.completedFuture(query)
+        .thenCompose(value -> queryAsync(types.encodeCommand(value)))
+        .thenApply(types::decodeResult);
   }
 
   private CompletableFuture<byte[]> send(Request.Kind kind, byte[] bytes) {

@@ -65,7 +65,7 @@ public interface StateMachine {
   }
 
   /**
-   * Responds to {@link RaftClient#query}, without changing the state.
+   * Responds to {@link RaftClient#query(byte[])}, without changing the state.
    *
    * @param query the client's bytes
    * @return the result. An exception fails only this query

@@ -31,6 +31,18 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
   protected abstract R execute(long index, C command);
 
   /**
+   * Responds to {@link RaftClient#query(CommandTypes, Object)}, without changing the state. An
+   * exception fails only this query. By default, all queries fail.
+   *
+   * @param query a value of the type of commands, which is not written to the log
+   * @return the result
+   */
+  protected R read(C query) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " has no queries; override read to respond to " + query);
+  }
+
+  /**
    * {@return the oldest {@link #version} that understands a command; 1 by default} Raise it for a
    * new kind of command, and for one that uses a new field, which an older release would ignore.
    * The rules of {@link StateMachine#versionOf} apply.
@@ -44,6 +56,11 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
   @Override
   public final byte[] apply(long index, byte[] command) {
     return types.encodeResult(execute(index, types.decodeCommand(command)));
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    return types.encodeResult(read(types.decodeCommand(query)));
   }
 
   @Override
