@@ -75,6 +75,8 @@ public final class Inbound {
   private ByteInput chunk = new ByteInput(NONE, 0, 0);
   private Decoder<Object> chunkDecoder = decoder;
   private @Nullable ByteOutput assembly;
+
+  private int lastAssembledSize;
   private long length;
   private int shift;
   private boolean hasLength;
@@ -261,11 +263,13 @@ public final class Inbound {
       return true;
     }
     if (parts == null) {
-      parts = new ByteOutput((int) Math.min(length, 2L * FrameLayout.FRAGMENT));
+      // The announced length is trusted only as far as the sender has really sent such a message.
+      parts = new ByteOutput((int) Math.min(length, 2L * FrameLayout.FRAGMENT + lastAssembledSize));
     }
     parts.writeBytes(chunk.array(), start, taken);
     message.reset(parts.array(), 0, parts.size());
     assembly = parts.size() == length ? null : parts;
+    lastAssembledSize = assembly == null ? parts.size() : lastAssembledSize;
     return assembly == null;
   }
 

@@ -44,6 +44,9 @@ public final class Outbound implements Flow.Subscriber<Object> {
   /** Confined to {@code onNext}, whose calls do not overlap. */
   private ByteOutput scratch = new ByteOutput(64);
 
+  /** The size of the last message if its buffer was too large to keep, or 0. Confined likewise. */
+  private int lastLargeSize;
+
   // Guarded by this object. The three counters are positions in the stream's bytes.
   private long granted;
   private long encoded;
@@ -171,6 +174,11 @@ public final class Outbound implements Flow.Subscriber<Object> {
       throw problem; // as rule 2.13 demands
     }
     try {
+      if (lastLargeSize > 0) {
+        // Messages of one stream tend to have one size. Growing to it would copy them twice.
+        scratch = new ByteOutput(lastLargeSize + lastLargeSize / 64);
+        lastLargeSize = 0;
+      }
       scratch.clear();
       format.write(message, scratch);
       if (append(scratch)) {
@@ -207,6 +215,7 @@ public final class Outbound implements Flow.Subscriber<Object> {
     }
     if (message.array().length > MAX_UNSENT) {
       scratch = new ByteOutput(64);
+      lastLargeSize = message.size();
     }
     if (wasEmpty) {
       wake.run();
