@@ -211,7 +211,7 @@ public final class Linter {
 
   private void missingPeak(Value value) {
     String name = value.entry().name();
-    if (!isLoad(value) || structure.isPeak(name)) {
+    if (!isLoad(value) || structure.isPeak(name) || Meaning.MAXIMUM.of(value)) {
       return;
     }
     if (!structure.hasPeak(name)) {

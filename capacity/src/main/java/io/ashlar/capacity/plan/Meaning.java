@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
  */
 public enum Meaning {
   PEAK("peak\\w*|bursts?|busy|busiest"),
+  MAXIMUM("max|maximum"),
   FACTOR("factor|multiplier|multiple"),
   CACHE("cache\\w*|caching|memcached?|elasticache|redis|valkey"),
   ALL_DATA(

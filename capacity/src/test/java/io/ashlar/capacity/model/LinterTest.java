@@ -56,6 +56,11 @@ class LinterTest {
   }
 
   @Test
+  void maximumRateIsNoAverage() {
+    assertThat(lint("inputs: {cost: 10 us}\nresults: {max_rate: 1 / cost in requests/s}")).isEmpty();
+  }
+
+  @Test
   void findsLoadsWithoutAPeak() {
     String model = "inputs: {users: 5 M users, posts: 3 posts/user/day, peak: 3}\nresults:\n";
 
