@@ -47,6 +47,12 @@
     <module>benchmarks</module>
     <module>examples/shop</module>
     <module>examples/course</module>
+    <module>examples</module>
+    <module>examples/launcher</module>
+    <module>examples/redis</module>
+    <module>examples/shortener</module>
+    <module>examples/rides</module>
+    <module>examples/filesystem</module>
   </modules>
 
   <properties>

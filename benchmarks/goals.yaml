@@ -620,6 +620,32 @@ coordination:
     p99:
       - {kind: ratio, peer: consul, floor: 1.0, target: 5.0}
 
+examples:
+  redis:
+    set:
+      - {kind: ratio, peer: redis-server, floor: 0.7, target: 1.2}
+    get:
+      - {kind: ratio, peer: redis-server, floor: 0.7, target: 1.2}
+    start:
+      - {kind: absolute, floor: 20, target: 8}
+  redirects:
+    p99:
+      - {kind: absolute, floor: 20, target: 5}
+    start:
+      - {kind: absolute, floor: 20, target: 8}
+  drivers:
+    positions:
+      - {kind: absolute, floor: 25000, target: 100000}
+    nearest-p99:
+      - {kind: absolute, floor: 2, target: 0.3}
+    start:
+      - {kind: absolute, floor: 20, target: 8}
+  file-write:
+    share-of-disk:
+      - {kind: absolute, floor: 0.4, target: 0.8}
+    start:
+      - {kind: absolute, floor: 20, target: 8}
+
 messaging:
   transactions:
     rate:

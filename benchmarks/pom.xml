@@ -499,6 +499,8 @@
             <exclude>io/ashlar/benchmarks/suites/messaging/*.class</exclude>
             <exclude>io/ashlar/benchmarks/harness/servers/*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/sharding/*.class</exclude>
+            <!-- Drives the start scripts of the examples; each case checks its own work. -->
+            <exclude>io/ashlar/benchmarks/suites/examples/*.class</exclude>
             <!-- Needs nginx, wrk and h2load. -->
             <exclude>io/ashlar/benchmarks/suites/site/*.class</exclude>
           </excludes>

@@ -18,6 +18,7 @@ import io.ashlar.benchmarks.suites.cache.PolicySuite;
 import io.ashlar.benchmarks.suites.cache.SelfTest;
 import io.ashlar.benchmarks.suites.coordination.CoordinationSuite;
 import io.ashlar.benchmarks.suites.echo.EchoSuite;
+import io.ashlar.benchmarks.suites.examples.ExamplesSuite;
 import io.ashlar.benchmarks.suites.kv.KvSuite;
 import io.ashlar.benchmarks.suites.loadbalancer.LoadBalancerSuite;
 import io.ashlar.benchmarks.suites.log.LogSuite;
@@ -84,6 +85,7 @@ public final class Bench {
         RaftSuite.suite(versions),
         KvSuite.suite(versions),
         EchoSuite.suite(versions),
+        ExamplesSuite.suite(installation.target().resolve("../../examples").normalize()),
         // Last, because its servers stay until the run ends.
         CoordinationSuite.suite(versions),
         MessagingSuite.suite(versions),

@@ -1,0 +1,57 @@
+package io.ashlar.benchmarks.suites.examples;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.io.IOException;
+import java.io.BufferedReader;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** A process whose output is read line by line. It is ended after five minutes at the latest. */
+final class Prompt implements AutoCloseable {
+  private final long startNanos = System.nanoTime();
+  private final Process process;
+  private final BufferedReader output;
+  private final StringBuilder printed = new StringBuilder();
+
+  Prompt(ProcessBuilder builder) throws IOException {
+    process = builder.redirectErrorStream(true).start();
+    output = process.inputReader(UTF_8);
+    CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES).execute(process::destroyForcibly);
+  }
+
+  double secondsSinceStart() {
+    return ExampleCase.secondsSince(startNanos);
+  }
+
+  Prompt type(String command) throws IOException {
+    process.outputWriter(UTF_8).append(command).append('\n').flush();
+    return this;
+  }
+
+  /** Returns the next line that contains a pattern, or throws if the process reports an error. */
+  Matcher await(String pattern) throws IOException {
+    for (String line = output.readLine(); line != null; line = output.readLine()) {
+      printed.append('\n').append(line);
+      Matcher matcher = Pattern.compile(pattern).matcher(line);
+      if (matcher.find()) {
+        return matcher;
+      } else if (line.contains("error: ")) {
+        break;
+      }
+    }
+    throw new IOException("no line contains " + pattern + ":" + printed);
+  }
+
+  /** Returns the number that the first group of a pattern matches. */
+  double awaitNumber(String pattern) throws IOException {
+    return Double.parseDouble(await(pattern).group(1).replace(",", ""));
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    Object unused = process.onExit().join();
+  }
+}

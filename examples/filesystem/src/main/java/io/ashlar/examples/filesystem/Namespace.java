@@ -1,0 +1,207 @@
+package io.ashlar.examples.filesystem;
+
+import io.ashlar.raft.SnapshotTask;
+import java.util.NavigableMap;
+import java.nio.file.Files;
+import io.ashlar.network.codec.Format;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.List;
+import java.nio.file.Path;
+import io.ashlar.network.codec.Decoder;
+import java.util.Map;
+import io.ashlar.network.codec.CompactCodec;
+import java.util.LinkedHashMap;
+import io.ashlar.raft.TypedStateMachine;
+import java.util.Set;
+import java.util.HashMap;
+import io.ashlar.raft.CommandTypes;
+import java.io.IOException;
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The master's state: which chunks a file has, and where they are. Raft applies the same commands
+ * to three copies of it. No byte of a file passes through here.
+ *
+ * <p>A file appears atomically with the commit of its upload, after all its replicas are on disk.
+ * Confined to the thread of the state machine.
+ */
+final class Namespace extends TypedStateMachine<Namespace.Request, Namespace.Response> {
+  static final CommandTypes<Request, Response> TYPES =
+      CommandTypes.of(Request.class, Response.class);
+  static final int PAGE_SIZE = 500;
+  private static final long RANDOM_BITS = (1 << 24) - 1;
+
+  /** A command or a query. */
+  sealed interface Request {}
+
+  /** Opens an upload, which protects its chunks from garbage collection. */
+  record Begin(long random) implements Request {}
+
+  /** Ends an upload, and creates or replaces a file. */
+  record Commit(long upload, String path, List<Chunk> chunks) implements Request {}
+
+  /** Ends an upload without a file. */
+  record Abort(long upload) implements Request {}
+
+  record Remove(String path) implements Request {}
+
+  /** Records the servers that have the replicas of some chunks now. */
+  record Relocate(List<Chunk> chunks) implements Request {}
+
+  /** Records the servers that can take new chunks. */
+  record Alive(List<String> servers) implements Request {}
+
+  /** Sets a new id, after which no unreferenced chunk with the old one is deleted. */
+  record Fork(long id) implements Request {}
+
+  /** Queries the servers that can take new chunks. */
+  record ListServers() implements Request {}
+
+  /** Queries the chunks of a file. */
+  record Lookup(String path) implements Request {}
+
+  /** Queries a page of the files with a prefix. */
+  record ListFiles(String prefix, String after) implements Request {}
+
+  /** The result of a request. */
+  sealed interface Response {}
+
+  /** Whether the file or the upload existed. */
+  record Found(boolean isFound) implements Response {}
+
+  record Upload(long namespace, long number) implements Response {}
+
+  record Servers(List<String> addresses) implements Response {}
+
+  record Layout(List<Chunk> chunks) implements Response {}
+
+  record Page(List<FileStatus> files) implements Response {}
+
+  /** A line of {@code ls}. The replicas are those of the chunk that has the fewest. */
+  record FileStatus(String path, long length, int chunks, int replicas) {}
+
+  /** An immutable copy of the whole state, for snapshots and for {@link Repair}. */
+  record Image(long id, long lastUpload, List<String> servers, Set<Long> uploads, Map<String, List<Chunk>> files) {}
+
+  private static final Format<Image> IMAGE = CompactCodec.ofDefaults().format(Image.class);
+
+  /** Chosen by the first upload; 0 before. */
+  private long id;
+
+  private long lastUpload;
+  private List<String> servers = List.of();
+  private final Set<Long> uploads = new TreeSet<>();
+  private final NavigableMap<String, List<ChunkId>> files = new TreeMap<>();
+  private final Map<ChunkId, Chunk> chunks = new HashMap<>();
+
+  Namespace() {
+    super(TYPES);
+  }
+
+  @Override
+  protected Response execute(long index, Request request) {
+    if (request instanceof Begin begin) {
+      id = id == 0 ? begin.random : id;
+      // Increases, and ends in random bits, so that a master from a backup repeats no number.
+      lastUpload = (lastUpload | RANDOM_BITS) + 1 + (begin.random & RANDOM_BITS);
+      uploads.add(lastUpload);
+      return new Upload(id, lastUpload);
+    } else if (request instanceof Fork fork) {
+      id = fork.id;
+      return new Found(true);
+    } else if (request instanceof Commit commit) {
+      boolean isOpen = uploads.remove(commit.upload);
+      if (isOpen) {
+        put(commit.path, commit.chunks);
+      }
+      return new Found(isOpen);
+    } else if (request instanceof Abort abort) {
+      return new Found(uploads.remove(abort.upload));
+    } else if (request instanceof Remove remove) {
+      return new Found(remove(remove.path));
+    } else if (request instanceof Relocate relocate) {
+      relocate.chunks.forEach(chunk -> chunks.replace(chunk.id(), chunk));
+      return new Found(true);
+    } else if (request instanceof Alive alive) {
+      servers = List.copyOf(alive.servers);
+      return new Found(true);
+    }
+    return read(request);
+  }
+
+  @Override
+  protected Response read(Request query) {
+    if (query instanceof Lookup lookup) {
+      return files.containsKey(lookup.path) ? new Layout(chunksOf(lookup.path)) : new Found(false);
+    } else if (query instanceof ListServers) {
+ return new Servers(servers);
+    } else if (query instanceof ListFiles list) {
+      boolean isFirst = list.after.isEmpty();
+      return new Page(
+          files.tailMap(isFirst ? list.prefix : list.after, isFirst).keySet().stream()
+              .takeWhile(path -> path.startsWith(list.prefix))
+              .limit(PAGE_SIZE)
+              .map(this::statusOf)
+              .toList());
+    }
+    throw new IllegalArgumentException(query + " is a command, not a query");
+  }
+
+  private void put(String path, List<Chunk> content) {
+    remove(path);
+    files.put(path, content.stream().map(Chunk::id).toList());
+    content.forEach(chunk -> chunks.put(chunk.id(), chunk));
+  }
+
+  private boolean remove(String path) {
+    List<ChunkId> removed = files.remove(path);
+    if (removed != null) {
+      removed.forEach(chunks::remove);
+    }
+    return removed != null;
+  }
+
+  private List<Chunk> chunksOf(String path) {
+    return requireNonNull(files.get(path)).stream().map(chunks::get).toList();
+  }
+
+  private FileStatus statusOf(String path) {
+    List<Chunk> content = chunksOf(path);
+    return new FileStatus(
+        path,
+        content.stream().mapToLong(Chunk::length).sum(),
+        content.size(),
+        content.stream().mapToInt(chunk -> chunk.servers().size()).min().orElse(Chunk.REPLICAS));
+  }
+
+  Image image() {
+    Map<String, List<Chunk>> copy = new LinkedHashMap<>();
+    files.keySet().forEach(path -> copy.put(path, chunksOf(path)));
+    return new Image(id, lastUpload, servers, new TreeSet<>(uploads), copy);
+  }
+
+  @Override
+  public SnapshotTask snapshot(Path folder) {
+    Image image = image();
+    return () -> {
+      // With the description of its type, a later release can read the image.
+      Files.write(folder.resolve("type"), IMAGE.description());
+      Files.write(folder.resolve("image"), IMAGE.encode(image));
+    };
+  }
+
+  @Override
+  public void restore(Path folder) throws IOException {
+    Decoder<Image> decoder = IMAGE.decoderOf(Files.readAllBytes(folder.resolve("type")));
+    Image image = requireNonNull(decoder.decode(Files.readAllBytes(folder.resolve("image"))));
+    id = image.id;
+ lastUpload = image.lastUpload;
+    servers = image.servers;
+    uploads.clear();
+    uploads.addAll(image.uploads);
+    files.clear();
+    chunks.clear();
+    image.files.forEach(this::put);
+  }
+}

@@ -1,0 +1,27 @@
+package io.ashlar.examples.filesystem;
+
+import io.ashlar.examples.launcher.Ports;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import io.ashlar.examples.launcher.Console;
+import org.junit.jupiter.api.Tag;
+import io.ashlar.examples.launcher.Settings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The commands of the README with nine processes. */
+@Tag("ci")
+@Timeout(300)
+class ProcessesTest {
+  @Test
+  void everyFileIsWholeAfterTwoServersAndTheLeaderAreKilled() {
+    Settings settings = FileSystemExampleTest.SMALL.with("PORT", Ports.findFree(Deployment.PORTS));
+
+    String printed =
+        Console.script(Demo::start, settings, "put pom.xml /pom", "where /pom", "leader", "servers", "break", "ps");
+
+    assertThat(printed)
+        .contains("stored /pom", "have three replicas again", "failed or wrong: 0")
+        .containsPattern("(?s)s\\d is down.*s\\d is down.*m\\d is down")
+        .doesNotContain("error:");
+  }
+}

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.ashlar</groupId>
+    <artifactId>ashlar-examples-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>ashlar-examples-launcher</artifactId>
+  <name>Ashlar examples: the launcher</name>
+  <description>Starts, kills and suspends the processes of an example.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-capacity</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,191 @@
+package io.ashlar.examples.launcher;
+
+import java.util.StringJoiner;
+import java.io.UncheckedIOException;
+import java.io.File;
+import java.nio.file.Files;
+import java.util.stream.Stream;
+import java.util.List;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.io.IOException;
+import java.util.Set;
+
+/**
+ * The nodes of one example on this machine. No child process outlives the launcher's.
+ *
+ * <p>Each node gets its name in {@code NODE}, and a folder of its own in {@code DIRECTORY}. Its log
+ * lies next to that folder. If the launcher's own {@code DIRECTORY} is not set, all of them are in
+ * a temporary folder, which {@link #close} deletes. Thread-safe.
+ */
+public final class Launcher implements AutoCloseable {
+  /** Many JVMs share few cores here, where the optimizing compiler costs more than it returns. */
+  private static final String JAVA_OPTIONS =
+      "-Xms256m -Xmx512m -Xmn100m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
+          + " -XX:+ExitOnOutOfMemoryError -XX:+IgnoreUnrecognizedVMOptions"
+          + " -XX:+UseTransparentHugePages";
+
+  private static final Duration GRACE = Duration.ofSeconds(15);
+
+  /** Where the nodes run. */
+  public enum Mode {
+    /** Each in a JVM of its own. */
+    PROCESSES,
+    /** All in this JVM. They cannot be suspended, and a kill closes them gracefully. */
+    THREADS
+  }
+
+  private record Entry(Class<? extends Node> type, Settings settings, Incarnation incarnation) {}
+
+  private final Mode mode;
+  private final boolean isTemporary;
+  private final Path directory;
+
+  // Guarded by this.
+  private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private final Set<Incarnation> killed = new HashSet<>();
+  private boolean isClosed;
+
+  /** Creates a launcher without nodes. It reads {@code MODE} and {@code DIRECTORY}. */
+  public Launcher(Settings settings) {
+    mode = settings.choice("MODE", Mode.PROCESSES);
+    isTemporary = settings.text("DIRECTORY", "").isEmpty();
+    try {
+      directory =
+          isTemporary
+              ? Files.createTempDirectory("ashlar-example")
+              : Files.createDirectories(settings.directory().toAbsolutePath());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** {@return the folder with the folders and logs of all nodes} */
+  public Path directory() {
+    return directory;
+  }
+
+  /** {@return where the nodes run} */
+  public Mode mode() {
+    return mode;
+  }
+
+  /**
+   * Begins to start a node. {@code JAVA_OPTIONS} in its settings replaces the options of its JVM.
+   *
+   * @throws IllegalStateException if a node of this name runs, or this launcher is closed
+   */
+  public synchronized void start(String name, Class<? extends Node> type, Settings settings) {
+    if (isClosed || isAlive(name)) {
+      throw new IllegalStateException(isClosed ? "the launcher is closed" : name + " is running");
+    }
+    Settings own = settings.with("NODE", name).with("DIRECTORY", directory.resolve(name));
+    List<String> options = List.of(own.text("JAVA_OPTIONS", JAVA_OPTIONS).split(" +"));
+    Incarnation incarnation =
+        mode == Mode.THREADS ? new InProcess(type, own) : new ChildProcess(type, own, options);
+    entries.put(name, new Entry(type, own, incarnation));
+  }
+
+  /** Starts a node that has ended, with its earlier settings and files, and waits for it. */
+  public void restart(String name) {
+    Entry entry = entry(name);
+    start(name, entry.type, entry.settings);
+    Waits.until(name + " is ready", entry(name).incarnation::isReady);
+  }
+
+  /**
+   * Waits until all nodes that were not killed are ready.
+   *
+   * @throws IllegalStateException with the end of its log, as soon as one of them has failed
+   */
+  public void awaitReady() {
+    Waits.until("all nodes in " + directory + " are ready", this::allAreReady);
+  }
+
+  private synchronized boolean allAreReady() {
+    // Asks every node: one that has failed may be the reason why the others wait.
+    return entries.values().stream()
+            .map(Entry::incarnation)
+            .filter(node -> !killed.contains(node) && !node.isReady())
+            .toList()
+            .isEmpty();
+  }
+
+  /** Kills nodes at the same time, as {@code kill -9} does, and waits for their end. */
+  public void kill(String... names) {
+    List<Incarnation> victims = Stream.of(names).map(name -> entry(name).incarnation).toList();
+    synchronized (this) {
+      killed.addAll(victims);
+    }
+    victims.forEach(Incarnation::kill);
+    Waits.until("the nodes have ended", () -> victims.stream().noneMatch(Incarnation::isAlive));
+  }
+
+  /** Stops all threads of a node, as a long garbage collection does. Unix only. */
+  public void suspend(String name) {
+    entry(name).incarnation.signal("STOP");
+  }
+
+  /** Resumes a suspended node. */
+  public void resume(String name) {
+    entry(name).incarnation.signal("CONT");
+  }
+
+  /** {@return whether a node of this name runs or is suspended} */
+  public synchronized boolean isAlive(String name) {
+    Entry entry = entries.get(name);
+    return entry != null && entry.incarnation.isAlive();
+  }
+
+  /** {@return a line for each node} */
+  public synchronized String describe() {
+    StringJoiner lines = new StringJoiner("\n");
+    entries.forEach(
+        (name, entry) ->
+            lines.add(name + (isAlive(name) ? " is up, " : " is down, ") + entry.incarnation));
+    return lines.toString();
+  }
+
+  private synchronized Entry entry(String name) {
+    Entry entry = entries.get(name);
+    if (entry == null) {
+      throw new IllegalArgumentException(name + " is none of the nodes " + entries.keySet());
+    }
+    return entry;
+  }
+
+  /** Ends all nodes. If their files are kept, they get some seconds to stop gracefully. */
+  @Override
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    List<Incarnation> alive =
+        entries.values().stream().map(Entry::incarnation).filter(Incarnation::isAlive).toList();
+    if (!isTemporary) {
+      alive.forEach(node -> node.signal("TERM"));
+      awaitEnd(alive);
+    }
+    alive.forEach(Incarnation::kill);
+    awaitEnd(alive);
+    if (isTemporary) {
+      try (Stream<Path> files = Files.walk(directory)) {
+        files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+      } catch (IOException | UncheckedIOException e) {
+        System.err.println(directory + " was not deleted: " + e);
+      }
+    }
+  }
+
+  private static void awaitEnd(List<Incarnation> nodes) {
+    long end = System.nanoTime() + GRACE.toNanos();
+    Waits.until(
+        "the nodes have ended",
+        () -> System.nanoTime() - end > 0 || nodes.stream().noneMatch(Incarnation::isAlive));
+  }
+}

@@ -1,0 +1,105 @@
+package io.ashlar.examples.launcher;
+
+import java.util.Locale;
+import java.util.List;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The configuration of a node, which is its environment variables. A value that is missing or out
+ * of range causes an {@link IllegalArgumentException} that names the variable. Immutable.
+ */
+public final class Settings {
+  private final Map<String, String> values;
+
+  private Settings(Map<String, String> values) {
+    this.values = Map.copyOf(values);
+  }
+
+  /** {@return settings without any variable} */
+  public static Settings none() {
+    return new Settings(Map.of());
+  }
+
+  /** {@return the environment variables of this process} */
+  public static Settings ofEnvironment() {
+    return new Settings(System.getenv());
+  }
+
+  /** {@return a copy with another value of a variable} */
+  public Settings with(String name, Object value) {
+    Map<String, String> copy = new HashMap<>(values);
+    copy.put(name, value.toString());
+    return new Settings(copy);
+  }
+
+  /** {@return a variable that must be set} */
+  public String text(String name) {
+    String value = text(name, "");
+    if (value.isEmpty()) {
+      throw new IllegalArgumentException("the environment variable " + name + " is not set");
+    }
+    return value;
+  }
+
+  /** {@return a variable, or the default if it is absent or blank} */
+  public String text(String name, String defaultValue) {
+    String value = values.getOrDefault(name, "").strip();
+    return value.isEmpty() ? defaultValue : value;
+  }
+
+  /** {@return a whole number from 1 to {@code max}} */
+  public int number(String name, int defaultValue, int max) {
+    String text = text(name, Integer.toString(defaultValue));
+    long value = text.matches("[0-9]{1,10}") ? Long.parseLong(text) : 0;
+    if (value < 1 || value > max) {
+      throw invalid(name, "a whole number from 1 to " + max);
+    }
+    return (int) value;
+  }
+
+  /** {@return a positive number of seconds, which may have three decimals} */
+  public Duration seconds(String name, double defaultValue) {
+    String text = text(name, Double.toString(defaultValue));
+    double value = text.matches("[0-9]{1,6}(\\.[0-9]{1,3})?") ? Double.parseDouble(text) : 0;
+    if (value == 0) {
+      throw invalid(name, "a positive number of seconds, such as 10 or 0.5");
+    }
+    return Duration.ofMillis(Math.round(value * 1_000));
+  }
+
+  /** {@return a constant of an enum, whose case is ignored} */
+  public <E extends Enum<E>> E choice(String name, E defaultValue) {
+    String text = text(name, defaultValue.name());
+    List<E> constants = List.of(defaultValue.getDeclaringClass().getEnumConstants());
+    return constants.stream()
+        .filter(constant -> constant.name().equalsIgnoreCase(text))
+        .findFirst()
+        .orElseThrow(() -> invalid(name, "one of " + constants.toString().toLowerCase(Locale.ROOT)));
+  }
+
+  /** {@return the variable {@code PORT}} */
+  public int port(int defaultValue) {
+    return number("PORT", defaultValue, 65_535);
+  }
+
+  /** {@return the variable {@code DIRECTORY}, which must be set} */
+  public Path directory() {
+    return Path.of(text("DIRECTORY"));
+  }
+
+  /** {@return the limit for calls between nodes: {@code TIMEOUT_SECONDS}, by default 10} */
+  public Duration timeout() {
+    return seconds("TIMEOUT_SECONDS", 10);
+  }
+
+  Map<String, String> asMap() {
+    return values;
+  }
+
+  private IllegalArgumentException invalid(String name, String expected) {
+    return new IllegalArgumentException(name + "=" + values.get(name) + " must be " + expected);
+  }
+}

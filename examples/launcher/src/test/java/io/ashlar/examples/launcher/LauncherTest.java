@@ -1,0 +1,202 @@
+package io.ashlar.examples.launcher;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Files;
+import java.net.ServerSocket;
+import java.net.InetAddress;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.provider.EnumSource;
+import java.io.IOException;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import org.junit.jupiter.api.Timeout;
+import java.io.UncheckedIOException;
+import java.io.StringReader;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Test;
+import java.io.BufferedReader;
+import org.junit.jupiter.api.Tag;
+import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.testkit.process.ChildJvm;
+
+@Timeout(180)
+class LauncherTest {
+  /** Appends to a file when it starts and when it is closed. */
+  static final class Diary implements Node {
+    private final Path file;
+
+    Diary(Settings settings) throws IOException {
+      file = Files.createDirectories(settings.directory()).resolve("diary");
+      write(settings.text("NODE") + " " + settings.text("GREETING"));
+    }
+
+    private void write(String line) {
+      try {
+        Files.writeString(file, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void close() {
+      write("closed");
+    }
+  }
+
+  private static final Settings HELLO = Settings.none().with("GREETING", "hello");
+
+  @TempDir Path directory;
+
+  @Test
+  @Tag("ci")
+  void killedProcessRunsNoCodeAndRestartsWithItsFiles() {
+    try (Launcher launcher = new Launcher(Settings.none().with("DIRECTORY", directory))) {
+      launcher.start("a", Diary.class, HELLO);
+      launcher.awaitReady();
+      launcher.suspend("a");
+      launcher.resume("a");
+
+      launcher.kill("a");
+      assertThat(launcher.describe()).startsWith("a is down, pid ");
+      launcher.restart("a");
+
+      assertThatThrownBy(() -> launcher.restart("a")).hasMessage("a is running");
+    }
+    assertThat(directory.resolve("a/diary")).hasContent("a hello\na hello\nclosed");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failedStartNamesItsCauseAndLeavesNoFiles(Launcher.Mode mode) {
+    Launcher launcher = new Launcher(Settings.none().with("MODE", mode));
+    try (launcher) {
+      launcher.start("a", Diary.class, Settings.none());
+
+      assertThatThrownBy(launcher::awaitReady)
+          .hasMessageContaining("Diary did not start: the environment variable GREETING is not set");
+    }
+    assertThat(launcher.directory()).doesNotExist();
+    assertThatThrownBy(() -> launcher.restart("a")).hasMessage("the launcher is closed");
+  }
+
+  /** Starts a node, and waits to be killed. */
+  static final class Parent {
+    public static void main(String[] arguments) {
+      Launcher launcher = new Launcher(Settings.none().with("DIRECTORY", arguments[0]));
+      launcher.start("a", Diary.class, HELLO);
+      launcher.awaitReady();
+      System.out.println("ready");
+      Waits.forever();
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void childEndsWhenTheLauncherIsKilled() {
+    try (ChildJvm parent =
+ChildJvm.builder(Parent.class)
+            .arguments(directory.toString())
+            .timeLimit(Duration.ofMinutes(2))
+            .start()) {
+      parent.awaitAcknowledged(1);
+
+      parent.kill();
+
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(directory.resolve("a/diary")).hasContent("a hello\nclosed"));
+    }
+  }
+
+  private String console(int exitCode, String input, String... arguments) {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    Console.Example example =
+        (console, launcher, settings) -> {
+          launcher.start("a", Diary.class, HELLO);
+          launcher.awaitReady();
+          console.add("greet [NAME]", "greets", names -> "hello " + names);
+          return () -> {};
+        };
+    int code =
+        Console.run(
+            example,
+            Settings.none().with("MODE", "threads"),
+            new BufferedReader(new StringReader(input)),
+            new PrintStream(printed, true, UTF_8),
+            arguments);
+    assertThat(code).as(printed.toString(UTF_8)).isEqualTo(exitCode);
+    return printed.toString(UTF_8);
+  }
+
+  @Test
+  void promptContinuesAfterMistakes() {
+    String printed = console(0, "\nkil a\nkill\nkill b\nsuspend a\nkill a\nps\nstart a\nhelp\ngreet\nquit\n");
+
+    assertThat(printed)
+        .containsSubsequence(
+            "error: the commands are",
+            "error: use kill NODE...",
+            "error: b is none of the nodes [a]",
+            "error: only a process can be suspended",
+            "killed",
+            "a is down",
+            "started",
+            "greet [NAME]",
+            "hello []");
+  }
+
+  @Test
+  void argumentsAreOneCommandWithAnExitCode() {
+    assertThat(console(0, "", "greet", "Ada")).isEqualToIgnoringNewLines("hello [Ada]");
+    assertThat(console(1, "", "start", "a")).contains("a is running");
+    assertThat(console(2, "", "greet", "Ada", "Bob")).contains("use greet [NAME]");
+  }
+
+  @Test
+  void wrongSettingIsNamedWithWhatIsExpected() {
+    Settings wrong = Settings.none().with("PORT", "70000").with("TIMEOUT_SECONDS", "10s").with("MODE", "x");
+
+    assertThatThrownBy(() -> wrong.port(1)).hasMessage("PORT=70000 must be a whole number from 1 to 65535");
+    assertThatThrownBy(() -> wrong.with("PORT", "-1").port(1)).hasMessageStartingWith("PORT=-1 must");
+    assertThatThrownBy(wrong::timeout).hasMessageStartingWith("TIMEOUT_SECONDS=10s must be a positive");
+    assertThatThrownBy(() -> new Launcher(wrong)).hasMessage("MODE=x must be one of [processes, threads]");
+    assertThat(wrong.seconds("ABSENT", 0.25)).hasMillis(250);
+    assertThat(wrong.number("ABSENT", 7, 9)).isEqualTo(7);
+  }
+
+  @Test
+  void portInUseIsNamed() throws IOException {
+    int port = Ports.findFree(2);
+    try (ServerSocket taken = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(Ports.requireFree(port, 1)).isEqualTo(port);
+      assertThatThrownBy(() -> Ports.requireFree(port, 2))
+          .hasMessageStartingWith("port " + taken.getLocalPort() + " is not available; set PORT");
+    }
+  }
+
+  @Test
+  void loadReportsTheFailureOfAThread() {
+    AtomicInteger steps = new AtomicInteger();
+    Load load =
+        new Load(
+            1,
+            Duration.ZERO,
+            () -> {
+              if (steps.incrementAndGet() == 3) {
+                throw new IOException("the third step");
+              }
+            });
+
+    load.awaitSteps(1_000);
+
+    assertThatThrownBy(load::close).hasRootCauseMessage("the third step");
+  }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.examples.launcher;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Files;
+import io.ashlar.conventions.MarkdownSnippets;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.ashlar.capacity.model.CapacityModel;
+import io.ashlar.conventions.MarkdownLinks;
+import java.io.IOException;
+import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Keeps the page of each example true to its capacity model. After a change of a model, {@code
+ * -Dashlar.redraw=true} writes its picture again.
+ */
+class PagesTest {
+  private static final Path EXAMPLES = MarkdownSnippets.moduleDirectory().resolve("..").normalize();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redis", "shortener", "rides", "filesystem"})
+  void pageShowsItsModelAndHasAllParts(String example) throws IOException {
+    Path folder = EXAMPLES.resolve(example);
+    CapacityModel model = CapacityModel.load(folder.resolve("estimate.yaml"));
+    Path picture = folder.resolve("architecture.svg");
+    if (Boolean.getBoolean("ashlar.redraw")) {
+      Files.writeString(picture, model.toDiagram());
+    }
+    String page = Files.readString(folder.resolve("README.md"));
+
+    assertThat(model.lint()).isEmpty();
+    assertThat(picture).content(UTF_8).isEqualTo(model.toDiagram());
+    assertThat(page).contains(model.toSummary().strip());
+    assertThat(page.lines().filter(line -> line.startsWith("## ")))
+        .containsExactly(
+            "## Requirements",
+            "## Estimate",
+            "## Picture",
+            "## Code",
+            "## Run",
+            "## Measured",
+            "## Break it",
+            "## What the real system does differently");
+    MarkdownLinks.assertValid(folder.resolve("README.md").toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"README.md", "../README.md"})
+  void overviewHasNoBrokenLinks(String page) {
+    MarkdownLinks.assertValid(page);
+  }
+}

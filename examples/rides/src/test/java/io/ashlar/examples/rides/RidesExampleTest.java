@@ -1,0 +1,72 @@
+package io.ashlar.examples.rides;
+
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.testkit.Tier;
+import org.junit.jupiter.api.Test;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.Timeout;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
+import java.io.IOException;
+import io.ashlar.examples.launcher.Settings;
+import java.io.InputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A small city whose concert ends while a matching node fails. */
+@Timeout(300)
+class RidesExampleTest {
+  private static Settings small() {
+    return Settings.none()
+        .with("PORT", Ports.findFree(City.PORTS))
+        .with("TIMEOUT_SECONDS", 60)
+        .with("DRIVERS", 2_000)
+        .with("VISITORS", 300)
+        .with("THINK_SECONDS", 0.05)
+        .with("TRIP_SECONDS", 1);
+  }
+
+  @Test
+  void noDriverGetsTwoRidesWhileANodeRestarts() throws Exception {
+    Settings settings = small().with("MODE", "threads");
+    try (Launcher launcher = new Launcher(settings);
+        City city = new City(launcher, settings)) {
+      BreakIt.Result result = BreakIt.run(city, launcher, settings, line -> {});
+
+      assertThat(result.rides()).isGreaterThan(150);
+      assertThat(result.doubleBookings()).isZero();
+      assertThat(result.maxPriceFactor()).isGreaterThan(1);
+    }
+  }
+
+  /** The lease is the subject here: it expires during the suspension. */
+  @Test
+  @Tag("ci")
+  void noDriverGetsTwoRidesWhileAProcessIsSuspended() {
+    Settings settings =
+        small().with("LEASE_SECONDS", 1).with("SUSPEND_SECONDS", Tier.select(4, 4, 10)).with("MEASURE_SECONDS", 0.05);
+    List<String> maps = new ArrayList<>();
+    Console.Example withMap =
+        (console, launcher, given) -> {
+          console.add("map", "reads the map", args -> "" + maps.add(get(given, "/") + get(given, "/state")));
+          return Demo.start(console, launcher, given);
+        };
+
+    String printed = Console.script(withMap, settings, "measure", "compare", "break", "map");
+
+    assertThat(printed)
+        .contains("n1 is suspended", "drivers with two rides: 0", "positions/s", "QUADTREE")
+        .containsPattern("rides: [123]\\d\\d of 300")
+        .doesNotContain("error:");
+    assertThat(maps.get(0)).contains("<canvas", "\"fleet\":2000", "\"doubleBookings\":0");
+  }
+
+  private static String get(Settings settings, String path) throws IOException {
+    try (InputStream in = URI.create("http://127.0.0.1:" + settings.port(1) + path).toURL().openStream()) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+}

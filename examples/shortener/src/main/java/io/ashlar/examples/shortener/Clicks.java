@@ -1,0 +1,106 @@
+package io.ashlar.examples.shortener;
+
+import io.ashlar.cache.CacheLoader;
+
+import io.ashlar.resilience.Deadline;
+
+import org.slf4j.LoggerFactory;
+import io.ashlar.kv.Bucket;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.update.WriteBehindCache;
+import java.util.Map;
+import io.ashlar.cache.update.Change;
+import io.ashlar.cache.update.UnwrittenChangesException;
+import io.ashlar.cache.Cache;
+import org.slf4j.Logger;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.HashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Counts clicks without delaying a redirect.
+ *
+ * <p>A click only increments a number in memory. In the background, these numbers are added to the
+ * totals of this instance, which a write-behind cache stores in batches. Each instance has a total
+ * of its own for each link, and a reader adds them up: a grow-only counter (G-counter). So no two
+ * writers share a key, and a retried write counts nothing twice. A crash loses the clicks of the
+ * last few seconds. Thread-safe.
+ */
+final class Clicks implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Clicks.class);
+
+  private final Bucket<String, Long> store;
+  private final String instance;
+  private final Duration closeTimeout;
+  private final Map<String, Long> uncounted = new ConcurrentHashMap<>();
+  private final WriteBehindCache<String, Long> totals;
+  private final ScheduledExecutorService counter = Executors.newSingleThreadScheduledExecutor();
+
+  Clicks(Bucket<String, Long> store, String instance, Duration interval, Duration closeTimeout) {
+ this.closeTimeout = closeTimeout;
+    this.store = store;
+    this.instance = instance;
+    LocalCache<String, Long> cache = Cache.builder().maximumSize(100_000).build();
+    CacheLoader<String, Long> loader = key -> Objects.requireNonNullElse(store.get(key), 0L);
+    totals =
+        WriteBehindCache.<String, Long>builder(cache, loader, this::write)
+            .delay(Duration.ofMillis(1))
+            .retry(Duration.ofMillis(100), Duration.ofSeconds(2))
+            .closeTimeout(closeTimeout)
+            .build();
+    long millis = interval.toMillis();
+    Object unused = counter.scheduleWithFixedDelay(this::count, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Records a click. Never waits for the store. */
+  void record(String code) {
+    uncounted.merge(code, 1L, Long::sum);
+  }
+
+  /** Returns the stored clicks of all instances that have ever run. */
+  long total(String code, List<String> instances) {
+    List<String> keys = instances.stream().map(name -> code + "/" + name).toList();
+    return store.getAll(keys).values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Returns whether the store has responded. */
+  private synchronized boolean count() {
+    try {
+      for (String code : uncounted.keySet()) {
+        String key = code + "/" + instance;
+        long total = requireNonNull(totals.get(key));
+        long added = requireNonNull(uncounted.get(code));
+        totals.put(key, total + added);
+        uncounted.computeIfPresent(code, (same, clicks) -> clicks == added ? null : clicks - added);
+      }
+    return true;
+} catch (RuntimeException e) {
+ LOG.warn("the clicks of {} links wait for the store: {}", uncounted.size(), e.toString());
+ return false;
+    }
+  }
+
+  private void write(List<Change<String, Long>> changes) {
+    Map<String, Long> batch = new HashMap<>();
+    changes.forEach(change -> batch.put(change.key(), requireNonNull(change.value())));
+    store.putAll(batch);
+  }
+
+  /** Stores the remaining clicks, if the store is available. */
+  @Override
+  public void close() {
+    counter.shutdownNow();
+    boolean unused = Deadline.after(closeTimeout).call(this::count);
+    try {
+      totals.close();
+    } catch (UnwrittenChangesException e) {
+      LOG.warn("the last clicks are lost: {}", e.toString());
+    }
+  }
+}

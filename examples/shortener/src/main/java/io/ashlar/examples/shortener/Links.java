@@ -1,0 +1,105 @@
+package io.ashlar.examples.shortener;
+
+import io.ashlar.cache.CacheLoader;
+
+import java.util.regex.Pattern;
+import java.util.Objects;
+import java.util.regex.Matcher;
+
+import io.ashlar.kv.Bucket;
+import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import io.ashlar.cache.protection.GuardedCache;
+import java.net.URI;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.net.URISyntaxException;
+
+/** Creates and resolves links. A link never changes, so no cache needs invalidation. Thread-safe. */
+final class Links {
+  static final int MAX_TARGET_LENGTH = 2_048;
+  private static final Pattern HOST_AND_PORT = Pattern.compile("(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::([0-9]{1,5}))?");
+
+  private final Bucket<String, String> store;
+  private final LongSupplier ids;
+  private final Codes codes;
+  private final String ownHost;
+  private final GuardedCache<String, String> cache;
+
+  @SuppressWarnings("NullAway") // It does not see that a loader may return null.
+  Links(Bucket<String, String> store, LongSupplier ids, Codes codes, URI publicUrl) {
+    this.store = store;
+    this.ids = ids;
+    this.codes = codes;
+    ownHost = hostOf(publicUrl);
+    
+    cache =
+        GuardedCache.builder()
+            .name("links")
+            .maximumSize(100_000)
+            .freshFor(Duration.ofDays(1))
+            .staleIfError(Duration.ofDays(365))
+            // Absent codes have a table of their own, so that a flood of them evicts no link.
+            .negative(Duration.ofMinutes(1), 0.1)
+            .mightExist(codes::mightExist)
+            .build(store::get);
+  }
+
+  /** Returns a new code, after a majority of the replicas has its target on disk. */
+  String create(String target) {
+    String valid = validate(target.strip());
+    String code = codes.encode(ids.getAsLong());
+    store.put(code, valid);
+    cache.put(code, valid);
+    return code;
+  }
+
+  /** Returns the target of a code, or null if there is none. */
+  @Nullable String resolve(String code) {
+    return cache.get(code);
+  }
+
+  /** Returns the target in ASCII, which is safe in a header. */
+  private String validate(String target) {
+    URI uri;
+    try {
+      uri = new URI(target);
+    } catch (URISyntaxException e) {
+      throw new InvalidTargetException(
+          "this is no URL: " + e.getReason() + " at index " + e.getIndex() + "; percent-encode it");
+    }
+    // An allow list, because javascript: is only one of the schemes that a browser executes.
+    if (!"http".equalsIgnoreCase(uri.getScheme()) && !"https".equalsIgnoreCase(uri.getScheme())) {
+      throw new InvalidTargetException("the target must begin with http:// or https://");
+    } else if (authorityOf(uri).contains("@")) {
+      throw new InvalidTargetException("a user name before the host would disguise the target");
+    } else if (!hasValidHost(uri)) {
+      throw new InvalidTargetException("the target needs a host in ASCII or Punycode, and no port above 65535");
+    } else if (uri.toASCIIString().length() > MAX_TARGET_LENGTH) {
+      throw new InvalidTargetException("the target exceeds " + MAX_TARGET_LENGTH + " characters once it is percent-encoded");
+    } else if (hostOf(uri).equals(ownHost) || endsWithOwnCode(uri)) {
+      throw new InvalidTargetException("the target is this service, which could form a loop");
+    }
+    return uri.toASCIIString();
+  }
+
+  /** Finds this service also under another name, such as its IP address. */
+  private boolean endsWithOwnCode(URI uri) {
+    String path = uri.normalize().getPath().replaceFirst("/$", "");
+    return resolve(path.substring(path.lastIndexOf('/') + 1)) != null;
+  }
+
+  /** {@link URI#getHost} would reject hosts with an underscore, which exist. */
+  private static boolean hasValidHost(URI uri) {
+    Matcher parts = HOST_AND_PORT.matcher(authorityOf(uri));
+    return parts.matches() && (parts.group(1) == null || Integer.parseInt(parts.group(1)) <= 65_535);
+  }
+
+  private static String authorityOf(URI uri) {
+    return Objects.requireNonNullElse(uri.getRawAuthority(), "");
+  }
+
+  private static String hostOf(URI uri) {
+    return authorityOf(uri).toLowerCase(Locale.ROOT).replaceFirst("\\.?(:[0-9]+)?$", "");
+  }
+}

@@ -1,0 +1,26 @@
+package io.ashlar.examples.shortener;
+
+import io.ashlar.examples.launcher.Ports;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import io.ashlar.examples.launcher.Console;
+import org.junit.jupiter.api.Tag;
+import io.ashlar.examples.launcher.Settings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The command {@code break} with real processes, as the README runs it. */
+@Tag("ci")
+@Timeout(300)
+class ProcessesTest {
+  @Test
+  void everyLinkWorksAfterAnInstanceIsKilledAndAFourthJoins() {
+    Settings settings = ShortenerExampleTest.SMALL.with("PORT", Ports.findFree(Deployment.PORTS));
+
+    String printed = Console.script(Demo::start, settings, "break", "ps");
+
+    assertThat(printed)
+        .contains("kill -9 n2", "n4 has joined", "n2 is down", "n4 is up")
+        .containsPattern("links: [1-9]\\d* created, 0 lost")
+        .containsPattern("redirects: [1-9][\\d,]+, 0 failed");
+  }
+}

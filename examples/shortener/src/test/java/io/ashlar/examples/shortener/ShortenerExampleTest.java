@@ -1,0 +1,84 @@
+package io.ashlar.examples.shortener;
+
+import io.ashlar.examples.launcher.Ports;
+import java.net.http.HttpResponse;
+import io.ashlar.examples.launcher.Launcher;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import java.time.Duration;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.AfterAll;
+import java.io.IOException;
+import io.ashlar.examples.launcher.Settings;
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.TestInstance;
+
+/** Three instances and their proxy, in this JVM. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ShortenerExampleTest {
+  static final Settings SMALL =
+      Settings.none().with("TIMEOUT_SECONDS", 60).with("CLICK_SECONDS", 0.1).with("REQUESTS", 60);
+
+  private final Launcher launcher = new Launcher(SMALL.with("MODE", "threads"));
+  private Deployment service;
+  private BreakIt visitor;
+
+  @BeforeAll
+  void start() throws IOException {
+    service = new Deployment(launcher, SMALL.with("PORT", Ports.findFree(Deployment.PORTS)));
+    visitor = new BreakIt(service);
+  }
+
+  @AfterAll
+  void stop() {
+    try (launcher) {
+      service.close();
+    }
+  }
+
+  private HttpResponse<String> shorten(String target) {
+    return await()
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> visitor.send("POST", service.url() + "/links", target), reply -> reply.statusCode() < 500);
+  }
+
+  @Test
+  void linkWorksOnEveryInstanceAndItsClicksAddUp() throws Exception {
+    String link = shorten("https://example.org/grüße?a=1#top").body().strip();
+    String code = link.substring(service.url().length() + 1);
+
+    for (String name : service.names()) {
+      String direct = service.urlOf(name) + "/" + code;
+      assertThat(visitor.read("HEAD", direct).statusCode()).isEqualTo(302);
+      assertThat(visitor.read("GET", direct).headers().firstValue("Location"))
+          .contains("https://example.org/gr%C3%BC%C3%9Fe?a=1#top");
+    }
+
+    await().atMost(Duration.ofMinutes(2)).until(() -> visitor.clicksOf(code) == 3);
+  }
+
+  @Test
+  void mistakesGetTheirStatus() throws Exception {
+    assertThat(shorten("javascript:alert(1)").statusCode()).isEqualTo(400);
+    assertThat(visitor.read("GET", service.url() + "/00000000000").statusCode()).isEqualTo(404);
+    assertThat(visitor.read("GET", service.url() + "/absent/clicks").statusCode()).isEqualTo(404);
+    assertThat(visitor.read("GET", service.url() + "/").body()).contains("<form>");
+    assertThatThrownBy(() -> service.replace("n9")).hasMessageStartingWith("n9 is none of");
+  }
+
+  @Test
+  void everyLinkWorksAfterAnInstanceEndsAndAFourthJoins() throws Exception {
+    BreakIt.Result result = new BreakIt(service).run(launcher, SMALL, line -> {});
+
+    assertThat(service.names()).containsExactly("n1", "n3", "n4");
+    assertThat(result.links()).isPositive();
+    assertThat(result.redirects()).isGreaterThan(50);
+    assertThat(result.failedRedirects()).isZero();
+    assertThat(result.lostLinks()).isZero();
+  }
+}
