@@ -7,6 +7,7 @@ import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.transaction.SagaLog.Change;
 import io.ashlar.sharding.transaction.SagaLog.Row;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
 public final class Saga implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Saga.class);
   private static final int MAX_FAILURE_LENGTH = 2_000;
+
+  /** The time for which the recovery leaves an enlisted saga to its caller. */
+  private static final Duration HEAD_START = Duration.ofSeconds(1);
 
   private final String name;
   private final List<Step> steps;
@@ -106,6 +110,52 @@ public final class Saga implements AutoCloseable {
       throw Errors.invalid("Saga " + id + " of " + name + " exists with another payload.", "23505");
     }
     return known;
+  }
+
+  /**
+   * Stores a saga if and only if the caller's transaction commits, so that no crash can separate it
+   * from the rows that it is about. Call {@link #run} after the commit. Otherwise the recovery
+   * starts it, a second later at the earliest.
+   *
+   * @param connection the caller's transaction, in the database of the log
+   * @param id unique among the sagas of this name
+   * @param payload the arguments for the steps, such as JSON
+   * @return false if the id exists; that saga is unchanged
+   * @throws SQLException if the log fails
+   */
+  public boolean enlist(Connection connection, String id, String payload) throws SQLException {
+    recovery.lifeCycle.requireOpen(this);
+    return log.insert(
+            connection, requireNonNull(id, "id"), requireNonNull(payload, "payload"), HEAD_START)
+        .isPresent();
+  }
+
+  /**
+   * Runs an {@linkplain #enlist enlisted} saga in this thread, until it ends or has to wait. If it
+   * has already begun, this only returns its status.
+   *
+   * @param id the id
+   * @return where it stands
+   * @throws SQLException if the log fails, or the saga's transaction was rolled back
+   */
+  public SagaStatus run(String id) throws SQLException {
+    recovery.lifeCycle.requireOpen(this);
+    Optional<Row> row = log.claimNew(id, lease);
+    return row.isPresent() ? drive(row.get()) : existing(id).status();
+  }
+
+  /**
+   * Ends the wait of a saga when the caller's transaction commits: the next recovery calls its
+   * {@linkplain SagaBuilder#waitingStep waiting step}. The signal is not lost if that step is
+   * running at the same time.
+   *
+   * @param connection the caller's transaction, in the database of the log
+   * @param id the id
+   * @return false unless the saga is {@link SagaState#RUNNING}
+   * @throws SQLException if the log fails
+   */
+  public boolean wake(Connection connection, String id) throws SQLException {
+    return log.wake(connection, id);
   }
 
   /**
@@ -197,13 +247,14 @@ public final class Saga implements AutoCloseable {
       if (stored.isEmpty()) {
         return existing(row.status().id()).status(); // Another instance has taken over.
       }
+      boolean hasMoved = next.step() != row.step() || next.backward() != row.backward();
       row = stored.get();
       switch (next.state()) {
         case COMPLETED -> completed.increment();
         case COMPENSATED -> compensated.increment();
         case STUCK -> report(row.status());
         case RUNNING, COMPENSATING -> {
-          if (next.attempts() == 0) {
+          if (hasMoved) {
             continue;
           }
         }
@@ -217,7 +268,12 @@ public final class Saga implements AutoCloseable {
     Step step = steps.get(row.step());
     SagaCall call = new SagaCall(row.status().id(), row.status().payload(), branch(row, step));
     try {
-      (row.backward() ? requireNonNull(step.compensation()) : step.action()).run(call);
+      if (row.backward()) {
+        requireNonNull(step.compensation()).run(call);
+      } else if (!step.action().run(call)) {
+        return new Change(
+            SagaState.RUNNING, row.step(), false, 0, row.status().failure(), step.interval());
+      }
       return moveTo(row.step() + (row.backward() ? -1 : 1), row.backward(), row.status().failure());
     } catch (Exception | Error e) {
       LOG.debug("Step {} of saga {} has failed", step.name(), call.id(), e);

@@ -2,6 +2,8 @@ package io.ashlar.sharding.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Waits;
@@ -72,15 +74,32 @@ public final class SagaBuilder {
    * @return this builder
    */
   public SagaBuilder remoteStep(String step, RemoteAction action, RemoteAction compensation) {
+    return add(step, Step.immediate(action), compensation, Duration.ZERO);
+  }
+
+  /**
+   * Adds a step that waits for an event outside of the saga, such as a webhook. While its action
+   * returns false, the saga holds no thread and uses up no attempts. To limit the wait, throw an
+   * exception that is not {@linkplain #retryIf retried}.
+   *
+   * @param step a unique name
+   * @param interval the time until the action is called again, unless {@link Saga#wake} shortens it
+   * @param action the call
+   * @param compensation undoes it; also called if the action has failed
+   * @return this builder
+   */
+  public SagaBuilder waitingStep(
+      String step, Duration interval, WaitingAction action, RemoteAction compensation) {
+    return add(
+        step, requireNonNull(action, "action"), compensation, Waits.positive("interval", interval));
+  }
+
+  private SagaBuilder add(
+      String step, WaitingAction action, RemoteAction compensation, Duration interval) {
     if (steps.stream().anyMatch(known -> known.name().equals(step))) {
       throw new IllegalArgumentException("step " + step + " is added twice");
     }
-    steps.add(
-        new Step(
-            step,
-            step,
-            requireNonNull(action, "action"),
-            requireNonNull(compensation, "compensation")));
+    steps.add(new Step(step, step, action, requireNonNull(compensation, "compensation"), interval));
     return this;
   }
 
@@ -121,7 +140,7 @@ public final class SagaBuilder {
   }
 
   private SagaBuilder confirm(String step, RemoteAction confirm) {
-    confirms.add(new Step("confirm " + step, step, confirm, null));
+    confirms.add(new Step("confirm " + step, step, Step.immediate(confirm), null, Duration.ZERO));
     return this;
   }
 
@@ -154,7 +173,8 @@ public final class SagaBuilder {
   /**
    * Sets which failures of an action are retried instead of compensated.
    *
-   * @param predicate by default I/O errors and transient SQL errors, also among the causes
+   * @param predicate by default I/O errors, transient SQL errors, rejections by a guard, and
+   *     retryable failures of Ashlar's modules, also among the causes
    * @return this builder
    */
   public SagaBuilder retryIf(Predicate<Throwable> predicate) {
@@ -227,6 +247,8 @@ public final class SagaBuilder {
         .anyMatch(cause ->
             cause instanceof IOException
                 || cause instanceof SQLTransientException
+                || cause instanceof CallRejectedException
+                || (cause instanceof ResilienceException known && known.isRetryable())
                 || (cause instanceof SQLException e
                     && TRANSIENT_STATE.matcher(Errors.state(e)).matches()));
   }

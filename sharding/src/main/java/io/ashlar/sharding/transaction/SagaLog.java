@@ -1,6 +1,7 @@
 package io.ashlar.sharding.transaction;
 
 import io.ashlar.sharding.jdbc.Jdbc;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -50,14 +51,35 @@ final class SagaLog {
 
   /** Returns the new row, or nothing if the id exists. */
   Optional<Row> insert(String id, String payload, Duration hold) throws SQLException {
-    return one(
+    return Jdbc.with(database, connection -> insert(connection, id, payload, hold));
+  }
+
+  Optional<Row> insert(Connection connection, String id, String payload, Duration hold)
+      throws SQLException {
+    String insert =
         "INSERT INTO ashlar_sharding.saga (name, id, payload, steps, due) VALUES (?, ?, ?, ?, %s) ON CONFLICT DO NOTHING RETURNING %s"
+            .formatted(LATER, COLUMNS);
+    return Jdbc.list(connection, insert, SagaLog::row, name, id, payload, steps, hold.toMillis())
+        .stream()
+        .findFirst();
+  }
+
+  /** Claims a saga that no instance has changed yet. */
+  Optional<Row> claimNew(String id, Duration hold) throws SQLException {
+    return one(
+        "UPDATE ashlar_sharding.saga SET version = 1, due = %s WHERE name = ? AND id = ? AND version = 0 AND steps = ?::text[] RETURNING %s"
             .formatted(LATER, COLUMNS),
+        hold.toMillis(),
         name,
         id,
-        payload,
-        steps,
-        hold.toMillis());
+        steps);
+  }
+
+  /** Makes a saga due. The new version keeps a running step from postponing it again. */
+  boolean wake(Connection connection, String id) throws SQLException {
+    String wake =
+        "UPDATE ashlar_sharding.saga SET version = version + 1, due = now() WHERE name = ? AND id = ? AND state = 'RUNNING'";
+    return Jdbc.update(connection, wake, name, id) == 1;
   }
 
   /** Returns the changed row, or nothing if another instance has changed it first. */

@@ -2,7 +2,7 @@ package io.ashlar.sharding.transaction;
 
 /** Where a saga stands. */
 public enum SagaState {
-  /** Its actions or confirms are running, or wait for a retry. */
+  /** Its actions or confirms are running, or wait for a retry or an event. */
   RUNNING,
   /** An action has failed, and the compensations are running or wait for a retry. */
   COMPENSATING,

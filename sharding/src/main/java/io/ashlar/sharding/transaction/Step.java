@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.sharding.jdbc.Jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +14,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param branch the name of its row in the barrier, which a confirm shares with its try
  * @param compensation null for a confirm, which is retried instead
+ * @param interval the time between the calls of an action that waits
  */
-record Step(String name, String branch, RemoteAction action, @Nullable RemoteAction compensation) {
+record Step(
+    String name,
+    String branch,
+    WaitingAction action,
+    @Nullable RemoteAction compensation,
+    Duration interval) {
+  /** Returns an action that is done when it returns. */
+  static WaitingAction immediate(RemoteAction action) {
+    requireNonNull(action, "action");
+    return call -> {
+      action.run(call);
+      return true;
+    };
+  }
+
   /** One of the questions to a {@link Barrier}. */
   interface Question {
     boolean ask(Connection connection, String branch) throws SQLException;

@@ -14,7 +14,11 @@ import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.sql.Connection;
+import io.ashlar.resilience.CallRejectedException;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +87,75 @@ class TransactionTroubleTest {
 
     assertThatThrownBy(() -> ask(Barrier::shouldTry, "overtaken"))
         .hasMessageContaining("it was cancelled");
+  }
+
+  @Test
+  void enlistedSagaExistsOnlyIfItsTransactionCommits() throws SQLException {
+    try (Saga saga = saga("enlisted").step("debit", BANK.east, DEBIT, REFUND).build();
+        Connection connection = BANK.west.getConnection()) {
+      connection.setAutoCommit(false);
+      saga.enlist(connection, "rolled back", "");
+      connection.rollback();
+      assertThat(saga.enlist(connection, "run", "")).isTrue();
+      assertThat(saga.enlist(connection, "run", "")).isFalse();
+      saga.enlist(connection, "forgotten", "");
+      connection.commit();
+
+      assertThatThrownBy(() -> saga.run("rolled back")).hasMessageContaining("has no saga");
+      assertThat(saga.run("run").state()).isEqualTo(SagaState.COMPLETED);
+      assertThat(saga.run("run").state()).isEqualTo(SagaState.COMPLETED);
+      eventually(() -> assertThat(saga.recover()).isOne());
+    }
+    assertThat(BANK.balances()).isEqualTo("40 100");
+  }
+
+  @Test
+  void waitingStepUsesNoAttemptsAndContinuesWhenItIsWoken() throws SQLException {
+    AtomicInteger calls = new AtomicInteger();
+    WaitingAction fourthCall = call -> calls.incrementAndGet() == 4;
+    try (Saga saga =
+        saga("waiting").waitingStep("pay", Duration.ofDays(1), fourthCall, NOTHING).build()) {
+      assertThat(saga.start("1", "").state()).isEqualTo(SagaState.RUNNING);
+      assertThat(saga.recover()).isZero();
+
+      for (int i = 0; i < 3; i++) {
+        assertThat(wake(saga)).isTrue();
+        assertThat(saga.recover()).isOne();
+      }
+
+      assertThat(saga.status("1").orElseThrow().state()).isEqualTo(SagaState.COMPLETED);
+      assertThat(wake(saga)).isFalse();
+    }
+  }
+
+  @Test
+  void wakeUpDuringTheWaitingStepIsNotLost() throws SQLException {
+    List<Saga> self = new ArrayList<>();
+    WaitingAction overtaken = call -> self.isEmpty() || !wake(self.remove(0));
+    try (Saga saga =
+        saga("overtaken").waitingStep("pay", Duration.ofDays(1), overtaken, NOTHING).build()) {
+      self.add(saga);
+
+      assertThat(saga.start("1", "").state()).isEqualTo(SagaState.RUNNING);
+
+      assertThat(saga.recover()).isOne();
+      assertThat(saga.status("1").orElseThrow().state()).isEqualTo(SagaState.COMPLETED);
+    }
+  }
+
+  private static boolean wake(Saga saga) throws SQLException {
+    return Jdbc.transaction(BANK.west, connection -> saga.wake(connection, "1"));
+  }
+
+  @Test
+  void rejectedCallIsRetriedInsteadOfCompensated() throws SQLException {
+    RemoteAction overloaded =
+        call -> {
+          throw new CallRejectedException("stock", "the circuit is open", 0);
+        };
+    try (Saga saga = saga("rejected").remoteStep("reserve", overloaded, NOTHING).build()) {
+      assertThat(saga.start("1", "").state()).isEqualTo(SagaState.RUNNING);
+    }
   }
 
   @Test
