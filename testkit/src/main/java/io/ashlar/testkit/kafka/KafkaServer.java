@@ -110,6 +110,18 @@ public final class KafkaServer implements AutoCloseable {
   }
 
   /**
+   * Starts a broker whose topics and offsets outlive it, for example for a development setup.
+   *
+   * @param directory created if it is absent; the data of an earlier broker in it is used
+   * @return the running broker
+   * @throws ChildProcessException as {@link #start(String...)}
+   */
+  public static KafkaServer startIn(Path directory) {
+    unchecked(() -> format(directory));
+    return start("log.dirs=" + directory.toAbsolutePath().toString().replace('\\', '/'));
+  }
+
+  /**
    * Starts a broker with the given JVM options, for example for a benchmark.
    *
    * @param jvmOptions such as {@code -Xmx1g}
@@ -147,9 +159,13 @@ public final class KafkaServer implements AutoCloseable {
     Files.writeString(
         folder.resolve("server.properties"), addresses + SETTINGS + String.join("\n", settings));
     Files.writeString(folder.resolve("logback.xml"), LOGGING);
-    Path data = Files.createDirectory(folder.resolve("data"));
-    Files.writeString(data.resolve("meta.properties"), FORMAT);
+    format(folder.resolve("data"));
     return folder;
+  }
+
+  private static Path format(Path data) throws IOException {
+    Path file = Files.createDirectories(data).resolve("meta.properties");
+    return Files.exists(file) ? file : Files.writeString(file, FORMAT);
   }
 
   private static boolean responds(int port) {
@@ -193,7 +209,7 @@ public final class KafkaServer implements AutoCloseable {
     process.signal("CONT");
   }
 
-  /** Kills this broker and deletes its files. A second call has no effect. */
+  /** Kills this broker and deletes its temporary files. A second call has no effect. */
   @Override
   public void close() {
     process.close();

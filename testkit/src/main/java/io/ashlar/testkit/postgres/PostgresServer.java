@@ -97,7 +97,29 @@ public final class PostgresServer implements AutoCloseable {
    * @throws ChildProcessException if the server ends or does not respond within {@link #TIME_LIMIT}
    */
   public static PostgresServer start(String... settings) {
-    return start(PostgresServer::initdb, List.of(settings));
+    return start(null, PostgresServer::initdb, List.of(settings));
+  }
+
+  /**
+   * Starts a server whose data outlives it, for example for a development setup.
+   *
+   * @param directory created if it is absent; the data of an earlier server in it is used
+   * @param settings as for {@link #start}
+   * @return the running server
+   * @throws ChildProcessException as {@link #start}
+   */
+  public static PostgresServer startIn(Path directory, String... settings) {
+    Origin unlessPresent =
+        (programs, launcher, data) -> {
+          if (!Files.exists(data)) {
+            // A start that is interrupted must not leave half a database.
+            Path draft = data.resolveSibling("draft");
+            ServerProcess.delete(draft.toFile());
+            initdb(programs, launcher, draft);
+            Files.move(draft, data);
+          }
+        };
+    return start(directory, unlessPresent, List.of(settings));
   }
 
   /**
@@ -108,17 +130,47 @@ public final class PostgresServer implements AutoCloseable {
    * @throws ChildProcessException as {@link #start}
    */
   public PostgresServer startReplica() {
-    return start((programs, launcher, copy) -> backUp(copy), settings);
+    return start(null, (programs, launcher, copy) -> backUp(copy), settings);
   }
 
-  private static PostgresServer start(Origin origin, List<String> settings) {
+  /**
+   * Starts a replica whose data outlives it; see {@link #startReplica}.
+   *
+   * @param directory as for {@link #startIn}, but the data of an earlier server is replaced
+   * @return the running replica
+   * @throws ChildProcessException as {@link #start}
+   */
+  public PostgresServer startReplicaIn(Path directory) {
+    return start(directory, (programs, launcher, copy) -> backUp(copy), settings);
+  }
+
+  /**
+   * Kills this server, replaces its data, and starts it as a replica on its old port. This returns
+   * a former primary to service after a failover.
+   *
+   * @param primary the running server to follow
+   * @throws ChildProcessException as {@link #start}
+   */
+  public void follow(PostgresServer primary) {
+    kill();
+    unchecked(() -> {
+      primary.backUp(data);
+      return true;
+    });
+    restart();
+  }
+
+  private static PostgresServer start(
+      @Nullable Path directory, Origin origin, List<String> settings) {
     URL archive =
         PostgresBinaries.archive()
             .orElseThrow(() -> new IllegalStateException(missing().orElse("")));
     int port = ServerProcess.freePort();
-    ServerProcess.Launch launch = unchecked(() -> initialize(archive, port, origin, settings));
-    return new PostgresServer(
-        port, ServerProcess.start(launch), launch.folder().resolve("data"), settings);
+    Path folder = unchecked(() -> Files.createTempDirectory("postgres-" + port + "-"));
+    Path home = directory == null ? folder : directory.toAbsolutePath();
+    ServerProcess.Launch launch =
+        unchecked(() -> initialize(archive, port, folder, home, origin, settings));
+    return new PostgresServer(port, ServerProcess.start(launch), home.resolve("data"), settings);
   }
 
   private static void initdb(Path programs, List<String> launcher, Path data) throws IOException {
@@ -131,6 +183,7 @@ public final class PostgresServer implements AutoCloseable {
 
   /** The binaries have no {@code pg_basebackup}, so this copies the files within a backup. */
   private void backUp(Path copy) throws IOException {
+    ServerProcess.delete(copy.toFile());
     try (Connection connection = DriverManager.getConnection(jdbcUrl());
         Statement statement = connection.createStatement()) {
       statement.execute("SELECT pg_backup_start('replica', true)");
@@ -163,11 +216,11 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private static ServerProcess.Launch initialize(
-      URL archive, int port, Origin origin, List<String> settings) throws IOException {
+      URL archive, int port, Path folder, Path home, Origin origin, List<String> settings)
+      throws IOException {
     Path programs = PostgresBinaries.unpack(archive, Path.of(System.getProperty("java.io.tmpdir")));
-    Path folder = Files.createTempDirectory("postgres-" + port + "-");
-    String data = folder.resolve("data").toString();
-    List<String> launcher = launcher(System.getProperty("user.name"), folder, "unshare");
+    String data = Files.createDirectories(home).resolve("data").toString();
+    List<String> launcher = launcher(System.getProperty("user.name"), home, "unshare");
     origin.fill(programs, launcher, Path.of(data));
 
     List<String> command = new ArrayList<>(launcher);
@@ -259,7 +312,7 @@ public final class PostgresServer implements AutoCloseable {
     return port;
   }
 
-  /** Ends this server and deletes its files. A second call has no effect. */
+  /** Ends this server and deletes its temporary files. A second call has no effect. */
   @Override
   public void close() {
     process.close();

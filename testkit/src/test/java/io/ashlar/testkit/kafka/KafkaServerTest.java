@@ -2,16 +2,25 @@ package io.ashlar.testkit.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The quick tier starts Kafka in the tests of {@code messaging}. */
 @Tag("ci")
 class KafkaServerTest {
+  @Test
+  void dataInADirectoryOutlivesItsBroker(@TempDir Path directory) {
+    KafkaServer.startIn(directory).close();
+
+    assertThat(directory.resolve("__cluster_metadata-0")).isNotEmptyDirectory();
+  }
+
   @Test
   void topicSurvivesAKill() throws Exception {
     try (KafkaServer server = KafkaServer.shared()) {

@@ -53,6 +53,23 @@ class PostgresServerTest {
   }
 
   @Test
+  void dataInADirectoryOutlivesAFailoverAndItsServers(@TempDir Path home) throws SQLException {
+    try (PostgresServer first = PostgresServer.startIn(home.resolve("first"));
+        PostgresServer second = first.startReplicaIn(home.resolve("second"))) {
+      query(second.jdbcUrl(), "SELECT pg_promote()");
+      query(second.jdbcUrl(), "CREATE TABLE t AS SELECT 'kept' AS v; SELECT 1");
+
+      first.follow(second);
+
+      assertThat(query(first.jdbcUrl(), "SELECT v FROM t WHERE pg_is_in_recovery()"))
+          .isEqualTo("kept");
+    }
+    try (PostgresServer again = PostgresServer.startIn(home.resolve("second"))) {
+      assertThat(query(again.jdbcUrl(), "SELECT v FROM t")).isEqualTo("kept");
+    }
+  }
+
+  @Test
   void settingsOverrideTheDefaults() throws SQLException {
     try (PostgresServer server = PostgresServer.start("max_connections=17")) {
       assertThat(query(server.jdbcUrl(), "SHOW max_connections")).isEqualTo("17");
