@@ -1,2 +1,5 @@
-/** An example service that uses the store, the cache, the load balancer and the guards together. */
+/** A shop on Spring Boot. Start with {@link io.ashlar.examples.shop.ShopApplication}. */
+@NullMarked
 package io.ashlar.examples.shop;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,77 @@
+package io.ashlar.examples.shop.accounts;
+
+import java.util.ArrayList;
+import org.springframework.validation.BindingResult;
+import org.springframework.stereotype.Controller;
+import jakarta.validation.constraints.Email;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.http.HttpStatus;
+import java.util.List;
+import java.util.Map;
+import org.springframework.web.servlet.ModelAndView;
+import jakarta.validation.constraints.NotBlank;
+import jakarta.validation.constraints.NotNull;
+import org.springframework.web.bind.annotation.PostMapping;
+import java.security.Principal;
+import org.springframework.web.bind.annotation.RequestParam;
+import jakarta.validation.constraints.Size;
+import jakarta.validation.Valid;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import org.springframework.ui.Model;
+import jakarta.validation.constraints.Pattern;
+import org.springframework.validation.FieldError;
+
+/** Registration, the login form, and the user's own page. */
+@Controller
+class AccountPages {
+  
+
+  /** The fields that a visitor may set. A role is not among them. */
+  record Registration(
+      @NotBlank @Email @Size(max = 200) String email,
+      @NotBlank @Size(max = 100) String name,
+      @NotNull @Size(min = 8, message = "must have at least 8 characters") String password) {}
+
+  private final Accounts accounts;
+
+  AccountPages(Accounts accounts) {
+    this.accounts = accounts;
+  }
+
+  @GetMapping("/login")
+  String login(@RequestParam Map<String, String> query, Model model) {
+    for (String notice : List.of("error", "expired", "logout", "registered")) {
+      model.addAttribute(notice, query.containsKey(notice));
+    }
+    return "login";
+  }
+
+  @GetMapping("/register")
+  String form() {
+    return "register";
+  }
+
+  @PostMapping("/register")
+  ModelAndView register(@Valid Registration form, BindingResult result) {
+    List<String> errors = new ArrayList<>();
+    for (FieldError error : result.getFieldErrors()) {
+      errors.add("The " + error.getField() + " " + error.getDefaultMessage() + ".");
+    }
+    if (errors.isEmpty()) {
+      if (!AccountsPart.fitsBcrypt(form.password())) {
+        errors.add("The password must not exceed 72 bytes.");
+      } else if (accounts.register(form.email(), form.name(), form.password(), /* admin= */ false)) {
+        return new ModelAndView("redirect:/login?registered");
+      } else {
+        errors.add("This email is already registered.");
+      }
+    }
+    return new ModelAndView("register", Map.of("form", form, "errors", errors), HttpStatus.BAD_REQUEST);
+  }
+
+  @GetMapping("/account")
+  String account(Principal user, Model model) {
+    model.addAttribute("account", accounts.find(user.getName()).orElseThrow());
+    return "account";
+  }
+}

@@ -1,0 +1,29 @@
+package io.ashlar.examples.shop.attack;
+
+/**
+ * One way to abuse the shop.
+ *
+ * @param defence the measure that stops it
+ */
+record Attack(String name, String defence, Attempt attempt) {
+  /** The steps of an attack. A failure of its preparation is an exception, not a defeat. */
+  interface Attempt {
+    Outcome run(Scene scene) throws Exception;
+  }
+
+  /**
+   * The result of an attack.
+   *
+   * @param evidence what the attacker has seen
+   */
+  record Outcome(boolean succeeded, String evidence) {
+    /** The attack has succeeded if its request has. */
+    static Outcome of(Visitor.Reply reply) {
+      return of(reply.status() / 100 == 2, reply);
+    }
+
+    static Outcome of(boolean succeeded, Visitor.Reply reply) {
+      return new Outcome(succeeded, "status " + reply.status());
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package io.ashlar.examples.shop.contract;
+
+import io.ashlar.rpc.Allow;
+import io.ashlar.rpc.Idempotent;
+import java.util.Optional;
+/** Prices and stock, for the part that takes orders. */
+@Allow("stock")
+public interface Catalog {
+  /** The current name and unit price of a product. */
+  record Offer(String name, long priceCents) {}
+
+  /** {@return the offer, or empty if the product does not exist} */
+  @Idempotent
+  Optional<Offer> offer(long productId);
+
+  /**
+   * Removes units from the stock, at most once for each reservation.
+   *
+   * @return false if too few are left
+   */
+  @Idempotent
+  boolean reserve(String reservation, long productId, int quantity);
+
+  /** Returns reserved units to the stock. A reservation that arrives later is rejected. */
+  @Idempotent
+  void release(String reservation, long productId, int quantity);
+
+  /** Adds a unit to the stock, at most once for each key. */
+  @Idempotent
+  void restock(String key, long productId);
+}

@@ -1,0 +1,91 @@
+package io.ashlar.examples.shop.launch;
+
+import java.util.ArrayList;
+import java.io.BufferedReader;
+import java.util.concurrent.Callable;
+import io.ashlar.testkit.process.ChildProcessException;
+import java.util.function.Consumer;
+import java.util.concurrent.CountDownLatch;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
+
+/** The command {@code start}. */
+@Command(
+    name = "start",
+    description = "Starts the shop and its servers.",
+    footer = "%nOther options are properties of Spring, such as --spring.datasource.url=URL.")
+public final class Launcher implements Callable<Integer> {
+  @Option(names = "--split", description = "Runs each part as a service, behind a proxy.")
+  boolean split;
+
+  @Option(names = "--port", description = "Default: 8080, or 8443 with --split; 0 for any.")
+  int port = -1;
+
+  @Option(names = "--data", paramLabel = "DIRECTORY", description = "Default: examples/shop/data.")
+  Path data = Path.of(System.getProperty("shop.home", "."), "data");
+
+  @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this help.")
+  boolean help;
+
+  @Unmatched List<String> properties = new ArrayList<>();
+
+  public static void main(String[] arguments) {
+    System.exit(new CommandLine(new Launcher()).execute(arguments));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Map<String, String> chosen = new LinkedHashMap<>();
+    for (String property : properties) {
+      if (!property.matches("--[\\w-]+\\.[^=]+=.*")) {
+        System.err.println("unknown option " + property + "; see --help");
+        return 2;
+      }
+      String[] parts = property.substring(2).split("=", 2);
+      chosen.put(parts[0], parts[1]);
+    }
+    long begin = System.nanoTime();
+    Consumer<String> progress = step -> System.out.printf(Locale.ROOT, "%5.1f s  %s%n", (System.nanoTime() - begin) / 1e9, step);
+    int front = port >= 0 ? port : split ? 8443 : 8080;
+    try (Deployment shop = new Deployment(data.resolve(split ? "split" : "one"), front, chosen, progress)) {
+      if (split) {
+        shop.startSplit();
+      } else {
+        shop.startOne();
+      }
+      progress.accept("ready");
+      System.out.printf(
+          """
+
+          The shop:  %s
+          Log in as  ann@shop.example with ann-password, or admin@shop.example with admin-password
+          Its mails: %s
+          Its logs:  %s
+          %s
+          """,
+          shop.url(), shop.standIns().url(), shop.logs(), Commands.HELP);
+      BufferedReader console = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+      for (String line = console.readLine(); line != null; line = console.readLine()) {
+        if (line.strip().equals("quit")) {
+          return 0;
+        }
+        System.out.println(Commands.run(shop, line));
+      }
+      new CountDownLatch(1).await(); // Without a console, a signal ends the shop.
+      return 0;
+    } catch (IllegalStateException | ChildProcessException | IOException e) {
+      System.err.println("The shop cannot start: " + e.getMessage());
+      return 1;
+    }
+  }
+}

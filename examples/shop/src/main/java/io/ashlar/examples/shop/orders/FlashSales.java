@@ -1,0 +1,103 @@
+package io.ashlar.examples.shop.orders;
+
+import io.ashlar.examples.shop.contract.Catalog;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DuplicateKeyException;
+import io.ashlar.resilience.Guard;
+import io.ashlar.spring.Guarded;
+import io.ashlar.spring.guard.Guards;
+import org.springframework.http.HttpStatus;
+import java.time.Instant;
+import io.ashlar.resilience.shedding.LoadShedder;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.ashlar.examples.shop.contract.Payments;
+import io.ashlar.examples.shop.platform.Problems;
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.support.TransactionTemplate;
+import java.util.UUID;
+/** Sells few units to many buyers. {@code docs/flash-sale.md} explains the design. */
+@Service
+class FlashSales {
+  private final Sales sales;
+  private final SaleGate gate;
+  private final Catalog catalog;
+  private final Fulfilment fulfilment;
+  private final History history;
+  private final TransactionTemplate transactions;
+  private final LoadShedder shedder;
+  private final Guard withoutGate;
+
+  FlashSales(
+      Sales sales, SaleGate gate, Catalog catalog, Fulfilment fulfilment, History history,
+      TransactionTemplate transactions, LoadShedder shedder, Guards guards) {
+    this.sales = sales;
+    this.gate = gate;
+    this.catalog = catalog;
+    this.fulfilment = fulfilment;
+    this.history = history;
+    this.transactions = transactions;
+    this.shedder = shedder;
+    withoutGate = guards.get("sale-without-redis");
+  }
+
+  /** Moves units from the catalog to a new sale. After a failure, repeat the same call. */
+  public Sale open(String id, String productName, Sale.Input input) {
+    if (sales.find(id).isEmpty()) {
+      String reservation = "sale " + id + " " + input;
+      if (!catalog.reserve(reservation, input.productId(), input.units())) {
+        throw Problems.invalid("units", "exceeds the stock");
+      }
+      sales.create(new Sale(id, input.productId(), productName, input.units(), input.priceCents(), input.payWithinSeconds()));
+      if (!sales.get(id).input().equals(input)) { // A concurrent request has taken the id.
+        catalog.release(reservation, input.productId(), input.units());
+      }
+    }
+    Sale sale = sales.get(id);
+    if (!sale.input().equals(input)) {
+      throw Problems.of(HttpStatus.CONFLICT, "This sale exists with other terms.");
+    }
+    return sale;
+  }
+
+  /** Returns the buyer's committed order, or empty if no unit is free. Idempotent for a buyer. */
+  @Guarded(value = "sale", key = "#buyer")
+  public Optional<Orders.Placement> buy(String id, String buyer, Payments.Method method) {
+    Sale sale = sales.get(id);
+    boolean isAdmitted;
+    try {
+      isAdmitted = gate.admit(sale, buyer);
+    } catch (DataAccessException redisIsDown) {
+      return withoutGate.call(() -> commit(sale, buyer, method));
+    }
+    return isAdmitted ? commit(sale, buyer, method) : Optional.empty();
+  }
+
+  /** The saga is left to the recovery, so that payments do not compete with the peak. */
+  private Optional<Orders.Placement> commit(Sale sale, String buyer, Payments.Method method) {
+    Instant payBy = Instant.now().plusSeconds(sale.payWithinSeconds());
+    OrderEvent.Placed order =
+        new OrderEvent.Placed(
+            UUID.randomUUID().toString(), buyer, sale.productId(), sale.productName(), 1, sale.priceCents(), method, payBy, sale.id());
+    try {
+      Optional<Order> accepted =
+          transactions.execute(transaction ->
+              sales.take(sale.id(), buyer, order.id()) ? Optional.of(fulfilment.accept(order)) : Optional.empty());
+      if (accepted.isPresent()) {
+        return Optional.of(new Orders.Placement(accepted.get(), false));
+      }
+    } catch (DuplicateKeyException repeated) {
+      // The earlier order is the response.
+    }
+    return sales.orderOf(sale.id(), buyer).map(earlier -> new Orders.Placement(history.load(earlier), true));
+  }
+
+  /** Returns the free units, or null during an overload or an outage: a page can do without. */
+  public @Nullable Long left(Sale sale) {
+    try {
+      return shedder.isOverloaded() ? null : gate.left(sale);
+    } catch (DataAccessException outage) {
+      return null;
+    }
+  }
+}

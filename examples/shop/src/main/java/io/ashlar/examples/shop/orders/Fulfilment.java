@@ -1,0 +1,176 @@
+package io.ashlar.examples.shop.orders;
+
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.spring.guard.Guards;import io.ashlar.resilience.Guard;
+
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.examples.shop.contract.Catalog;
+import org.springframework.stereotype.Component;
+import java.sql.Connection;
+import java.time.Duration;
+import io.ashlar.spring.InboxListener;
+import java.time.Instant;
+import org.springframework.jdbc.core.JdbcTemplate;
+import tools.jackson.databind.json.JsonMapper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ashlar.examples.shop.contract.PaymentSettled;
+import io.ashlar.examples.shop.contract.Payments;
+import java.sql.SQLException;
+import io.ashlar.sharding.transaction.Saga;
+import io.ashlar.sharding.transaction.SagaCall;
+import io.ashlar.sharding.metrics.ShardingMetrics;
+import org.springframework.transaction.annotation.Transactional;
+import static java.util.Objects.requireNonNull;
+/**
+ * The saga of an order: reserve, pay, confirm. No transaction spans the three parts, so each step
+ * is idempotent and has a compensation.
+ *
+ * <p>Only a cancellation in the order's history turns the saga back. Any other failure is an outage
+ * and is retried, by whichever instance is alive.
+ */
+@Component
+class Fulfilment implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Fulfilment.class);
+
+  private static final class OrderCancelledException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final Catalog catalog;
+  private final Payments payments;
+  private final History history;
+  private final Sales sales;
+  private final JdbcTemplate jdbc;
+  private final JsonMapper json;
+  private final Saga saga;
+  private final Guard inline;
+
+  Fulfilment(
+      Catalog catalog,
+      Payments payments,
+      History history,
+      Sales sales,
+      JdbcTemplate jdbc,
+      JsonMapper json,
+      OrdersPart.Settings settings,
+      Guards guards, MeterRegistry meters)
+      throws SQLException {
+    this.catalog = catalog;
+    this.payments = payments;
+    this.history = history;
+    this.sales = sales;
+    this.jdbc = jdbc;
+    this.json = json;
+ inline = guards.get("inline-sagas");
+    saga =
+        Saga.builder(requireNonNull(jdbc.getDataSource()), "order")
+            .remoteStep("reserve", call -> reserve(orderOf(call)), call -> release(orderOf(call)))
+            .waitingStep("pay", settings.paymentCheck(), call -> pay(orderOf(call)), call -> payments.refund(call.id()))
+            .remoteStep("confirm", call -> confirm(call.id()), call -> {})
+            .retryIf(Fulfilment::isOutage)
+            .maxAttempts(Integer.MAX_VALUE)
+            .backoff(Backoff.equalJitter(Duration.ofMillis(500), Duration.ofSeconds(10)))
+            .build();
+    ShardingMetrics.of(saga).bindTo(meters);
+  }
+
+  /** Stores an order and its saga in the caller's transaction. From then on it is accepted. */
+  Order accept(OrderEvent.Placed order) {
+    String payload = json.writeValueAsString(order);
+    jdbc.execute((Connection connection) -> saga.enlist(connection, order.id(), payload));
+    return history.begin(order);
+  }
+
+  /**
+   * Runs the saga now; otherwise the recovery does. The bulkhead keeps a slow payment provider from
+   * occupying all threads that serve requests.
+   */
+  void run(String id) {
+    try {
+      inline.run(() -> saga.run(id));
+ } catch (CallRejectedException busy) {
+ LOG.debug("Order {} is left to the recovery", id);
+ } catch (SQLException e) {
+      LOG.warn("Order {} will be continued later: {}", id, e.toString());
+    }
+  }
+
+  /** Cancels an order unless it is confirmed, and returns its state. */
+  @Transactional
+  Order cancel(String id) {
+    Order order = history.record(id, new OrderEvent.Cancelled("cancelled by the customer"));
+    wake(id);
+    return order;
+  }
+
+  @InboxListener(topic = PaymentSettled.TOPIC, group = "orders")
+  void onPayment(PaymentSettled payment) {
+    wake(payment.orderId());
+  }
+
+  private void wake(String id) {
+    jdbc.execute((Connection connection) -> saga.wake(connection, id));
+  }
+
+  private void reserve(OrderEvent.Placed order) {
+    // The order of a sale has taken its unit in the transaction that accepted it.
+    boolean isReserved = !order.sale().isEmpty() || catalog.reserve(order.id(), order.productId(), order.quantity());
+    proceed(order.id(), isReserved ? new OrderEvent.Reserved() : new OrderEvent.Cancelled("sold out"));
+  }
+
+  private void release(OrderEvent.Placed order) {
+    if (order.sale().isEmpty()) {
+      catalog.release(order.id(), order.productId(), order.quantity());
+    } else {
+      sales.giveBack(order.sale(), order.id());
+    }
+  }
+
+  private boolean pay(OrderEvent.Placed order) {
+    Payments.Payment payment = payments.pay(order.id(), order.cents(), order.method());
+    if (payment.status() == Payments.Status.PAID) {
+      return true;
+    }
+    OrderEvent event;
+    if (payment.status() != Payments.Status.PENDING) {
+      event = new OrderEvent.Cancelled("payment declined");
+    } else if (Instant.now().isAfter(order.payBy())) {
+      event = new OrderEvent.Cancelled("not paid in time");
+    } else {
+      event = new OrderEvent.PaymentRequested(payment.url());
+    }
+    return proceed(order.id(), event).status() == Order.Status.CONFIRMED;
+  }
+
+  private void confirm(String id) {
+    proceed(id, new OrderEvent.Paid(), new OrderEvent.Confirmed());
+  }
+
+  /** Records events, and turns the saga back if the order is cancelled now. */
+  private Order proceed(String id, OrderEvent... events) {
+    Order order = history.record(id, events);
+    if (order.status() == Order.Status.CANCELLED) {
+      throw new OrderCancelledException();
+    }
+    return order;
+  }
+
+  private static boolean isOutage(Throwable failure) {
+    if (failure instanceof OrderCancelledException) {
+      return false;
+    }
+    LOG.warn("A step of an order will be retried: {}", failure.toString());
+    return true;
+  }
+
+  private OrderEvent.Placed orderOf(SagaCall call) {
+    return json.readValue(call.payload(), OrderEvent.Placed.class);
+  }
+
+  @Override
+  public void close() {
+    saga.close();
+  }
+}

@@ -1,0 +1,75 @@
+package io.ashlar.examples.shop.orders;
+
+import java.util.Locale;
+import io.ashlar.examples.shop.platform.Money;
+import org.jspecify.annotations.Nullable;
+import io.swagger.v3.oas.annotations.media.Schema;
+/**
+ * The state of an order, derived from its events.
+ *
+ * @param paymentUrl where the customer pays, while the order awaits its payment
+ * @param reason why it was cancelled
+ */
+record Order(
+    String id,
+    String customer,
+    long productId,
+    String productName,
+    int quantity,
+    long cents,
+    Status status,
+    @Schema(types = {"string", "null"}) @Nullable String paymentUrl,
+    @Schema(types = {"string", "null"}) @Nullable String reason) {
+
+  /** The state before the first event. */
+  static final Order NONE = new Order("", "", 0, "", 0, 0, Status.PLACED, null, null);
+
+  /** The stages of an order. The last two are final. */
+  enum Status {
+    PLACED,
+    RESERVED,
+    AWAITING_PAYMENT,
+    CONFIRMED,
+    CANCELLED;
+
+    boolean open() {
+      return this != CONFIRMED && this != CANCELLED;
+    }
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+  }
+
+  /** Returns whether an event may follow. One that may not is a repetition, or has lost a race. */
+  boolean accepts(OrderEvent event) {
+    if (event instanceof OrderEvent.Reserved) {
+      return status == Status.PLACED;
+    }
+    return event instanceof OrderEvent.PaymentRequested ? status == Status.RESERVED : status.open();
+  }
+
+  Order after(OrderEvent event) {
+    if (event instanceof OrderEvent.Placed placed) {
+      return new Order(
+          placed.id(), placed.customer(), placed.productId(), placed.productName(), placed.quantity(), placed.cents(), Status.PLACED, null, null);
+    } else if (event instanceof OrderEvent.Reserved) {
+      return with(Status.RESERVED, null, null);
+    } else if (event instanceof OrderEvent.PaymentRequested request) {
+      return with(Status.AWAITING_PAYMENT, request.url(), null);
+    } else if (event instanceof OrderEvent.Confirmed) {
+      return with(Status.CONFIRMED, null, null);
+    } else if (event instanceof OrderEvent.Cancelled cancellation) {
+      return with(Status.CANCELLED, null, cancellation.reason());
+    }
+    return this;
+  }
+
+  private Order with(Status next, @Nullable String url, @Nullable String why) {
+    return new Order(id, customer, productId, productName, quantity, cents, next, url, why);
+  }
+
+  String total() {
+    return Money.format(cents);
+  }
+}

@@ -1,0 +1,62 @@
+package io.ashlar.examples.shop.orders;
+
+import io.ashlar.examples.shop.contract.Catalog;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.GetMapping;
+import io.ashlar.examples.shop.platform.Money;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import java.security.Principal;
+import org.springframework.web.bind.annotation.RequestParam;
+import java.util.UUID;
+import jakarta.validation.Valid;
+import org.springframework.ui.Model;
+
+/** The checkout, and a customer's orders as pages. */
+@Controller
+class OrderPages {
+  private final Orders orders;
+  private final History history;
+  private final Summaries summaries;
+
+  OrderPages(Orders orders, History history, Summaries summaries) {
+    this.orders = orders;
+    this.history = history;
+    this.summaries = summaries;
+  }
+
+  /** The form carries an idempotency key, so a double click places one order. */
+  @GetMapping("/checkout/{productId}")
+  String checkout(@PathVariable long productId, Model model) {
+    Catalog.Offer offer = orders.offer(productId);
+    model.addAttribute("action", "/checkout").addAttribute("key", UUID.randomUUID());
+    model.addAttribute("productId", productId).addAttribute("name", offer.name());
+    model.addAttribute("price", Money.format(offer.priceCents()));
+ model.addAttribute("priceCents", offer.priceCents());
+    return "checkout";
+  }
+
+  @PostMapping("/checkout")
+  String place(Principal user, @RequestParam UUID key, @Valid Orders.Input input) {
+    return "redirect:/orders/" + orders.place(user.getName(), key.toString(), input).order().id();
+  }
+
+  @GetMapping("/orders")
+  String list(Principal user, @RequestParam(required = false) @Nullable String cursor, Model model) {
+    model.addAttribute("page", summaries.list(user.getName(), null, 24, cursor));
+    return "orders";
+  }
+
+  @GetMapping("/orders/{id}")
+  String order(Principal user, @PathVariable UUID id, Model model) {
+    Order order = orders.get(user.getName(), id);
+    model.addAttribute("order", order).addAttribute("events", history.entries(order.id()));
+    return "order";
+  }
+
+  @PostMapping("/orders/{id}/cancellation")
+  String cancel(Principal user, @PathVariable UUID id) {
+    return "redirect:/orders/" + orders.cancel(user.getName(), id).id();
+  }
+}

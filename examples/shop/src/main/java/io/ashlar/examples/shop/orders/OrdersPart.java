@@ -1,0 +1,71 @@
+package io.ashlar.examples.shop.orders;
+
+import java.time.temporal.ChronoUnit;
+import org.springframework.boot.convert.DurationUnit;import org.springframework.boot.context.properties.bind.DefaultValue;
+
+import java.util.ArrayList;
+import org.springframework.context.annotation.Bean;
+import io.ashlar.rpc.auth.BearerTokens;
+import io.ashlar.rpc.auth.ClientCredentials;
+import org.springframework.context.annotation.ComponentScan;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import java.time.Duration;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import com.zaxxer.hikari.HikariDataSource;
+import java.util.List;
+import org.springframework.context.annotation.Profile;
+import io.ashlar.sharding.replica.ReplicatedDataSource;
+import io.ashlar.sharding.replica.ReplicatedDataSourceBuilder;
+import io.ashlar.rpc.RpcClientBuilder;
+import io.ashlar.spring.rpc.RpcCustomizer;
+import java.sql.SQLException;
+import java.net.URI;
+import org.springframework.beans.factory.annotation.Value;
+/** The beans of orders. */
+@Configuration(proxyBeanMethods = false)
+@Profile("orders")
+@ComponentScan
+@EnableConfigurationProperties(OrdersPart.Settings.class)
+public class OrdersPart {
+  /** The properties of this part; {@code application.yaml} explains them. */
+  @ConfigurationProperties(prefix = "shop.orders", ignoreUnknownFields = false)
+ record Settings(@DurationUnit(ChronoUnit.SECONDS) Duration payWithin, @DurationUnit(ChronoUnit.SECONDS) Duration paymentCheck, @DurationUnit(ChronoUnit.SECONDS) Duration saleHold, @DefaultValue List<String> nodes, @DefaultValue("") String clientSecret) {}
+
+  /** Follows the primary among several nodes, and sends read-only transactions to a replica. */
+  @Bean
+  @ConditionalOnProperty("shop.orders.nodes")
+  ReplicatedDataSource dataSource(Settings settings) throws SQLException {
+    ReplicatedDataSourceBuilder builder = ReplicatedDataSource.builder().name("orders");
+    List<HikariDataSource> pools = new ArrayList<>();
+    for (String url : settings.nodes()) {
+      HikariDataSource pool = new HikariDataSource();
+      pool.setJdbcUrl(url);
+      pool.setMinimumIdle(2);
+      pool.setMaximumPoolSize(16);
+      pool.setConnectionTimeout(1_000); // The data source retries until its own maxWait.
+      pool.setInitializationFailTimeout(-1);
+      pools.add(pool);
+      builder.node("node-" + pools.size(), pool);
+    }
+    ReplicatedDataSource source = builder.build();
+    source.onClose(() -> pools.forEach(HikariDataSource::close));
+    return source;
+  }
+
+  /** As a service, this part is an OAuth 2 client, and sends its token with every call. */
+  @Bean
+  @Profile("split")
+  RpcCustomizer sendRpcTokens(
+      @Value("${shop.accounts.url}") URI accounts, Settings settings) {
+    BearerTokens tokens =
+        BearerTokens.of(new ClientCredentials(accounts.resolve("/oauth2/token"), "orders", settings.clientSecret(), "stock", "payments"));
+    return new RpcCustomizer() {
+      @Override
+      public void customize(String name, RpcClientBuilder client) {
+        client.interceptor(tokens);
+      }
+    };
+  }
+}

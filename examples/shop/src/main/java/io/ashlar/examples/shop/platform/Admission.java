@@ -1,0 +1,96 @@
+package io.ashlar.examples.shop.platform;
+
+import org.springframework.stereotype.Component;
+import io.ashlar.resilience.shedding.Criticality;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.shedding.LoadShedder;
+import java.util.Locale;
+import org.springframework.web.filter.OncePerRequestFilter;
+import org.springframework.core.Ordered;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.metrics.ResilienceMetrics;
+import jakarta.servlet.ServletException;
+import java.util.Set;
+import org.springframework.core.annotation.Order;
+
+/**
+ * Decides whether a request is served at all, before sessions or tokens cost anything. A limit for
+ * each address stops a single client. The load shedder handles overload by many clients: it serves
+ * a few requests at full speed and rejects the excess immediately.
+ */
+@Component
+@Order(Ordered.HIGHEST_PRECEDENCE + 10)
+class Admission extends OncePerRequestFilter {
+  /** These paths hash a password, which takes as much time as hundreds of pages. */
+  private static final Set<String> EXPENSIVE = Set.of("/login", "/register", "/oauth2/token");
+
+  private static final int EXPENSIVE_PERMITS = 10;
+
+  private final KeyedLimiter addresses;
+  private final KeyedLimiter logins;
+  private final LoadShedder shedder;
+
+  /** Separate, so that requests that wait for a failed database cannot displace cached pages. */
+  private final LoadShedder cachedPages;
+
+  Admission(ShopProperties.Limits limits, LoadShedder shedder, ResilienceMetrics metrics) {
+    this.shedder = shedder;
+    cachedPages = LoadShedder.builder(shedder.limit()).name("cached-pages").build();
+ addresses = limits.address().limiter("address");
+    logins = limits.login().limiter("login");
+    metrics.keyedLimiter(addresses).keyedLimiter(logins).shedder(shedder).shedder(cachedPages);
+  }
+
+  @Override
+  protected void doFilterInternal(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    try {
+      // The servlet path is decoded and normalized, so no spelling evades a limit.
+      String post = request.getMethod().equals("POST") ? request.getServletPath() : "";
+      limit(request, post);
+      HttpServletRequest received = ReceivedRequest.of(request); // A slow upload holds no permit.
+ LoadShedder door = isCached(request) ? cachedPages : shedder;
+ door.acquire(criticality(post));
+      try {
+        chain.doFilter(received, response);
+      } finally {
+        door.release();
+      }
+    } catch (RuntimeException e) {
+      if (!Problems.sendIfExpected(request, response, e)) {
+        throw e;
+      }
+    }
+  }
+
+  private void limit(HttpServletRequest request, String post) {
+    String address = request.getRemoteAddr();
+    int permits = EXPENSIVE.contains(post) ? EXPENSIVE_PERMITS : 1;
+    long wait = addresses.request(address, permits, addresses.now());
+    if (wait != 0) {
+      throw new RateLimitedException(addresses.name(), permits, wait);
+    }
+    if (post.equals("/login")) {
+      // With the address in the key, an attacker cannot lock the real user out.
+      String user = String.valueOf(request.getParameter("username"));
+      logins.acquire(address + " " + user.trim().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  private static boolean isCached(HttpServletRequest request) {
+    String path = request.getServletPath();
+    return path.startsWith("/products/") || path.startsWith("/assets/") || (path.equals("/") && request.getQueryString() == null);
+  }
+
+  private static Criticality criticality(String post) {
+    if (post.startsWith("/webhooks/")) {
+      return Criticality.CRITICAL;
+    }
+    return post.contains("/sales/") ? Criticality.SHEDDABLE : Criticality.NORMAL;
+  }
+}

@@ -1,0 +1,17 @@
+package io.ashlar.examples.shop.platform;
+import java.math.BigDecimal;
+
+/** Formats amounts. The shop has one currency, and counts in cents. */
+public final class Money {
+  private Money() {}
+
+  /** {@return an amount such as {@code 12.50}} */
+  public static String decimal(long cents) {
+    return BigDecimal.valueOf(cents, 2).toPlainString();
+  }
+
+  /** {@return an amount such as {@code $12.50}} */
+  public static String format(long cents) {
+    return "$" + decimal(cents);
+  }
+}

@@ -1,0 +1,48 @@
+# One part as a service behind the proxy. The launcher supplies the addresses.
+spring.application.name: ${shop.part}
+server.forward-headers-strategy: framework
+springdoc.api-docs.path: /openapi/${shop.part}
+ashlar.coordination.registration.service: ${shop.part}-web
+
+---
+spring.config.activate.on-profile: accounts
+shop.part: accounts
+ashlar.messaging.enabled: false
+springdoc.swagger-ui.urls:
+  - {name: Products, url: /openapi/catalog}
+  - {name: Orders and sales, url: /openapi/orders}
+  - {name: Notifications, url: /openapi/notifications}
+  - {name: Users, url: /openapi/accounts}
+
+---
+spring.config.activate.on-profile: catalog
+shop.part: catalog
+ashlar:
+  messaging.enabled: false
+  coordination.registration.rpc-service: catalog
+
+---
+spring.config.activate.on-profile: payments
+shop.part: payments
+springdoc.api-docs.enabled: false
+ashlar.coordination.registration.rpc-service: payments
+
+---
+spring.config.activate.on-profile: notifications
+shop.part: notifications
+# A batch shares one commit, which is safe here: the listener sets no session state.
+ashlar.messaging.inboxes.notifications.max-batch: 100
+
+---
+spring.config.activate.on-profile: orders
+shop.part: orders
+ashlar.rpc.clients: # without addresses, so they follow the registry
+  catalog: {services: io.ashlar.examples.shop.contract.Catalog, timeout: "${shop.timeout}", fail-fast: true}
+  payments: {services: io.ashlar.examples.shop.contract.Payments, timeout: "${shop.timeout}", fail-fast: true}
+
+---
+spring.config.activate.on-profile: catalog | payments # These need no Redis.
+spring.autoconfigure.exclude: >
+  ${shop.unused},
+  org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration,
+  org.springframework.boot.session.data.redis.autoconfigure.SessionDataRedisAutoConfiguration

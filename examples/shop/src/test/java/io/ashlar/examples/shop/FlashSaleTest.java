@@ -1,0 +1,236 @@
+package io.ashlar.examples.shop;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentHashMap;
+import io.ashlar.examples.shop.launch.Deployment;
+import org.junit.jupiter.api.extension.ExtendWith;
+import java.io.IOException;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import java.util.List;
+import io.ashlar.resilience.shedding.LoadShedder;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.Map;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import org.junit.jupiter.api.Test;
+import java.util.UUID;
+import io.ashlar.examples.shop.attack.Visitor;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
+import static io.ashlar.examples.shop.RunningShop.concurrently;
+import static io.ashlar.examples.shop.RunningShop.eventually;
+import org.junit.jupiter.api.Tag;
+
+@ExtendWith(RunningShop.Shared.class)
+class FlashSaleTest {
+  private final String id = UUID.randomUUID().toString();
+  private final String path = "/api/v1/sales/" + id;
+  private final String holders = "sale:{" + id + "}:holders";
+
+  @Test
+  void databaseHasTheLastWordWhenRedisLosesItsData(RunningShop shop) {
+    open(shop, 5, 600);
+
+    sell(shop, 5, 40, () -> redis(shop).delete(holders));
+  }
+
+  @Test
+  @Tag("soak")
+  void redisKilledInMidSaleSellsEachPhoneOnce() throws IOException {
+    try (RunningShop shop = new RunningShop(ShopApplication.class, Map.of("shop.timeout", "5s"))) {
+      open(shop, 100, 600);
+      Visitor browser = shop.visitor();
+      browser.register(Map.of());
+
+      sell(
+          shop,
+          100,
+          10_000,
+          () -> {
+            shop.redis.kill(); // This server persists nothing.
+            browser.get("/products/1").expect(200);
+            assertThat(browser.get("/sales/" + id).expect(200).body()).contains("the count is not shown");
+            browser.get("/orders").expect(503);
+ assertThat(shop.visitor().get("/login").expect(503).body()).contains("Retry later");
+            shop.redis.restart();
+          });
+    }
+  }
+
+  /** Lets all buyers try until they get a decision, and causes a fault after a third is sold. */
+  private void sell(RunningShop shop, int units, int buyers, Runnable fault) {
+    List<String> tokens = shop.tokens.customers(id, buyers);
+    AtomicInteger told = new AtomicInteger();
+    LongAdder retries = new LongAdder();
+    Map<Integer, String> sold = new ConcurrentHashMap<>();
+    IntFunction<Integer> attempt =
+        i -> {
+          AtomicReference<Reply> last = new AtomicReference<>();
+          eventually(() -> {
+            retries.add(last.get() == null ? 0 : 1);
+            last.set(buy(shop.visitor().withToken(tokens.get(i)), "CARD"));
+            assertThat(last.get().status()).isNotIn(429, 503);
+          });
+          if (last.get().status() != 409 && sold.put(i, last.get().expect(201).text("id")) == null && told.incrementAndGet() == units / 3 + 1) {
+            fault.run();
+          }
+          return i;
+        };
+
+    concurrently(buyers, attempt);
+    int inTheRush = sold.size();
+    // A reservation whose response was lost has blocked its unit for a moment.
+    AtomicInteger latecomer = new AtomicInteger(buyers);
+    eventually(() -> {
+      attempt.apply(Math.floorMod(latecomer.decrementAndGet(), buyers));
+      assertThat(sold.size()).isGreaterThanOrEqualTo(units);
+    });
+
+    JdbcClient sql = Deployment.sql(shop.database);
+    assertThat(sold).hasSize(units);
+    assertThat(sql.sql("SELECT order_id FROM sale_unit WHERE sale = ?").param(id).query(String.class).list()).containsExactlyInAnyOrderElementsOf(sold.values());
+    String confirmed = "SELECT count(*) || ' orders, ' || count(DISTINCT customer) || ' buyers' FROM order_summary WHERE customer LIKE ? AND status = 'CONFIRMED'";
+    eventually(() -> assertThat(sql.sql(confirmed).param(id + "%").query(String.class).single()).isEqualTo(units + " orders, " + units + " buyers"));
+    System.out.printf("%s buyers, %s told sold (%s in the rush), %s retries%n", buyers, sold.size(), inTheRush, retries);
+  }
+
+  @Test
+  @Tag("ci")
+  void buyerWhoRepeatsTheRequestGetsTheSameOrder(RunningShop shop) {
+    open(shop, 2, 600);
+    Visitor buyer = shop.customer();
+    String order = buy(buyer, "CARD").expect(201).text("id");
+
+    assertThat(buy(buyer, "CARD").expect(201).text("id")).isEqualTo(order);
+    buy(shop.customer(), "CARD").expect(201);
+    redis(shop).delete(List.of(holders, "sale:{" + id + "}:fresh"));
+
+    buy(shop.customer(), "CARD").expect(409);
+    assertThat(buy(buyer, "CARD").expect(201).text("id")).isEqualTo(order);
+    assertThat(buyer.get("/sales/" + id).body()).contains("Sold out");
+  }
+
+  @Test
+  @Tag("ci")
+  void reservationWithoutAnOrderReturns(RunningShop shop) {
+    open(shop, 1, 600);
+    // The state after a process has died between the script and its commit.
+    redis(shop).opsForZSet().add(holders, "lost@shop.example", System.currentTimeMillis() + 86_400_000);
+    buy(shop.customer(), "CARD").expect(409);
+
+    redis(shop).opsForZSet().add(holders, "lost@shop.example", System.currentTimeMillis() - 60_000);
+
+    buy(shop.customer(), "CARD").expect(201);
+  }
+
+  @Test
+  @Tag("ci")
+  void unpaidOrderReturnsItsUnitAfterItsTimeLimit(RunningShop shop) {
+    open(shop, 1, 1);
+    Visitor slow = shop.customer();
+    Reply order = buy(slow, "TRANSFER").expect(201);
+    JdbcClient sql = shop.context.getBean(JdbcClient.class);
+
+    eventually(() -> {
+      // The periodic check of the payment, which these tests have set to a day.
+      sql.sql("UPDATE ashlar_sharding.saga SET due = now() WHERE id = ?").param(order.text("id")).update();
+      assertThat(slow.get(order.header("Location")).text("reason")).isEqualTo("not paid in time");
+    });
+
+    eventually(() -> assertThat(slow.get(path).text("left")).isEqualTo("1"));
+    buy(shop.customer(), "CARD").expect(201);
+  }
+
+  @Test
+  @Tag("ci")
+  void botIsLimited(RunningShop shop) {
+    open(shop, 1, 600);
+    Visitor bot = shop.customer();
+
+    eventually(() -> assertThat(concurrently(8, i -> buy(bot, "CARD").status())).contains(429));
+  }
+
+  @Test
+  @Tag("ci")
+  void saleGoesOnWhileRedisFails(RunningShop shop) {
+    open(shop, 1, 600);
+    Visitor browser = shop.visitor();
+    browser.register(Map.of());
+
+    redis(shop).opsForValue().set(holders, "the wrong type, so that the script fails");
+
+    assertThat(browser.get("/sales/" + id).expect(200).body()).contains("the count is not shown");
+    String checkout = "/checkout/sales/" + id;
+    assertThat(browser.submit(checkout, checkout, Map.of("paymentMethod", "CARD")).header("Location")).contains("/orders/");
+    buy(shop.customer(), "CARD").expect(409);
+  }
+
+  @Test
+  @Tag("ci")
+  void peakIsShed(RunningShop shop) {
+    open(shop, 1, 600);
+    Visitor buyer = shop.customer();
+    LoadShedder shedder = shop.context.getBean(LoadShedder.class);
+    int permits = shedder.limit();
+
+    IntStream.range(0, permits).forEach(i -> eventually(() -> assertThat(shedder.tryAcquire()).isTrue()));
+    try {
+      assertThat(buy(buyer, "CARD").expect(503).header("Retry-After")).isNotEmpty();
+ buyer.get("/products/1").expect(200);
+    } finally {
+      IntStream.range(0, permits).forEach(i -> shedder.release());
+    }
+
+    buy(buyer, "CARD").expect(201);
+  }
+
+  @Test
+  @Tag("ci")
+  void saleTakesItsUnitsFromTheCatalogOnce(RunningShop shop) {
+    long product = shop.newProduct(10);
+
+    shop.admin().call("PUT", path, terms(product, 11, 600)).expect(400);
+    shop.admin().call("PUT", path, terms(product, 4, 600)).expect(200);
+    shop.admin().call("PUT", path, terms(product, 4, 600)).expect(200);
+    shop.admin().call("PUT", path, terms(product, 5, 600)).expect(409);
+    shop.customer().call("PUT", path, terms(product, 4, 600)).expect(403);
+
+    assertThat(shop.stock(product)).isEqualTo(6);
+    shop.visitor().get("/api/v1/sales/unknown").expect(404);
+  }
+
+  @Test
+  @Tag("ci")
+  void endedSaleReturnsItsUnitsToTheCatalogOnce(RunningShop shop) {
+    long product = shop.newProduct(3);
+    shop.admin().call("PUT", path, terms(product, 3, 600)).expect(200);
+    Visitor buyer = shop.customer();
+    String order = buy(buyer, "TRANSFER").expect(201).header("Location");
+
+    shop.admin().call("DELETE", path, "").expect(204);
+    shop.admin().call("DELETE", path, "").expect(204);
+
+    buy(shop.customer(), "CARD").expect(409);
+    assertThat(shop.stock(product)).isEqualTo(2);
+    buyer.call("POST", order + "/cancellation", "").expect(200);
+    eventually(() -> assertThat(shop.stock(product)).isEqualTo(3));
+  }
+
+  private void open(RunningShop shop, int units, int payWithinSeconds) {
+    shop.admin().call("PUT", path, terms(shop.newProduct(units), units, payWithinSeconds)).expect(200);
+  }
+
+  private static Map<String, Object> terms(long product, int units, int payWithinSeconds) {
+    return Map.of("productId", product, "units", units, "priceCents", 99, "payWithinSeconds", payWithinSeconds);
+  }
+
+  private Reply buy(Visitor buyer, String method) {
+    return buyer.call("POST", path + "/orders", Map.of("paymentMethod", method));
+  }
+
+  private static StringRedisTemplate redis(RunningShop shop) {
+    return shop.context.getBean(StringRedisTemplate.class);
+  }
+}

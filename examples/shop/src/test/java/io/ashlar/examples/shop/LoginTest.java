@@ -1,0 +1,176 @@
+package io.ashlar.examples.shop;
+import org.junit.jupiter.api.Tag;
+
+import java.util.Base64;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import org.springframework.security.crypto.password.PasswordEncoder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import java.util.Locale;
+import java.util.Map;
+import java.text.ParseException;
+import com.nimbusds.jwt.SignedJWT;
+import org.junit.jupiter.api.Test;
+import io.ashlar.examples.shop.attack.Visitor;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
+import static io.ashlar.examples.shop.RunningShop.concurrently;
+import static io.ashlar.examples.shop.RunningShop.product;
+
+@ExtendWith(RunningShop.Shared.class)
+class LoginTest {
+  private final RunningShop shop;
+  private final Visitor browser;
+  private final String email;
+
+  LoginTest(RunningShop shop) {
+    this.shop = shop;
+    browser = shop.visitor();
+    email = browser.register(Map.of("name", "Bea"));
+  }
+
+  @Test
+  void codeWithItsVerifierYieldsATokenForFiveMinutes() throws ParseException {
+    String verifier = "v".repeat(43);
+    String code = Visitor.codeOf(browser.authorize(Visitor.CALLBACK, verifier));
+
+    browser.redeem(code, "w".repeat(43)).expect(400);
+    String token = browser.redeem(code, verifier).expect(200).text("access_token");
+    browser.redeem(code, verifier).expect(400);
+
+    assertThat(browser.withToken(token).get("/api/v1/me").text("email")).isEqualTo(email);
+    Map<String, Object> claims = SignedJWT.parse(token).getPayload().toJSONObject();
+    assertThat((Long) claims.get("exp") - (Long) claims.get("iat")).isEqualTo(300);
+  }
+
+  @Test
+  @Tag("ci")
+  void secondUseOfARefreshTokenRevokesTheGrant() {
+    String first = browser.grant().text("refresh_token");
+    String second = browser.refresh(first).expect(200).text("refresh_token");
+
+    browser.refresh(first).expect(400);
+
+    browser.refresh(second).expect(400);
+  }
+
+  @Test
+  @Tag("ci")
+  void ofConcurrentRefreshesOnlyOneSucceeds() {
+    String token = browser.grant().text("refresh_token");
+
+    assertThat(concurrently(8, i -> browser.refresh(token).status())).containsOnly(200, 400).containsOnlyOnce(200);
+  }
+
+  @Test
+  @Tag("ci")
+  void ofConcurrentUsesOfACodeOnlyOneSucceeds() {
+    String verifier = "v".repeat(43);
+    String code = Visitor.codeOf(browser.authorize(Visitor.CALLBACK, verifier));
+
+    assertThat(concurrently(8, i -> browser.redeem(code, verifier).status())).containsOnly(200, 400).containsOnlyOnce(200);
+  }
+
+  @Test
+  @Tag("ci")
+  void shortVerifierIsRejected() {
+    browser.redeem(Visitor.codeOf(browser.authorize(Visitor.CALLBACK, "a")), "a").expect(400);
+  }
+
+  @Test
+  @Tag("ci")
+  void rejectedRefreshLeavesTheTokenValid() {
+    String token = browser.grant().text("refresh_token");
+
+    browser.token("partner", Map.of("grant_type", "refresh_token", "refresh_token", token, "scope", "other")).expect(400);
+    browser.refresh(token + "\0").expect(400);
+
+    browser.refresh(token).expect(200);
+  }
+
+  @Test
+  @Tag("ci")
+  void administratorsRoleNeedsItsScope() {
+    Visitor admin = shop.visitor();
+    admin.logIn("admin@shop.example", "admin-password");
+
+    assertThat(roles(admin.grant().text("access_token"))).doesNotContain("ADMIN");
+    assertThat(roles(admin.grantAllScopes())).contains("ADMIN");
+    assertThat(roles(browser.grantAllScopes())).doesNotContain("ADMIN");
+  }
+
+  private String roles(String token) {
+    return browser.withToken(token).get("/api/v1/me").expect(200).json().get("roles").toString();
+  }
+
+  @Test
+  @Tag("ci")
+  void passwordMustMatchBeyondItsFirst72Bytes() {
+    PasswordEncoder passwords = shop.context.getBean(PasswordEncoder.class);
+    String longest = "a".repeat(72);
+
+    assertThat(passwords.matches(longest + "b", passwords.encode(longest))).isFalse();
+  }
+
+  @Test
+  @Tag("ci")
+  void formOfAnEndedSessionLeadsToTheLogin() {
+    String next = browser.stranger().post("/logout", Map.of("_csrf", "old")).redirect();
+
+    assertThat(browser.stranger().get(next).body()).contains("Your session has ended");
+  }
+
+  @Test
+  @Tag("ci")
+  void unreadableSessionCountsAsNone() {
+    StringRedisTemplate redis = shop.context.getBean(StringRedisTemplate.class);
+    String key = "spring:session:sessions:" + new String(Base64.getDecoder().decode(browser.cookies().get("SESSION")), UTF_8);
+
+    redis.opsForHash().put(key, "sessionAttr:SPRING_SECURITY_CONTEXT", "of another release");
+    assertThat(browser.get("/account").redirect()).contains("/login");
+
+    redis.opsForHash().delete(key, "creationTime");
+    browser.get("/login").expect(200);
+  }
+
+  @Test
+  @Tag("ci")
+  void clientHasItsScopeButNoRole() {
+    Visitor warehouse = browser.withToken(browser.clientToken("warehouse", "catalog"));
+
+    warehouse.call("POST", "/api/v1/products", product("Tile", "tiles", 1, 1)).expect(201);
+    warehouse.get("/api/v1/orders").expect(403);
+    assertThat(browser.get("/api/v1/orders").expect(401).header("WWW-Authenticate")).startsWith("Bearer");
+  }
+
+  @Test
+  @Tag("ci")
+  void lockEndsSessionsAndGrants() {
+    Reply tokens = browser.grant();
+    String lock = "/api/v1/users/" + email + "/lock";
+    browser.withToken(tokens.text("access_token")).call("PUT", lock, "").expect(403);
+    assertThat(browser.get("/account").body()).contains("Hello, Bea");
+
+    shop.admin().call("PUT", lock, "").expect(204);
+
+    assertThat(Visitor.codeOf(browser.authorize(Visitor.CALLBACK, "v".repeat(43)))).isEmpty();
+    browser.get("/account").expect(302);
+    browser.refresh(tokens.text("refresh_token")).expect(400);
+    assertThat(browser.logIn(email, Visitor.PASSWORD).header("Location")).endsWith("error");
+    shop.admin().call("DELETE", lock, "").expect(204);
+    assertThat(browser.logIn(email.toUpperCase(Locale.ROOT), Visitor.PASSWORD).header("Location")).doesNotContain("error");
+  }
+
+  @Test
+  @Tag("ci")
+  void registrationExplainsWhatIsWrong() {
+    assertThat(register(email, Visitor.PASSWORD)).contains("already registered");
+    assertThat(register("orders", "short")).contains("The email must", "at least 8");
+    assertThat(register("long@shop.example", "ü".repeat(40))).contains("72 bytes");
+  }
+
+  private String register(String address, String password) {
+    Map<String, String> form = Map.of("email", address, "name", "Eve", "password", password);
+    return browser.stranger().submit("/register", "/register", form).expect(400).body();
+  }
+}
