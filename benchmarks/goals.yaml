@@ -764,3 +764,16 @@ kv:
       - {kind: ratio, peer: hazelcast, target: 1.0}
     failed:
       - {kind: absolute, floor: 0.5, target: 0}
+
+shop:
+  pages:
+    rate:
+      - {kind: absolute, floor: 2000, target: 6000}
+  sale:
+    rate:
+      - {kind: absolute, floor: 2000, target: 8000}
+    p99:
+      - {kind: absolute, floor: 200, target: 50}
+  orders-split:
+    rate:
+      - {kind: absolute, floor: 100, target: 500}

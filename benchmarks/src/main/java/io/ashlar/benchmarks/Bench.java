@@ -29,6 +29,7 @@ import io.ashlar.benchmarks.suites.raft.RaftSuite;
 import io.ashlar.benchmarks.suites.resilience.ResilienceSuite;
 import io.ashlar.benchmarks.suites.rpc.RpcSuite;
 import io.ashlar.benchmarks.suites.sharding.ShardingSuite;
+import io.ashlar.benchmarks.suites.shop.ShopSuite;
 import io.ashlar.benchmarks.suites.spring.SpringSuite;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URISyntaxException;
@@ -89,7 +90,8 @@ public final class Bench {
         // Last, because its servers stay until the run ends.
         CoordinationSuite.suite(versions),
         MessagingSuite.suite(versions),
-        ShardingSuite.suite(versions));
+        ShardingSuite.suite(versions),
+        ShopSuite.suite());
   }
 
   /**

@@ -1,0 +1,5 @@
+/** The suite {@code shop}. */
+@NullMarked
+package io.ashlar.benchmarks.suites.shop;
+
+import org.jspecify.annotations.NullMarked;
