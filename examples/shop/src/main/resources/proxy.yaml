@@ -17,7 +17,7 @@ routes:
   - {path: /actuator, respond: 404}
   - {exactPath: /, cluster: catalog}
   - {path: /products, cluster: catalog}
-  - {path: /assets, cluster: catalog}
+  - {path: /assets, cluster: orders} # Every service has them, and this one runs twice.
   - {path: /api/v1/products, cluster: catalog}
   - {path: /api/v2/products, cluster: catalog}
   - {path: /openapi/catalog, cluster: catalog}

@@ -111,12 +111,12 @@ public final class ShopSuite {
                 "{\"productId\":%s,\"priceCents\":100,\"quantity\":1,\"paymentMethod\":\"CARD\"}".formatted(products[i % products.length]));
     Ladder.Step orders =
         rate -> shop.lines().run(16, rate, (int) (3 * rate), order, reply -> reply.status() == 201 && reply.body().contains("CONFIRMED"));
-    Ladder ladder = new Ladder(50, 500, orders);
-    ladder.warmUp(Duration.ofSeconds(40));
+    Ladder ladder = new Ladder(20, 500, orders);
+    ladder.warmUp(Duration.ofSeconds(60));
     return () -> {
       double highest = ladder.climb();
-      orders.run(10); // Lets the backlog of the last step drain.
-      Lines.Result light = orders.run(30);
+      orders.run(5); // Lets the backlog of the last step drain.
+      Lines.Result light = orders.run(10);
       return Map.of("rate", highest, "p50", light.millis(50), "p99", light.millis(99), "memory", shop.mebibytes());
     };
   }
