@@ -57,7 +57,8 @@ class LinterTest {
 
   @Test
   void maximumRateIsNoAverage() {
-    assertThat(lint("inputs: {cost: 10 us}\nresults: {max_rate: 1 / cost in requests/s}")).isEmpty();
+    assertThat(lint("inputs: {cost: 10 us}\nresults: {max_rate: 1 / cost in requests/s}"))
+        .isEmpty();
   }
 
   @Test

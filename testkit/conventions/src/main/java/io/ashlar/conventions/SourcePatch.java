@@ -65,7 +65,8 @@ public record SourcePatch(String root, String file, String original, String repl
     Outputs outputs = new Outputs(compiler.getStandardFileManager(null, null, UTF_8));
     StringWriter errors = new StringWriter();
     List<String> options =
-        List.of("-proc:none", "-nowarn", "-parameters", "-cp", System.getProperty("java.class.path"));
+        List.of(
+            "-proc:none", "-nowarn", "-parameters", "-cp", System.getProperty("java.class.path"));
     JavaFileObject changed = new Source(file, source.replace(original, replacement));
     if (!compiler.getTask(errors, outputs, null, options, null, List.of(changed)).call()) {
       throw new AssertionError(this + " does not compile: " + errors);

@@ -1,15 +1,15 @@
 package io.ashlar.benchmarks.suites.examples;
 
-import io.ashlar.benchmarks.harness.Session;
-import java.net.URI;
-import java.nio.file.Path;
 import io.ashlar.benchmarks.harness.Metric;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.Map;
+import io.ashlar.benchmarks.harness.Session;
 import io.ashlar.benchmarks.harness.Subject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
 
 /** Runs the command {@code measure} of the ride-sharing example, whose fleet is the load. */
 final class DriversCase extends ExampleCase {
@@ -41,17 +41,22 @@ final class DriversCase extends ExampleCase {
   Map<String, Double> run(Subject subject, Session session) throws IOException {
     try (Prompt city = start(session, Map.of())) {
       Object unused = city.await("is ready");
-      try (InputStream map = URI.create("http://127.0.0.1:" + PORT + "/state").toURL().openStream()) {
+      try (InputStream map =
+          URI.create("http://127.0.0.1:" + PORT + "/state").toURL().openStream()) {
         unused = map.readAllBytes();
       }
       double start = city.secondsSinceStart();
       double positions = city.type("measure").awaitNumber("([0-9,]+) positions/s");
       Matcher nearest = city.await("p50 ([0-9.]+) ms, p99 ([0-9.]+) ms");
       return Map.of(
-          "positions", positions,
-          "nearest-p50", Double.valueOf(nearest.group(1)),
-          "nearest-p99", Double.valueOf(nearest.group(2)),
-          "start", start);
+          "positions",
+          positions,
+          "nearest-p50",
+          Double.valueOf(nearest.group(1)),
+          "nearest-p99",
+          Double.valueOf(nearest.group(2)),
+          "start",
+          start);
     }
   }
 }

@@ -1,18 +1,17 @@
 package io.ashlar.benchmarks.suites.examples;
 
-import io.ashlar.benchmarks.harness.Session;
-import io.ashlar.benchmarks.harness.Measurement;
-import java.util.List;
-import io.ashlar.benchmarks.harness.Round;
-import java.util.concurrent.CompletionException;
-import java.io.IOException;
-import io.ashlar.benchmarks.harness.MeasurementException;
 import io.ashlar.benchmarks.harness.Case;
-import io.ashlar.benchmarks.harness.Subject;
-import java.util.Map;
-import java.nio.file.Path;
-
 import io.ashlar.benchmarks.harness.Conditions;
+import io.ashlar.benchmarks.harness.Measurement;
+import io.ashlar.benchmarks.harness.MeasurementException;
+import io.ashlar.benchmarks.harness.Round;
+import io.ashlar.benchmarks.harness.Session;
+import io.ashlar.benchmarks.harness.Subject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
 
 /** A case that runs the start script of an example. */
 abstract class ExampleCase implements Case {
@@ -28,7 +27,8 @@ abstract class ExampleCase implements Case {
   }
 
   /** Measures one subject once, and checks the work that it measures. */
-  abstract Map<String, Double> run(Subject subject, Session session) throws IOException, InterruptedException;
+  abstract Map<String, Double> run(Subject subject, Session session)
+      throws IOException, InterruptedException;
 
   final Prompt start(Session session, Map<String, String> settings) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(folder.resolve("start").toString());

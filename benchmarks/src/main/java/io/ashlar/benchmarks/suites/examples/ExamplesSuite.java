@@ -2,10 +2,10 @@ package io.ashlar.benchmarks.suites.examples;
 
 import io.ashlar.benchmarks.harness.Case;
 import io.ashlar.benchmarks.harness.Metric;
-import java.util.List;
 import io.ashlar.benchmarks.harness.Suite;
-import java.util.Set;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 
 /** The four classic systems. Each measurement starts its system with the README's command. */
 public final class ExamplesSuite {
@@ -28,6 +28,11 @@ public final class ExamplesSuite {
             new RedirectsCase(examples.resolve("shortener")),
             new DriversCase(examples.resolve("rides")),
             new FileWriteCase(examples.resolve("filesystem")));
-    return new Suite(NAME, "four systems with all their processes and their load on one machine", cases, "redis", Set.of());
+    return new Suite(
+        NAME,
+        "four systems with all their processes and their load on one machine",
+        cases,
+        "redis",
+        Set.of());
   }
 }

@@ -1,20 +1,20 @@
 package io.ashlar.benchmarks.suites.examples;
 
-import io.ashlar.benchmarks.harness.Session;
-import java.nio.file.Files;
-import java.util.List;
-import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.concurrent.ThreadLocalRandom;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
 import io.ashlar.benchmarks.harness.Metric;
-import java.util.Map;
+import io.ashlar.benchmarks.harness.Session;
 import io.ashlar.benchmarks.harness.Subject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Stores a file with three replicas, and writes three plain files of its size right afterwards. */
 final class FileWriteCase extends ExampleCase {
@@ -66,7 +66,9 @@ final class FileWriteCase extends ExampleCase {
 
         begin = System.nanoTime();
         files.subList(0, 3).stream()
-            .map(file -> CompletableFuture.runAsync(() -> writeAndSync(file), task -> new Thread(task).start()))
+            .map(file ->
+                CompletableFuture.runAsync(
+                    () -> writeAndSync(file), task -> new Thread(task).start()))
             .toList()
             .forEach(CompletableFuture::join);
         double disk = MEBIBYTES / secondsSince(begin);

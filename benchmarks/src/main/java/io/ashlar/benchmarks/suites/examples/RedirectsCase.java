@@ -1,27 +1,28 @@
 package io.ashlar.benchmarks.suites.examples;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.benchmarks.harness.Metric;
 import io.ashlar.benchmarks.harness.Session;
-import java.net.InetAddress;
-import java.util.List;
-import java.net.Socket;
+import io.ashlar.benchmarks.harness.Subject;
 import io.ashlar.benchmarks.harness.loop.OpenLoop;
+import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.net.URI;
-import java.util.ArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import org.HdrHistogram.Histogram;
-import org.HdrHistogram.ConcurrentHistogram;
-import java.io.EOFException;
-import io.ashlar.benchmarks.harness.Metric;
-import java.util.Map;
-import io.ashlar.benchmarks.harness.Subject;
-import java.io.BufferedReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
 /** Redirects through the proxy on a fixed schedule. Every response must name the right target. */
 final class RedirectsCase extends ExampleCase {
@@ -51,7 +52,8 @@ final class RedirectsCase extends ExampleCase {
 
   @Override
   public List<Metric> metrics() {
-    return List.of(Metric.lowerIsBetter("p99", "ms"), Metric.lowerIsBetter("p50", "ms"), ExamplesSuite.START);
+    return List.of(
+        Metric.lowerIsBetter("p99", "ms"), Metric.lowerIsBetter("p50", "ms"), ExamplesSuite.START);
   }
 
   @Override
@@ -63,36 +65,39 @@ final class RedirectsCase extends ExampleCase {
       }
       double start = service.secondsSinceStart();
       String[] paths = new String[LINKS];
-      onAllConnections(
-          (connection, number) -> {
-            for (int link = number; link < LINKS; link += CONNECTIONS) {
-              paths[link] = connection.create(link);
-            }
-          });
+      onAllConnections((connection, number) -> {
+        for (int link = number; link < LINKS; link += CONNECTIONS) {
+          paths[link] = connection.create(link);
+        }
+      });
       // The backlog of the cold start is not carried into the measurement.
       unused = visit(paths, WARM_UP_SECONDS);
       Histogram latencies = visit(paths, MEASURED_SECONDS);
       return Map.of(
-          "p99", latencies.getValueAtPercentile(99) / 1e6, "p50", latencies.getValueAtPercentile(50) / 1e6, "start", start);
+          "p99",
+          latencies.getValueAtPercentile(99) / 1e6,
+          "p50",
+          latencies.getValueAtPercentile(50) / 1e6,
+          "start",
+          start);
     }
   }
 
   private static Histogram visit(String[] paths, int seconds) {
     Histogram latencies = new ConcurrentHistogram(3);
     int rate = PER_SECOND / CONNECTIONS;
-    onAllConnections(
-        (connection, number) -> {
-          LockSupport.parkNanos(number * 1_000_000_000L / PER_SECOND);
-          new OpenLoop(rate, LockSupport::parkNanos)
-              .run(
-                  count -> count < (long) rate * seconds,
-                  due -> {
-                    // Zipf's law with the exponent 1.
-                    int link = (int) Math.pow(LINKS + 1, ThreadLocalRandom.current().nextDouble()) - 1;
-                    connection.follow(paths[link], link);
-                    latencies.recordValue(System.nanoTime() - due);
-                  });
-        });
+    onAllConnections((connection, number) -> {
+      LockSupport.parkNanos(number * 1_000_000_000L / PER_SECOND);
+      new OpenLoop(rate, LockSupport::parkNanos)
+          .run(
+              count -> count < (long) rate * seconds,
+              due -> {
+                // Zipf's law with the exponent 1.
+                int link = (int) Math.pow(LINKS + 1, ThreadLocalRandom.current().nextDouble()) - 1;
+                connection.follow(paths[link], link);
+                latencies.recordValue(System.nanoTime() - due);
+              });
+    });
     return latencies;
   }
 
@@ -116,7 +121,8 @@ final class RedirectsCase extends ExampleCase {
   /** Just enough HTTP/1.1, because the client shares the cores with the system. */
   private static final class Connection implements AutoCloseable {
     private final Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT);
-    private final BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+    private final BufferedReader in =
+        new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
 
     Connection() throws IOException {
       socket.setTcpNoDelay(true);
@@ -141,7 +147,11 @@ final class RedirectsCase extends ExampleCase {
     /** Returns the header {@code Location} of the response. */
     private String exchange(String request, String body, String status) throws IOException {
       String length = body.isEmpty() ? "" : "Content-Length: " + body.length() + "\r\n";
-      socket.getOutputStream().write((request + " HTTP/1.1\r\nHost: localhost\r\n" + length + "\r\n" + body).getBytes(UTF_8));
+      socket
+          .getOutputStream()
+          .write(
+              (request + " HTTP/1.1\r\nHost: localhost\r\n" + length + "\r\n" + body)
+                  .getBytes(UTF_8));
       String line = in.readLine();
       if (line == null || !line.startsWith("HTTP/1.1 " + status)) {
         throw new IOException(request + " has got " + line);

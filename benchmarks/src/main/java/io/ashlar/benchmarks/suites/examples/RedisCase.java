@@ -1,17 +1,17 @@
 package io.ashlar.benchmarks.suites.examples;
 
-import io.ashlar.benchmarks.harness.Session;
-import java.nio.file.Files;
-import java.util.List;
-import java.io.IOException;
-import java.util.Optional;
-import java.io.File;
-import java.util.stream.Stream;
-import io.ashlar.benchmarks.harness.Subject;
 import io.ashlar.benchmarks.harness.Metric;
-import java.util.Map;
-import java.util.HashMap;
+import io.ashlar.benchmarks.harness.Session;
+import io.ashlar.benchmarks.harness.Subject;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The small Redis and the real one, both driven by {@code redis-benchmark}. */
 final class RedisCase extends ExampleCase {
@@ -40,15 +40,18 @@ final class RedisCase extends ExampleCase {
   @Override
   public List<Metric> metrics() {
     Stream<Metric> rates =
-        Stream.of("set", "get", "set-pipelined", "get-pipelined").map(name -> Metric.higherIsBetter(name, "ops/s"));
+        Stream.of("set", "get", "set-pipelined", "get-pipelined")
+            .map(name -> Metric.higherIsBetter(name, "ops/s"));
     return Stream.concat(rates, Stream.of(ExamplesSuite.START)).toList();
   }
 
   @Override
   public Optional<String> missing() {
-    List<String> path = List.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1));
+    List<String> path =
+        List.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1));
     return Stream.of("redis-server", "redis-benchmark", "redis-cli")
-        .filter(name -> path.stream().noneMatch(folder -> Files.isExecutable(Path.of(folder, name))))
+        .filter(
+            name -> path.stream().noneMatch(folder -> Files.isExecutable(Path.of(folder, name))))
         .findFirst()
         .map(name -> name + " is not installed: put it on the PATH");
   }
@@ -57,7 +60,10 @@ final class RedisCase extends ExampleCase {
   Map<String, Double> run(Subject subject, Session session) throws IOException {
     try (Prompt server =
         subject.equals(REAL)
-            ? new Prompt(tool("redis-server", "--dir " + session.scratch() + " --shutdown-on-sigterm nosave --port " + PORT))
+            ? new Prompt(
+                tool(
+                    "redis-server",
+                    "--dir " + session.scratch() + " --shutdown-on-sigterm nosave --port " + PORT))
             : start(session, Map.of("PERSISTENCE", "snapshot"))) {
       Object unused = server.await("is ready|Ready to accept");
       try (Prompt cli = new Prompt(tool("redis-cli", "-p " + PORT + " ping"))) {
@@ -72,8 +78,11 @@ final class RedisCase extends ExampleCase {
     }
   }
 
-  private static void load(Map<String, Double> values, String suffix, int pipeline, int requests) throws IOException {
-    String options = "-p %s -t set,get -c 50 -d 100 -r 100000 --csv -P %s -n %s".formatted(PORT, pipeline, requests);
+  private static void load(Map<String, Double> values, String suffix, int pipeline, int requests)
+      throws IOException {
+    String options =
+        "-p %s -t set,get -c 50 -d 100 -r 100000 --csv -P %s -n %s"
+            .formatted(PORT, pipeline, requests);
     try (Prompt client = new Prompt(tool("redis-benchmark", options))) {
       values.put("set" + suffix, client.awaitNumber("\"SET\",\"([0-9.]+)\""));
       values.put("get" + suffix, client.awaitNumber("\"GET\",\"([0-9.]+)\""));

@@ -1,8 +1,9 @@
 package io.ashlar.benchmarks.suites.shop;
 
-import java.time.Duration;
-import java.io.IOException;
 import io.ashlar.benchmarks.harness.MeasurementException;
+import java.io.IOException;
+import java.time.Duration;
+
 /** Finds the highest rate at which 99 % of the requests succeed within a time. Not thread-safe. */
 final class Ladder {
   private static final double FACTOR = 1.15;
@@ -49,7 +50,8 @@ final class Ladder {
       }
       rate *= hasFailed ? 1 : FACTOR;
     }
-    throw new MeasurementException("no limit for a p99 of " + maxMillis + " ms near " + rate + "/s");
+    throw new MeasurementException(
+        "no limit for a p99 of " + maxMillis + " ms near " + rate + "/s");
   }
 
   private boolean holds(Lines.Result result) {

@@ -1,27 +1,27 @@
 package io.ashlar.benchmarks.suites.shop;
 
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.io.BufferedReader;
+import java.util.List;
 import java.util.concurrent.Callable;
-import java.io.EOFException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.io.InputStreamReader;
-import java.util.function.IntFunction;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
-import javax.net.ssl.SSLSocket;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-import java.net.Socket;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
 
 /**
  * An open-loop load of different HTTP/1.1 requests. A request that is due takes the next free
@@ -47,8 +47,18 @@ record Lines(SocketFactory sockets, int port) {
 
   /** Returns a request; each header ends with CRLF, and the body is ASCII. */
   static String request(String method, String path, String headers, String json) {
-    String content = json.isEmpty() ? "" : "Content-Type: application/json\r\nContent-Length: " + json.length() + "\r\n";
-    return method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers + content + "\r\n" + json;
+    String content =
+        json.isEmpty()
+            ? ""
+            : "Content-Type: application/json\r\nContent-Length: " + json.length() + "\r\n";
+    return method
+        + " "
+        + path
+        + " HTTP/1.1\r\nHost: localhost\r\n"
+        + headers
+        + content
+        + "\r\n"
+        + json;
   }
 
   Reply call(String request) throws IOException {
@@ -57,7 +67,12 @@ record Lines(SocketFactory sockets, int port) {
     }
   }
 
-  Result run(int connections, double perSecond, int count, IntFunction<String> requests, Predicate<Reply> isRight)
+  Result run(
+      int connections,
+      double perSecond,
+      int count,
+      IntFunction<String> requests,
+      Predicate<Reply> isRight)
       throws IOException, InterruptedException {
     List<Line> lines = new ArrayList<>();
     ExecutorService threads = Executors.newFixedThreadPool(connections);
@@ -76,7 +91,8 @@ record Lines(SocketFactory sockets, int port) {
             while (System.nanoTime() - due < 0) {
               LockSupport.parkNanos(due - System.nanoTime());
             }
-            nanos[i] = isRight.test(line.call(requests.apply(i))) ? System.nanoTime() - due : FAILED_NANOS;
+            nanos[i] =
+                isRight.test(line.call(requests.apply(i))) ? System.nanoTime() - due : FAILED_NANOS;
           }
           return true;
         });
@@ -86,7 +102,8 @@ record Lines(SocketFactory sockets, int port) {
       }
       double seconds = Math.max((System.nanoTime() - begin) / 1e9, count / perSecond);
       Arrays.sort(nanos);
-      return new Result(nanos, Arrays.stream(nanos).filter(time -> time == FAILED_NANOS).count(), seconds);
+      return new Result(
+          nanos, Arrays.stream(nanos).filter(time -> time == FAILED_NANOS).count(), seconds);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } finally {
@@ -118,7 +135,8 @@ record Lines(SocketFactory sockets, int port) {
     }
 
     private BufferedReader reader() throws IOException {
-      return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
+      return new BufferedReader(
+          new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
     }
 
     Reply call(String request) throws IOException {

@@ -1,25 +1,26 @@
 package io.ashlar.benchmarks.suites.shop;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.benchmarks.harness.Session;
 import java.io.BufferedReader;
-import java.util.Comparator;
-import java.nio.file.Files;
-import java.security.GeneralSecurityException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.KeyStore;
-import java.util.List;
-import java.nio.file.Path;
-import javax.net.ssl.SSLContext;
-import io.ashlar.benchmarks.harness.Session;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import javax.net.ssl.TrustManagerFactory;
-import java.net.URI;
 import java.io.UncheckedIOException;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import javax.net.SocketFactory;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** A shop that {@code examples/shop/start} runs, controlled through its console. */
 final class ShopProcess {
@@ -39,7 +40,8 @@ final class ShopProcess {
   ShopProcess(Session session, boolean isSplit, int customers) throws IOException {
     data = session.scratch().resolve("shop").toAbsolutePath();
     deleteData();
-    Path start = session.libraries().toAbsolutePath().resolve("../../../examples/shop/start").normalize();
+    Path start =
+        session.libraries().toAbsolutePath().resolve("../../../examples/shop/start").normalize();
     ProcessBuilder builder = new ProcessBuilder(start.toString(), "--port=0", "--data=" + data);
     builder.command().addAll(WITHOUT_CLIENT_LIMITS);
     builder.command().addAll(isSplit ? List.of("--split") : List.of());
@@ -47,7 +49,10 @@ final class ShopProcess {
     launcher = builder.redirectErrorStream(true).start();
     output = launcher.inputReader(UTF_8);
     int port = URI.create(await("The shop:").strip()).getPort();
-    lines = new Lines(isSplit ? trusting(data.resolve("split/localhost.crt")) : SocketFactory.getDefault(), port);
+    lines =
+        new Lines(
+            isSplit ? trusting(data.resolve("split/localhost.crt")) : SocketFactory.getDefault(),
+            port);
     command("tokens " + customers + " " + data.resolve("tokens"));
     await("written");
     tokens = Files.readAllLines(data.resolve("tokens"));
@@ -56,7 +61,9 @@ final class ShopProcess {
   /** Returns the rest of the next line with a prefix. */
   private String await(String prefix) throws IOException {
     StringBuilder seen = new StringBuilder();
-    for (String line = output.readLine(); line != null && !line.startsWith("failed"); line = output.readLine()) {
+    for (String line = output.readLine();
+        line != null && !line.startsWith("failed");
+        line = output.readLine()) {
       if (line.startsWith(prefix)) {
         return line.substring(prefix.length());
       }
@@ -74,7 +81,8 @@ final class ShopProcess {
     try (InputStream pem = Files.newInputStream(certificate)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
-      store.setCertificateEntry("shop", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+      store.setCertificateEntry(
+          "shop", CertificateFactory.getInstance("X.509").generateCertificate(pem));
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
@@ -103,8 +111,12 @@ final class ShopProcess {
   }
 
   long createProduct() throws IOException {
-    String product = "{\"name\":\"Phone\",\"description\":\"\",\"category\":\"phones\",\"priceCents\":100,\"stock\":10000000}";
-    return new ObjectMapper().readTree(administer("POST", "/api/v1/products", product)).get("id").asLong();
+    String product =
+        "{\"name\":\"Phone\",\"description\":\"\",\"category\":\"phones\",\"priceCents\":100,\"stock\":10000000}";
+    return new ObjectMapper()
+        .readTree(administer("POST", "/api/v1/products", product))
+        .get("id")
+        .asLong();
   }
 
   /** Returns the proportional set size of all services and servers, without the launcher. */
@@ -114,7 +126,10 @@ final class ShopProcess {
 
   private static long kibibytes(ProcessHandle process) {
     try (Stream<String> rollup = Files.lines(Path.of("/proc/" + process.pid() + "/smaps_rollup"))) {
-      return rollup.filter(line -> line.startsWith("Pss:")).mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
+      return rollup
+          .filter(line -> line.startsWith("Pss:"))
+          .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+          .sum();
     } catch (IOException | UncheckedIOException ended) {
       return 0;
     }

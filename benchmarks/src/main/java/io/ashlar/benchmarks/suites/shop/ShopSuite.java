@@ -1,24 +1,25 @@
 package io.ashlar.benchmarks.suites.shop;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.ashlar.benchmarks.harness.Case;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.function.IntFunction;
-import java.util.List;
-import java.util.Map;
 import io.ashlar.benchmarks.harness.Measurement;
 import io.ashlar.benchmarks.harness.MeasurementException;
 import io.ashlar.benchmarks.harness.Metric;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.nio.file.Path;
 import io.ashlar.benchmarks.harness.Round;
-import java.util.Set;
 import io.ashlar.benchmarks.harness.Subject;
 import io.ashlar.benchmarks.harness.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The example shop under an open-loop load, as {@code examples/shop/start} runs it.
  *
@@ -45,10 +46,38 @@ public final class ShopSuite {
     List<Metric> ofOrders = List.of(rate, p50, p99, Metric.lowerIsBetter("memory", "MiB"));
     List<Case> cases =
         List.of(
-            suite.new ShopCase("pages", "product pages at a p99 of 50 ms", List.of(rate), false, 0, ShopSuite::pages),
-            suite.new ShopCase("sale", "100 phones for 10,000 buyers", List.of(rate, p99), false, BUYERS, ShopSuite::sale),
-            suite.new ShopCase("orders", "confirmed orders, one process", ofOrders, false, CUSTOMERS, ShopSuite::orders),
-            suite.new ShopCase("orders-split", "confirmed orders, microservices", ofOrders, true, CUSTOMERS, ShopSuite::orders));
+            suite
+            .new ShopCase(
+                "pages",
+                "product pages at a p99 of 50 ms",
+                List.of(rate),
+                false,
+                0,
+                ShopSuite::pages),
+            suite
+            .new ShopCase(
+                "sale",
+                "100 phones for 10,000 buyers",
+                List.of(rate, p99),
+                false,
+                BUYERS,
+                ShopSuite::sale),
+            suite
+            .new ShopCase(
+                "orders",
+                "confirmed orders, one process",
+                ofOrders,
+                false,
+                CUSTOMERS,
+                ShopSuite::orders),
+            suite
+            .new ShopCase(
+                "orders-split",
+                "confirmed orders, microservices",
+                ofOrders,
+                true,
+                CUSTOMERS,
+                ShopSuite::orders));
     return new Suite(NAME, "the example shop on Spring Boot", cases, "pages", Set.of());
   }
 
@@ -66,7 +95,16 @@ public final class ShopSuite {
     IntFunction<String> page = i -> Lines.request("GET", "/products/" + (1 + i % 8), "", "");
     Ladder ladder =
         new Ladder(
-            2_000, 50, rate -> shop.lines().run(32, rate, (int) (2 * rate), page, reply -> reply.status() == 200 && reply.body().contains("</html>")));
+            2_000,
+            50,
+            rate ->
+                shop.lines()
+                    .run(
+                        32,
+                        rate,
+                        (int) (2 * rate),
+                        page,
+                        reply -> reply.status() == 200 && reply.body().contains("</html>")));
     ladder.warmUp(Duration.ofSeconds(40));
     return () -> Map.of("rate", ladder.climb());
   }
@@ -76,7 +114,9 @@ public final class ShopSuite {
     Ladder.Step sale =
         rate -> {
           String path = "/api/v1/sales/" + UUID.randomUUID();
-          String terms = "{\"productId\":%s,\"units\":%s,\"priceCents\":9900,\"payWithinSeconds\":600}".formatted(phone, PHONES);
+          String terms =
+              "{\"productId\":%s,\"units\":%s,\"priceCents\":9900,\"payWithinSeconds\":600}"
+                  .formatted(phone, PHONES);
           shop.administer("PUT", path, terms);
           AtomicInteger sold = new AtomicInteger();
           Lines.Result result =
@@ -85,8 +125,15 @@ public final class ShopSuite {
                       64,
                       rate,
                       BUYERS,
-                      i -> Lines.request("POST", path + "/orders", shop.credentials(i), "{\"paymentMethod\":\"CARD\"}"),
-                      reply -> reply.status() == 409 || (reply.status() == 201 && sold.incrementAndGet() > 0));
+                      i ->
+                          Lines.request(
+                              "POST",
+                              path + "/orders",
+                              shop.credentials(i),
+                              "{\"paymentMethod\":\"CARD\"}"),
+                      reply ->
+                          reply.status() == 409
+                              || (reply.status() == 201 && sold.incrementAndGet() > 0));
           if (sold.get() > PHONES || (sold.get() < PHONES && result.failed() == 0)) {
             throw new MeasurementException(sold + " of " + PHONES + " phones were sold");
           }
@@ -108,16 +155,32 @@ public final class ShopSuite {
                 "POST",
                 "/api/v1/orders",
                 shop.credentials(i % CUSTOMERS) + "Idempotency-Key: " + UUID.randomUUID() + "\r\n",
-                "{\"productId\":%s,\"priceCents\":100,\"quantity\":1,\"paymentMethod\":\"CARD\"}".formatted(products[i % products.length]));
+                "{\"productId\":%s,\"priceCents\":100,\"quantity\":1,\"paymentMethod\":\"CARD\"}"
+                    .formatted(products[i % products.length]));
     Ladder.Step orders =
-        rate -> shop.lines().run(16, rate, (int) (3 * rate), order, reply -> reply.status() == 201 && reply.body().contains("CONFIRMED"));
+        rate ->
+            shop.lines()
+                .run(
+                    16,
+                    rate,
+                    (int) (3 * rate),
+                    order,
+                    reply -> reply.status() == 201 && reply.body().contains("CONFIRMED"));
     Ladder ladder = new Ladder(20, 500, orders);
     ladder.warmUp(Duration.ofSeconds(60));
     return () -> {
       double highest = ladder.climb();
       orders.run(5); // Lets the backlog of the last step drain.
       Lines.Result light = orders.run(10);
-      return Map.of("rate", highest, "p50", light.millis(50), "p99", light.millis(99), "memory", shop.mebibytes());
+      return Map.of(
+          "rate",
+          highest,
+          "p50",
+          light.millis(50),
+          "p99",
+          light.millis(99),
+          "memory",
+          shop.mebibytes());
     };
   }
 
@@ -130,7 +193,13 @@ public final class ShopSuite {
     private final Setup setup;
     private @Nullable Workload workload;
 
-    ShopCase(String name, String title, List<Metric> metrics, boolean isSplit, int customers, Setup setup) {
+    ShopCase(
+        String name,
+        String title,
+        List<Metric> metrics,
+        boolean isSplit,
+        int customers,
+        Setup setup) {
       this.name = name;
       this.title = title;
       this.metrics = metrics;
@@ -166,7 +235,9 @@ public final class ShopSuite {
 
     @Override
     public Optional<String> missing() {
-      return Files.exists(Path.of("/proc/self/smaps_rollup")) ? Optional.empty() : Optional.of("it needs Linux");
+      return Files.exists(Path.of("/proc/self/smaps_rollup"))
+          ? Optional.empty()
+          : Optional.of("it needs Linux");
     }
 
     @Override

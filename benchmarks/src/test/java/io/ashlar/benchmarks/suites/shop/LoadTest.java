@@ -23,7 +23,8 @@ class LoadTest {
 
   @Test
   void readsEachKindOfResponseAndCountsWrongOnesAsSlow() throws Exception {
-    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {
@@ -32,7 +33,8 @@ class LoadTest {
           if (kind.equals("shed")) {
             exchange.getResponseHeaders().set("Connection", "close");
           }
-          exchange.sendResponseHeaders(kind.equals("shed") ? 503 : 200, kind.equals("chunked") ? 0 : body.length);
+          exchange.sendResponseHeaders(
+              kind.equals("shed") ? 503 : 200, kind.equals("chunked") ? 0 : body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
         });
@@ -42,7 +44,12 @@ class LoadTest {
       Lines lines = new Lines(SocketFactory.getDefault(), server.getAddress().getPort());
 
       Lines.Result result =
-          lines.run(1, 1_000, 6, i -> Lines.request("POST", "/", "", kinds[i % 3]), reply -> reply.body().matches("fixed|chunked"));
+          lines.run(
+              1,
+              1_000,
+              6,
+              i -> Lines.request("POST", "/", "", kinds[i % 3]),
+              reply -> reply.body().matches("fixed|chunked"));
 
       assertThat(result.failed()).isEqualTo(2);
       assertThat(result.millis(99)).isGreaterThanOrEqualTo(60_000);

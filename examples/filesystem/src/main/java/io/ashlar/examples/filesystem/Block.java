@@ -1,7 +1,7 @@
 package io.ashlar.examples.filesystem;
 
-import java.util.zip.CRC32;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32;
 
 /**
  * The unit of transfers and checksums. The writing client computes the checksum, and it stays with
@@ -22,7 +22,11 @@ record Block(byte[] bytes, int checksum) {
   /** Covers the position, too, so that intact bytes of another chunk or block are rejected. */
   private static int checksum(ChunkId chunk, int number, byte[] bytes) {
     ByteBuffer position = ByteBuffer.allocate(24);
-    position.putLong(chunk.namespace()).putLong(chunk.upload()).putInt(chunk.index()).putInt(number);
+    position
+        .putLong(chunk.namespace())
+        .putLong(chunk.upload())
+        .putInt(chunk.index())
+        .putInt(number);
     CRC32 crc = new CRC32();
     crc.update(position.flip());
     crc.update(bytes);

@@ -1,25 +1,25 @@
 package io.ashlar.examples.filesystem;
 
-import io.ashlar.examples.launcher.Settings;
-import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
-import io.ashlar.examples.launcher.Waits;
-import java.util.Collections;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.io.ByteArrayOutputStream;
-import java.io.ByteArrayInputStream;
-import java.util.Arrays;
-import java.util.random.RandomGenerator;
-import io.ashlar.examples.launcher.Load;
-import java.io.IOException;
 import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Load;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.Waits;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /** Kills two chunk servers and then the master's leader, while clients write and read files. */
 final class BreakIt {
@@ -31,7 +31,8 @@ final class BreakIt {
    * @param endangered the chunks that had lost a replica
    * @param badFiles reads, during or after the faults, that failed or returned other bytes
    */
-  record Result(int files, int chunks, long endangered, double repairSeconds, long reads, long badFiles) {}
+  record Result(
+      int files, int chunks, long endangered, double repairSeconds, long reads, long badFiles) {}
 
   private final Deployment deployment;
   private final Client client;
@@ -57,10 +58,14 @@ final class BreakIt {
     double seconds;
     try (Load writer = new Load(1, Duration.ofMillis(500), this::write);
         Load reader = new Load(1, Duration.ofMillis(100), this::readOne)) {
-      endangered = chunks().stream().filter(chunk -> !Collections.disjoint(deployment.holders(chunk), victims)).count();
+      endangered =
+          chunks().stream()
+              .filter(chunk -> !Collections.disjoint(deployment.holders(chunk), victims))
+              .count();
       long start = System.nanoTime();
       launcher.kill(victims.toArray(String[]::new));
-      progress.accept("kill -9 " + victims + ": " + endangered + " chunks lose replicas, some two of three");
+      progress.accept(
+          "kill -9 " + victims + ": " + endangered + " chunks lose replicas, some two of three");
       seeds.forEach(this::read);
       leader = client.leader();
       launcher.kill(leader);
@@ -71,7 +76,8 @@ final class BreakIt {
       reader.awaitSteps(1);
     }
     seeds.forEach(this::read);
-    Result result = new Result(seeds.size(), chunks().size(), endangered, seconds, reads.sum(), badFiles.sum());
+    Result result =
+        new Result(seeds.size(), chunks().size(), endangered, seconds, reads.sum(), badFiles.sum());
     for (long seed : seeds) {
       client.remove(FOLDER + seed);
     }
@@ -81,12 +87,12 @@ final class BreakIt {
   /** Checks the disks as well as the master. */
   private boolean isRepaired(Launcher launcher) {
     return chunks().stream()
-        .allMatch(
-            chunk ->
-                deployment.holders(chunk).stream()
-                        .filter(name -> launcher.isAlive(name) && Files.exists(deployment.fileOf(name, chunk)))
-                        .count()
-                    == Chunk.REPLICAS);
+        .allMatch(chunk ->
+            deployment.holders(chunk).stream()
+                    .filter(name ->
+                        launcher.isAlive(name) && Files.exists(deployment.fileOf(name, chunk)))
+                    .count()
+                == Chunk.REPLICAS);
   }
 
   private List<Chunk> chunks() {

@@ -1,8 +1,8 @@
 package io.ashlar.examples.filesystem;
 
-import java.util.Optional;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

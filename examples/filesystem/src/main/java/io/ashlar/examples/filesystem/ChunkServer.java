@@ -1,33 +1,32 @@
 package io.ashlar.examples.filesystem;
 
-import java.net.InetAddress;
-
-import org.slf4j.LoggerFactory;
-import io.ashlar.rpc.CloseableIterator;
-import io.ashlar.examples.launcher.Settings;
-import java.io.UncheckedIOException;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.examples.launcher.Node;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.net.InetSocketAddress;
-import io.ashlar.resilience.limiter.Rate;
-import io.ashlar.rpc.RpcServer;
-import org.slf4j.Logger;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicReference;
-import io.ashlar.resilience.limiter.RateLimiter;
-import java.util.concurrent.ScheduledExecutorService;
-import io.ashlar.rpc.StatusCode;
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.raft.FencedResource;
-import java.util.concurrent.Executors;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.StatusCode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Stores replicas. It knows nothing about files, and never calls the master. */
 final class ChunkServer implements Node, Chunks {
@@ -53,12 +52,14 @@ final class ChunkServer implements Node, Chunks {
     scrubLimit = blocksPerSecond(settings.number("SCRUB_MIB_PER_SECOND", 2, 10_000));
     server =
         RpcServer.builder()
-            .listenAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(8311)))
+            .listenAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(8311)))
             .service(Chunks.class, this)
             .drainTime(Duration.ofSeconds(2))
             .build();
     long millis = settings.seconds("SCRUB_SECONDS", 10).toMillis();
-    Object unused = scrubber.scheduleWithFixedDelay(this::scrub, millis, millis, TimeUnit.MILLISECONDS);
+    Object unused =
+        scrubber.scheduleWithFixedDelay(this::scrub, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   private static RateLimiter blocksPerSecond(long mebibytes) {
@@ -116,7 +117,8 @@ final class ChunkServer implements Node, Chunks {
       if (own != null) {
         throw own;
       }
-      throw new RpcException(StatusCode.ABORTED, e.reason(), e.detail(String.class).orElse(rest.get(0)));
+      throw new RpcException(
+          StatusCode.ABORTED, e.reason(), e.detail(String.class).orElse(rest.get(0)));
     }
   }
 

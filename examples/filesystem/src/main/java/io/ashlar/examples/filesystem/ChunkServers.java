@@ -1,17 +1,17 @@
 package io.ashlar.examples.filesystem;
 
-import io.ashlar.rpc.CloseableIterator;
-import java.util.TreeMap;
 import io.ashlar.network.TcpTransport;
-import java.util.List;
-import java.io.IOException;
+import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.RpcClient;
-import java.time.Duration;
 import io.ashlar.rpc.RpcException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Collections;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The connections to the chunk servers, for clients, masters and other servers. Thread-safe. */
 final class ChunkServers implements AutoCloseable {
@@ -72,7 +72,8 @@ final class ChunkServers implements AutoCloseable {
     int next = firstBlock;
     for (int turn = 0; next < chunk.blockCount(); turn++) {
       if (failures.size() == order.size()) {
-        throw new NoReplicaException("no available replica has block " + next + " of " + chunk.id() + ": " + failures);
+        throw new NoReplicaException(
+            "no available replica has block " + next + " of " + chunk.id() + ": " + failures);
       }
       String server = order.get(turn % order.size());
       try (CloseableIterator<Block> blocks = at(server).read(chunk.id(), next)) {

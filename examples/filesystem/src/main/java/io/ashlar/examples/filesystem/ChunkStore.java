@@ -1,24 +1,24 @@
 package io.ashlar.examples.filesystem;
 
-import org.slf4j.LoggerFactory;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
-import java.util.UUID;
-import java.nio.file.StandardOpenOption;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.channels.FileChannel;
-import org.slf4j.Logger;
-import java.nio.ByteBuffer;
-import java.io.EOFException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
-import java.io.IOException;
+import java.util.List;
 import java.util.Set;
-import java.nio.file.NoSuchFileException;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicas on one disk, a file for each. A file is a series of blocks, each after its checksum,
@@ -39,7 +39,8 @@ final class ChunkStore implements AutoCloseable {
   ChunkStore(Path directory) throws IOException {
     this.directory = Files.createDirectories(directory);
     lock =
-        FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel.open(
+            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (lock.tryLock() == null) {
       lock.close();
       throw new IOException("another chunk server uses " + directory);
@@ -101,7 +102,8 @@ final class ChunkStore implements AutoCloseable {
     return buffer.flip();
   }
 
-  private static void readInto(ByteBuffer buffer, FileChannel file, long position) throws IOException {
+  private static void readInto(ByteBuffer buffer, FileChannel file, long position)
+      throws IOException {
     while (buffer.hasRemaining()) {
       if (position < 0 || file.read(buffer, position + buffer.position()) < 0) {
         throw new EOFException("the file is truncated");
@@ -142,7 +144,9 @@ final class ChunkStore implements AutoCloseable {
     }
 
     private void write(int number, byte[] bytes) throws IOException {
-      ByteBuffer[] parts = {ByteBuffer.allocate(Integer.BYTES).putInt(0, number), ByteBuffer.wrap(bytes)};
+      ByteBuffer[] parts = {
+        ByteBuffer.allocate(Integer.BYTES).putInt(0, number), ByteBuffer.wrap(bytes)
+      };
       while (parts[0].hasRemaining() || parts[1].hasRemaining()) {
         file.write(parts);
       }
@@ -151,11 +155,13 @@ final class ChunkStore implements AutoCloseable {
     /** Makes the replica durable, in place of an earlier one. */
     synchronized void commit() throws IOException {
       if (length != chunk.length()) {
-        throw new IOException(chunk.id() + " has ended after " + length + " of " + chunk.length() + " bytes");
+        throw new IOException(
+            chunk.id() + " has ended after " + length + " of " + chunk.length() + " bytes");
       }
       write(chunk.length(), new byte[0]);
       file.force(false);
-      Files.move(temporary, directory.resolve(chunk.id().toString()), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(
+          temporary, directory.resolve(chunk.id().toString()), StandardCopyOption.ATOMIC_MOVE);
       corrupt.remove(chunk.id());
       try (FileChannel folder = FileChannel.open(directory)) {
         folder.force(true);

@@ -1,11 +1,10 @@
 package io.ashlar.examples.filesystem;
 
-import java.util.stream.Stream;
-
+import io.ashlar.rpc.CloseableIterator;
 import java.util.List;
 import java.util.Set;
-import io.ashlar.rpc.CloseableIterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * The remote interface of a chunk server. Calls of the master carry the fencing token of its
@@ -14,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 interface Chunks {
   /** The replicas on one server. */
   record Inventory(Set<ChunkId> healthy, Set<ChunkId> corrupt) {
- Stream<ChunkId> all() {
- return Stream.concat(healthy.stream(), corrupt.stream());
-}
-}
+    Stream<ChunkId> all() {
+      return Stream.concat(healthy.stream(), corrupt.stream());
+    }
+  }
 
   /**
    * Stores a chunk, and passes each block on while it arrives. Returns when all servers of the

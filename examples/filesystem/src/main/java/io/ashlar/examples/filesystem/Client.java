@@ -1,29 +1,30 @@
 package io.ashlar.examples.filesystem;
 
-import io.ashlar.rpc.CloseableIterator;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
-import io.ashlar.rpc.RpcException;
-import java.util.Collections;
-import java.io.OutputStream;
-import java.util.TreeMap;
-import java.util.List;
-import io.ashlar.raft.GroupMember;
-import io.ashlar.resilience.Deadline;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.util.Map;
 import io.ashlar.network.Cluster;
-import java.util.concurrent.ExecutorService;
-import java.time.Duration;
-import java.util.Arrays;
-import java.security.SecureRandom;
-import java.io.InputStream;
+import io.ashlar.raft.GroupMember;
 import io.ashlar.raft.RaftClient;
-import java.util.concurrent.Executors;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.RpcException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * The client library. It asks the master where chunks belong, and exchanges the bytes directly with
@@ -45,14 +46,17 @@ final class Client implements AutoCloseable {
   Client(Settings settings) {
     timeout = settings.timeout();
     chunkBlocks = (settings.number("CHUNK_MIB", 16, 64) << 20) / Block.BYTES;
-    master = RaftClient.builder(Cluster.ofClient(settings.text("MASTERS"))).timeout(timeout).build();
+    master =
+        RaftClient.builder(Cluster.ofClient(settings.text("MASTERS"))).timeout(timeout).build();
     servers = new ChunkServers(timeout);
   }
 
   /** Creates or replaces a file. Readers see either all of it or nothing. */
   void put(String path, InputStream content) throws IOException {
     if (!path.matches("(/[^/\\p{Cntrl}]++)++") || path.getBytes(UTF_8).length > MAX_PATH_BYTES) {
-      throw new IllegalArgumentException("a path looks like /folder/file, with at most 1,024 bytes and no control characters: " + path);
+      throw new IllegalArgumentException(
+          "a path looks like /folder/file, with at most 1,024 bytes and no control characters: "
+              + path);
     }
     Namespace.Begin begin = new Namespace.Begin(random.nextLong(1, Long.MAX_VALUE));
     Namespace.Upload target = (Namespace.Upload) master.call(Namespace.TYPES, begin);
@@ -87,26 +91,36 @@ final class Client implements AutoCloseable {
       byte[] bytes = new byte[Block.BYTES];
       length = content.readNBytes(bytes, 0, bytes.length);
       if (length > 0) {
-        blocks.add(Block.of(id, blocks.size(), length < bytes.length ? Arrays.copyOf(bytes, length) : bytes));
+        blocks.add(
+            Block.of(
+                id, blocks.size(), length < bytes.length ? Arrays.copyOf(bytes, length) : bytes));
       }
     }
     return blocks;
   }
 
-  /** Sends a chunk once, to the head of a chain. If a server fails, another chain gets the chunk. */
+  /**
+   * Sends a chunk once, to the head of a chain. If a server fails, another chain gets the chunk.
+   */
   private Chunk write(ChunkId id, List<Block> blocks) {
     int length = blocks.stream().mapToInt(block -> block.bytes().length).sum();
     Map<String, String> failures = new TreeMap<>();
     Deadline deadline = Deadline.after(timeout);
     while (true) {
-      List<String> alive = ((Namespace.Servers) master.query(Namespace.TYPES, new Namespace.ListServers())).addresses();
+      List<String> alive =
+          ((Namespace.Servers) master.query(Namespace.TYPES, new Namespace.ListServers()))
+              .addresses();
       List<String> candidates = new ArrayList<>(alive);
       while (candidates.size() >= Chunk.REPLICAS) {
         Collections.shuffle(candidates);
         Chunk chunk = new Chunk(id, length, List.copyOf(candidates.subList(0, Chunk.REPLICAS)));
         String head = candidates.get(0);
         try {
-          servers.at(head).write(chunk.on(candidates.subList(1, Chunk.REPLICAS)), CloseableIterator.of(blocks.stream()));
+          servers
+              .at(head)
+              .write(
+                  chunk.on(candidates.subList(1, Chunk.REPLICAS)),
+                  CloseableIterator.of(blocks.stream()));
           return chunk;
         } catch (RpcException e) {
           String failed = e.detail(String.class).orElse(head);
@@ -116,7 +130,9 @@ final class Client implements AutoCloseable {
       }
       if (deadline.hasPassed()) {
         throw new IllegalStateException(
-            "a chunk needs three servers, and the master reaches " + alive + (failures.isEmpty() ? "" : "; these have failed: " + failures));
+            "a chunk needs three servers, and the master reaches "
+                + alive
+                + (failures.isEmpty() ? "" : "; these have failed: " + failures));
       }
       // The master may have just started, or servers may be restarting.
       Waits.sleep(RETRY_PAUSE);
@@ -165,7 +181,8 @@ final class Client implements AutoCloseable {
   }
 
   List<Chunk> chunksOf(String path) throws NoSuchFileException {
-    if (master.query(Namespace.TYPES, new Namespace.Lookup(path)) instanceof Namespace.Layout layout) {
+    if (master.query(Namespace.TYPES, new Namespace.Lookup(path))
+        instanceof Namespace.Layout layout) {
       return layout.chunks();
     }
     throw absent(path);

@@ -1,10 +1,10 @@
 package io.ashlar.examples.filesystem;
 
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
 import java.util.stream.Collectors;
-import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Console;
 
 /** Starts the file system with a prompt. */
 public final class Demo {
@@ -28,7 +28,8 @@ public final class Demo {
             client.chunksOf(args.get(0)).stream()
                 .map(chunk -> chunk.id() + " " + deployment.holders(chunk))
                 .collect(Collectors.joining("\n")));
-    console.add("servers", "lists the addresses of the chunk servers", args -> deployment.addresses());
+    console.add(
+        "servers", "lists the addresses of the chunk servers", args -> deployment.addresses());
     console.add("leader", "names the master that leads", args -> client.leader());
     console.add(
         "corrupt PATH",
@@ -60,6 +61,11 @@ public final class Demo {
       throw new IllegalStateException("not every file is whole: " + result);
     }
     return "all %d chunks have three replicas again after %.1f s%nfiles: %d; reads: %d, failed or wrong: %d"
-        .formatted(result.chunks(), result.repairSeconds(), result.files(), result.reads(), result.badFiles());
+        .formatted(
+            result.chunks(),
+            result.repairSeconds(),
+            result.files(),
+            result.reads(),
+            result.badFiles());
   }
 }

@@ -1,20 +1,19 @@
 package io.ashlar.examples.filesystem;
 
-import java.util.stream.Collectors;
-
-import io.ashlar.examples.launcher.Node;
-import java.util.stream.Stream;
-import io.ashlar.examples.launcher.Settings;
-import java.util.LinkedHashMap;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.ByteBuffer;
-import io.ashlar.examples.launcher.Ports;
-import java.nio.file.StandardOpenOption;
 import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Node;
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Three masters and six chunk servers on this machine. */
 final class Deployment implements Node {
@@ -35,7 +34,8 @@ final class Deployment implements Node {
       names.put("127.0.0.1:" + (port + 2 + i), "s" + i);
       launcher.start("s" + i, ChunkServer.class, given.with("PORT", port + 2 + i));
     }
-    Settings settings = given.with("MASTERS", masters(port)).with("SERVERS", String.join(",", names.keySet()));
+    Settings settings =
+        given.with("MASTERS", masters(port)).with("SERVERS", String.join(",", names.keySet()));
     Stream.of("m1", "m2", "m3").forEach(name -> launcher.start(name, Master.class, settings));
     launcher.awaitReady();
     client = new Client(settings);
@@ -47,7 +47,9 @@ final class Deployment implements Node {
 
   /** Returns a line with the address of each chunk server, by which logs and errors name it. */
   String addresses() {
-    return names.entrySet().stream().map(each -> each.getValue() + " " + each.getKey()).collect(Collectors.joining("\n"));
+    return names.entrySet().stream()
+        .map(each -> each.getValue() + " " + each.getKey())
+        .collect(Collectors.joining("\n"));
   }
 
   /** Returns the names of the servers that the master lists for a chunk. */
@@ -62,7 +64,8 @@ final class Deployment implements Node {
   /** Flips a bit in a replica, behind the back of its server. */
   void corrupt(String server, Chunk chunk, long position) throws IOException {
     try (FileChannel file =
-        FileChannel.open(fileOf(server, chunk), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        FileChannel.open(
+            fileOf(server, chunk), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       ByteBuffer one = ByteBuffer.allocate(1);
       file.read(one, position);
       file.write(one.put(0, (byte) (one.get(0) ^ 1)).rewind(), position);

@@ -2,8 +2,8 @@ package io.ashlar.examples.filesystem;
 
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
-import io.ashlar.raft.RaftNode;
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftNode;
 
 /** One of the three members of the master. The one that leads also repairs. */
 final class Master implements Node {
@@ -12,10 +12,15 @@ final class Master implements Node {
 
   Master(Settings settings) {
     Cluster cluster =
-        Cluster.of(settings.text("NODE"), settings.text("MASTERS")).withDirectory(settings.directory());
+        Cluster.of(settings.text("NODE"), settings.text("MASTERS"))
+            .withDirectory(settings.directory());
     Namespace namespace = new Namespace();
     raft =
-        RaftNode.builder(cluster).stateMachine(namespace).timeout(settings.timeout()).serveClients().build();
+        RaftNode.builder(cluster)
+            .stateMachine(namespace)
+            .timeout(settings.timeout())
+            .serveClients()
+            .build();
     servers = new ChunkServers(settings.timeout());
     // Rejects wrong settings now, rather than after an election.
     Repair unused = new Repair(raft, namespace, servers, settings, 0);

@@ -1,23 +1,24 @@
 package io.ashlar.examples.filesystem;
 
-import io.ashlar.raft.SnapshotTask;
-import java.util.NavigableMap;
-import java.nio.file.Files;
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
+import io.ashlar.raft.CommandTypes;
+import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.TypedStateMachine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.List;
-import java.nio.file.Path;
-import io.ashlar.network.codec.Decoder;
-import java.util.Map;
-import io.ashlar.network.codec.CompactCodec;
-import java.util.LinkedHashMap;
-import io.ashlar.raft.TypedStateMachine;
-import java.util.Set;
-import java.util.HashMap;
-import io.ashlar.raft.CommandTypes;
-import java.io.IOException;
-import static java.util.Objects.requireNonNull;
 
 /**
  * The master's state: which chunks a file has, and where they are. Raft applies the same commands
@@ -82,7 +83,12 @@ final class Namespace extends TypedStateMachine<Namespace.Request, Namespace.Res
   record FileStatus(String path, long length, int chunks, int replicas) {}
 
   /** An immutable copy of the whole state, for snapshots and for {@link Repair}. */
-  record Image(long id, long lastUpload, List<String> servers, Set<Long> uploads, Map<String, List<Chunk>> files) {}
+  record Image(
+      long id,
+      long lastUpload,
+      List<String> servers,
+      Set<Long> uploads,
+      Map<String, List<Chunk>> files) {}
 
   private static final Format<Image> IMAGE = CompactCodec.ofDefaults().format(Image.class);
 
@@ -135,7 +141,7 @@ final class Namespace extends TypedStateMachine<Namespace.Request, Namespace.Res
     if (query instanceof Lookup lookup) {
       return files.containsKey(lookup.path) ? new Layout(chunksOf(lookup.path)) : new Found(false);
     } else if (query instanceof ListServers) {
- return new Servers(servers);
+      return new Servers(servers);
     } else if (query instanceof ListFiles list) {
       boolean isFirst = list.after.isEmpty();
       return new Page(
@@ -196,7 +202,7 @@ final class Namespace extends TypedStateMachine<Namespace.Request, Namespace.Res
     Decoder<Image> decoder = IMAGE.decoderOf(Files.readAllBytes(folder.resolve("type")));
     Image image = requireNonNull(decoder.decode(Files.readAllBytes(folder.resolve("image"))));
     id = image.id;
- lastUpload = image.lastUpload;
+    lastUpload = image.lastUpload;
     servers = image.servers;
     uploads.clear();
     uploads.addAll(image.uploads);

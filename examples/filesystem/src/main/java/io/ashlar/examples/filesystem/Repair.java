@@ -1,27 +1,25 @@
 package io.ashlar.examples.filesystem;
 
-import io.ashlar.resilience.Deadline;
-
-import org.slf4j.LoggerFactory;
 import io.ashlar.examples.launcher.Settings;
-import java.util.concurrent.ThreadLocalRandom;
-import io.ashlar.rpc.RpcException;
 import io.ashlar.raft.RaftNode;
-import java.util.Collections;
-import io.ashlar.raft.RaftException;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.util.Map;
-import org.slf4j.Logger;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.rpc.RpcException;
 import java.time.Duration;
-import java.util.function.Predicate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The job of the master's leader: compares the namespace with the servers' disks, and removes the
@@ -68,7 +66,7 @@ final class Repair {
       try {
         pass();
       } catch (RuntimeException e) {
- LOG.info("a pass has ended early: {}", e.toString());
+        LOG.info("a pass has ended early: {}", e.toString());
       }
       Thread.sleep(INTERVAL.toMillis());
     }
@@ -81,8 +79,10 @@ final class Repair {
     takeInventories();
     Namespace.Image later = image();
 
-    if (replicas().anyMatch(id -> id.namespace() == later.id() && id.upload() > later.lastUpload())) {
-      LOG.warn("the servers have chunks that are newer than the namespace, so the masters were restored from a backup; these chunks are kept");
+    if (replicas()
+        .anyMatch(id -> id.namespace() == later.id() && id.upload() > later.lastUpload())) {
+      LOG.warn(
+          "the servers have chunks that are newer than the namespace, so the masters were restored from a backup; these chunks are kept");
       submit(new Namespace.Fork(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)));
       return;
     }
@@ -96,7 +96,10 @@ final class Repair {
     later.files().values().forEach(file -> file.forEach(chunk -> current.put(chunk.id(), chunk)));
     List<Chunk> found = new ArrayList<>();
     for (List<Chunk> file : earlier.files().values()) {
-      file.stream().filter(chunk -> current.containsKey(chunk.id())).map(this::locate).forEach(found::add);
+      file.stream()
+          .filter(chunk -> current.containsKey(chunk.id()))
+          .map(this::locate)
+          .forEach(found::add);
     }
     relocate(found.stream().filter(chunk -> !chunk.equals(current.get(chunk.id()))).toList());
     deleteUnneeded(later, current.keySet(), found);
@@ -119,7 +122,9 @@ final class Repair {
     Map<String, CompletableFuture<Chunks.Inventory>> calls = new HashMap<>();
     for (String address : addresses) {
       // A suspended server must not delay the repair of its own replicas.
-      calls.put(address, Deadline.after(inventoryTimeout).callAsync(() -> servers.at(address).inventory(token)));
+      calls.put(
+          address,
+          Deadline.after(inventoryTimeout).callAsync(() -> servers.at(address).inventory(token)));
     }
     inventories.clear();
     for (Map.Entry<String, CompletableFuture<Chunks.Inventory>> call : calls.entrySet()) {
@@ -136,7 +141,8 @@ final class Repair {
   private void abortOldUploads(Set<Long> open) {
     uploadStarts.keySet().retainAll(open);
     for (long upload : open) {
-      if (System.nanoTime() - uploadStarts.computeIfAbsent(upload, key -> System.nanoTime()) > uploadNanos) {
+      if (System.nanoTime() - uploadStarts.computeIfAbsent(upload, key -> System.nanoTime())
+          > uploadNanos) {
         submit(new Namespace.Abort(upload));
       }
     }
@@ -145,7 +151,8 @@ final class Repair {
   /** Returns a chunk with the servers that have it, but no more than it needs. */
   private Chunk locate(Chunk chunk) {
     // A server that has been silent only briefly may be restarting, and keeps its replicas.
-    Stream<String> known = chunk.servers().stream().filter(server -> has(server, chunk) || isRestarting(server));
+    Stream<String> known =
+        chunk.servers().stream().filter(server -> has(server, chunk) || isRestarting(server));
     Stream<String> others = addresses.stream().filter(server -> has(server, chunk));
     return chunk.on(Stream.concat(known, others).distinct().limit(Chunk.REPLICAS).toList());
   }
@@ -162,7 +169,8 @@ final class Repair {
 
   private void relocate(List<Chunk> chunks) {
     for (int from = 0; from < chunks.size(); from += MAX_BATCH) {
-      submit(new Namespace.Relocate(chunks.subList(from, Math.min(chunks.size(), from + MAX_BATCH))));
+      submit(
+          new Namespace.Relocate(chunks.subList(from, Math.min(chunks.size(), from + MAX_BATCH))));
     }
   }
 
@@ -173,30 +181,33 @@ final class Repair {
         complete.put(chunk.id(), chunk.servers());
       }
     }
-    inventories.forEach(
-        (server, inventory) -> {
-          Predicate<ChunkId> isGarbage = id -> id.namespace() == image.id() && !referenced.contains(id) && !image.uploads().contains(id.upload());
-          Predicate<ChunkId> isSurplus = id -> !complete.getOrDefault(id, List.of(server)).contains(server);
-          List<ChunkId> unneeded =
-              inventory.all()
-                  .filter(isGarbage.or(isSurplus))
-                  .limit(MAX_BATCH)
-                  .toList();
-          try {
-            if (!unneeded.isEmpty()) {
-              servers.at(server).delete(token, unneeded);
- LOG.info("{} has deleted {}", server, unneeded);
-            }
-          } catch (RpcException e) {
-            LOG.warn("{} keeps {} unneeded replicas: {}", server, unneeded.size(), e.reason());
-          }
-        });
+    inventories.forEach((server, inventory) -> {
+      Predicate<ChunkId> isGarbage =
+          id ->
+              id.namespace() == image.id()
+                  && !referenced.contains(id)
+                  && !image.uploads().contains(id.upload());
+      Predicate<ChunkId> isSurplus =
+          id -> !complete.getOrDefault(id, List.of(server)).contains(server);
+      List<ChunkId> unneeded =
+          inventory.all().filter(isGarbage.or(isSurplus)).limit(MAX_BATCH).toList();
+      try {
+        if (!unneeded.isEmpty()) {
+          servers.at(server).delete(token, unneeded);
+          LOG.info("{} has deleted {}", server, unneeded);
+        }
+      } catch (RpcException e) {
+        LOG.warn("{} keeps {} unneeded replicas: {}", server, unneeded.size(), e.reason());
+      }
+    });
   }
 
   private void replicate(List<Chunk> found) {
     List<Chunk> endangered = new ArrayList<>(found);
-    endangered.removeIf(
-        chunk -> chunk.servers().size() == Chunk.REPLICAS || sources(chunk).isEmpty() || targets(chunk).isEmpty());
+    endangered.removeIf(chunk ->
+        chunk.servers().size() == Chunk.REPLICAS
+            || sources(chunk).isEmpty()
+            || targets(chunk).isEmpty());
     // Shuffled, so that chunks whose copies keep failing do not block their equals.
     Collections.shuffle(endangered);
     endangered.sort(Comparator.comparingInt(chunk -> Math.max(1, chunk.servers().size())));
@@ -205,7 +216,8 @@ final class Repair {
       String target = targets.get(ThreadLocalRandom.current().nextInt(targets.size()));
       try {
         servers.at(target).copy(token, chunk.on(sources(chunk)));
-        LOG.info("{} had {} replicas, and was copied to {}", chunk.id(), chunk.servers().size(), target);
+        LOG.info(
+            "{} had {} replicas, and was copied to {}", chunk.id(), chunk.servers().size(), target);
       } catch (RpcException e) {
         LOG.warn("{} was not copied to {}: {}", chunk.id(), target, e.reason());
       }

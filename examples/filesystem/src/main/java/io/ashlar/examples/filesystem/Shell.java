@@ -1,16 +1,16 @@
 package io.ashlar.examples.filesystem;
 
-import java.io.InputStream;
-import java.nio.file.Files;
-import io.ashlar.examples.launcher.Node;
-import java.util.StringJoiner;
-import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Node;
+import io.ashlar.examples.launcher.Settings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Console;
-import java.io.OutputStream;
+import java.util.StringJoiner;
 
 /** The commands {@code put}, {@code get}, {@code ls} and {@code rm}. */
 public final class Shell {
@@ -30,10 +30,15 @@ public final class Shell {
 
   static void addTo(Console console, Client client) {
     console.add(
-        "put LOCAL PATH", "stores a local file", args -> put(client, Path.of(args.get(0)), decoded(args.get(1))));
+        "put LOCAL PATH",
+        "stores a local file",
+        args -> put(client, Path.of(args.get(0)), decoded(args.get(1))));
     console.add(
-        "get PATH LOCAL", "fetches a file", args -> get(client, decoded(args.get(0)), Path.of(args.get(1))));
-    console.add("ls [PREFIX]", "lists files", args -> list(client, args.isEmpty() ? "/" : args.get(0)));
+        "get PATH LOCAL",
+        "fetches a file",
+        args -> get(client, decoded(args.get(0)), Path.of(args.get(1))));
+    console.add(
+        "ls [PREFIX]", "lists files", args -> list(client, args.isEmpty() ? "/" : args.get(0)));
     console.add(
         "rm PATH",
         "removes a file",
@@ -43,10 +48,13 @@ public final class Shell {
         });
   }
 
-  /** In the C locale, the JVM replaces each non-ASCII byte, so that different names become equal. */
+  /**
+   * In the C locale, the JVM replaces each non-ASCII byte, so that different names become equal.
+   */
   private static String decoded(String path) {
     if (path.indexOf(0xFFFD) >= 0) {
-      throw new IllegalArgumentException("the path is not valid in this locale; set LC_ALL=C.UTF-8");
+      throw new IllegalArgumentException(
+          "the path is not valid in this locale; set LC_ALL=C.UTF-8");
     }
     return path;
   }
@@ -72,8 +80,8 @@ public final class Shell {
     try {
       try (OutputStream out = Files.newOutputStream(partial)) {
         if (exists) {
- Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(local));
-}
+          Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(local));
+        }
         client.get(path, out);
       }
       Files.move(partial, local, StandardCopyOption.ATOMIC_MOVE);
@@ -86,7 +94,9 @@ public final class Shell {
   private static String list(Client client, String prefix) {
     StringJoiner lines = new StringJoiner("\n").add("          bytes  chunks  replicas  path");
     for (Namespace.FileStatus file : client.list(prefix)) {
-      lines.add("%,15d %7d %9d  %s".formatted(file.length(), file.chunks(), file.replicas(), file.path()));
+      lines.add(
+          "%,15d %7d %9d  %s"
+              .formatted(file.length(), file.chunks(), file.replicas(), file.path()));
     }
     return lines.toString();
   }

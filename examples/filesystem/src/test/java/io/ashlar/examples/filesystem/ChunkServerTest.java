@@ -1,28 +1,29 @@
 package io.ashlar.examples.filesystem;
 
-import java.nio.file.Files;
-import io.ashlar.examples.launcher.Waits;
-import java.util.Arrays;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterEach;
-import io.ashlar.conventions.FreePorts;
-import java.time.Duration;
-import java.util.ArrayList;
-import io.ashlar.rpc.RpcException;
-import org.junit.jupiter.api.Timeout;
-import io.ashlar.raft.StaleTokenException;
-import io.ashlar.examples.launcher.Settings;
-import io.ashlar.rpc.CloseableIterator;
-import java.nio.file.StandardCopyOption;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.Waits;
+import io.ashlar.raft.StaleTokenException;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.RpcException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Three chunk servers without a master, so that nothing is repaired behind the test's back. */
 @Timeout(180)
@@ -62,12 +63,11 @@ class ChunkServerTest {
 
   private static Stream<Block> blocks(ChunkId id) {
     return IntStream.range(0, BLOCKS)
-        .mapToObj(
-            number -> {
-              byte[] bytes = new byte[Block.BYTES];
-              Arrays.fill(bytes, (byte) (10 * id.upload() + number));
-              return Block.of(id, number, bytes);
-            });
+        .mapToObj(number -> {
+          byte[] bytes = new byte[Block.BYTES];
+          Arrays.fill(bytes, (byte) (10 * id.upload() + number));
+          return Block.of(id, number, bytes);
+        });
   }
 
   private void write(Chunk rest, Stream<Block> blocks) {
@@ -95,7 +95,8 @@ class ChunkServerTest {
     corrupt(0, 1);
     corrupt(1, 3);
     corrupt(2, 4);
-    assertThatThrownBy(() -> read(addresses.subList(0, 1))).hasMessageContaining("block 1 has a wrong checksum");
+    assertThatThrownBy(() -> read(addresses.subList(0, 1)))
+        .hasMessageContaining("block 1 has a wrong checksum");
     assertThat(servers.get(0).inventory(1).join().corrupt()).containsExactly(ID);
     assertThat(read(addresses)).containsExactly(20, 21, 22, 23, 24, 25);
 
@@ -129,10 +130,12 @@ class ChunkServerTest {
     String dead = "127.0.0.1:" + FreePorts.next();
 
     assertThatThrownBy(() -> write(other.on(List.of(addresses.get(1), dead)), blocks(other.id())))
-        .isInstanceOfSatisfying(RpcException.class, e -> assertThat(e.detail(String.class)).contains(dead));
+        .isInstanceOfSatisfying(
+            RpcException.class, e -> assertThat(e.detail(String.class)).contains(dead));
     assertThatThrownBy(() -> write(other.on(addresses.subList(1, 2)), blocks(ID)))
         .hasMessageContaining("corrupted on its way");
-    assertThatThrownBy(() -> write(other, blocks(other.id()).limit(2))).hasMessageContaining("has ended after");
+    assertThatThrownBy(() -> write(other, blocks(other.id()).limit(2)))
+        .hasMessageContaining("has ended after");
 
     assertThat(file(0, other.id())).doesNotExist();
     assertThat(file(1, other.id())).doesNotExist();
@@ -142,7 +145,8 @@ class ChunkServerTest {
   void formerLeaderCannotDeleteAReplica() {
     servers.get(0).inventory(8).join();
 
-    assertThatThrownBy(() -> servers.get(0).delete(7, List.of(ID))).isInstanceOf(StaleTokenException.class);
+    assertThatThrownBy(() -> servers.get(0).delete(7, List.of(ID)))
+        .isInstanceOf(StaleTokenException.class);
     assertThat(file(0, ID)).exists();
   }
 }

@@ -1,39 +1,38 @@
 package io.ashlar.examples.filesystem;
 
-import org.junit.jupiter.api.Tag;
-
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Files;
-import java.util.concurrent.Callable;
-import java.util.Arrays;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.NoSuchFileException;
-import java.io.IOException;
-import java.io.ByteArrayOutputStream;
-import io.ashlar.examples.launcher.Ports;
-import io.ashlar.examples.launcher.Launcher;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
-import java.io.InputStream;
-import org.junit.jupiter.api.BeforeAll;
-import java.io.ByteArrayInputStream;
-import org.junit.jupiter.api.Timeout;
-import io.ashlar.examples.launcher.Console;
-import io.ashlar.examples.launcher.Settings;
-import java.util.Random;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
-import java.nio.file.attribute.PosixFilePermissions;
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three masters and six chunk servers in this JVM. Each test leaves all of them running. */
 @Timeout(300)
@@ -45,7 +44,8 @@ class FileSystemExampleTest {
           .with("TIMEOUT_SECONDS", 60)
           .with("DEAD_SECONDS", 0.1)
           .with("SCRUB_SECONDS", 0.2)
-          .with("SCRUB_MIB_PER_SECOND", 100).with("CHUNK_MIB", 1)
+          .with("SCRUB_MIB_PER_SECOND", 100)
+          .with("CHUNK_MIB", 1)
           .with("FILE_KIB", 1_300);
 
   private final Launcher launcher = new Launcher(SMALL.with("MODE", "threads"));
@@ -80,11 +80,17 @@ class FileSystemExampleTest {
   }
 
   private List<Path> replicasOf(Chunk chunk) {
-    return IntStream.rangeClosed(1, 6).mapToObj(i -> system.fileOf("s" + i, chunk)).filter(Files::exists).toList();
+    return IntStream.rangeClosed(1, 6)
+        .mapToObj(i -> system.fileOf("s" + i, chunk))
+        .filter(Files::exists)
+        .toList();
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(Duration.ofMinutes(2)).ignoreException(NoSuchFileException.class).until(condition);
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .ignoreException(NoSuchFileException.class)
+        .until(condition);
   }
 
   @Test
@@ -92,8 +98,8 @@ class FileSystemExampleTest {
   void commandLinePutsGetsListsAndRemoves(@TempDir Path folder) throws IOException {
     Path local = Files.writeString(folder.resolve("local"), "hello");
     Path target = Files.createFile(folder.resolve("target"));
- Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-------"));
- Path copy = Files.createSymbolicLink(folder.resolve("copy"), target);
+    Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-------"));
+    Path copy = Files.createSymbolicLink(folder.resolve("copy"), target);
 
     String printed =
         Console.script(
@@ -102,8 +108,8 @@ class FileSystemExampleTest {
             "put " + local + " /docs/a",
             "put " + local + " no-slash",
             "put " + local + " /" + (char) 0xFFFD,
- "put " + folder + " /folder",
-"ls /docs/",
+            "put " + folder + " /folder",
+            "ls /docs/",
             "get /docs/a " + copy,
             "get /docs/a " + folder,
             "rm /docs/a",
@@ -112,10 +118,17 @@ class FileSystemExampleTest {
 
     assertThat(printed)
         .containsPattern("5 +1 +\\d +/docs/a")
-        .containsSubsequence("stored", "a path looks like", "wrote", "no regular file", "removed", "NoSuchFile", "NoSuchFile");
+        .containsSubsequence(
+            "stored",
+            "a path looks like",
+            "wrote",
+            "no regular file",
+            "removed",
+            "NoSuchFile",
+            "NoSuchFile");
     assertThat(printed).contains("set LC_ALL", "there is no local file");
- assertThat(target).hasContent("hello");
- assertThat(Files.getPosixFilePermissions(target)).hasSize(2);
+    assertThat(target).hasContent("hello");
+    assertThat(Files.getPosixFilePermissions(target)).hasSize(2);
     assertThat(folder.toFile().list()).hasSize(3);
   }
 
@@ -138,16 +151,15 @@ class FileSystemExampleTest {
     system.corrupt(holders.get(0), chunk, 100);
     Files.delete(system.fileOf(holders.get(1), chunk));
 
-    eventually(
-        () -> {
-          List<Path> replicas = replicasOf(chunk);
-          for (Path replica : replicas) {
-            if (!Arrays.equals(Files.readAllBytes(replica), intact)) {
-              return false;
-            }
-          }
-          return replicas.size() == Chunk.REPLICAS;
-        });
+    eventually(() -> {
+      List<Path> replicas = replicasOf(chunk);
+      for (Path replica : replicas) {
+        if (!Arrays.equals(Files.readAllBytes(replica), intact)) {
+          return false;
+        }
+      }
+      return replicas.size() == Chunk.REPLICAS;
+    });
     assertThat(Arrays.equals(get("/corrupt"), content)).isTrue();
   }
 
@@ -174,16 +186,19 @@ class FileSystemExampleTest {
   void chunksThatAreNewerThanTheNamespaceAreKept() throws IOException {
     put("/restored/before", 10);
     Chunk known = client.chunksOf("/restored/before").get(0);
-    Chunk newer = new Chunk(new ChunkId(known.id().namespace(), known.id().upload() + (1L << 40), 0), 10, List.of());
+    Chunk newer =
+        new Chunk(
+            new ChunkId(known.id().namespace(), known.id().upload() + (1L << 40), 0),
+            10,
+            List.of());
     String server = system.holders(known).get(0);
 
     Files.copy(system.fileOf(server, known), system.fileOf(server, newer));
 
-    eventually(
-        () -> {
-          put("/restored/after", 10);
-          return client.chunksOf("/restored/after").get(0).id().namespace() != known.id().namespace();
-        });
+    eventually(() -> {
+      put("/restored/after", 10);
+      return client.chunksOf("/restored/after").get(0).id().namespace() != known.id().namespace();
+    });
     Chunk garbage = client.chunksOf("/restored/after").get(0);
     client.remove("/restored/after");
     eventually(() -> replicasOf(garbage).isEmpty());

@@ -1,14 +1,15 @@
 package io.ashlar.examples.filesystem;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import java.nio.file.Path;
-import io.ashlar.raft.SnapshotTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.raft.SnapshotTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NamespaceTest {
   private final Namespace namespace = new Namespace();
@@ -28,9 +29,12 @@ class NamespaceTest {
     long upload = begin();
     namespace.execute(2, new Namespace.Abort(upload));
 
-    assertThat(namespace.execute(3, new Namespace.Commit(upload, "/a", List.of()))).isEqualTo(new Namespace.Found(false));
-    assertThat(namespace.execute(4, new Namespace.Lookup("/a"))).isEqualTo(new Namespace.Found(false));
-    assertThatThrownBy(() -> namespace.read(new Namespace.Remove("/a"))).hasMessageContaining("not a query");
+    assertThat(namespace.execute(3, new Namespace.Commit(upload, "/a", List.of())))
+        .isEqualTo(new Namespace.Found(false));
+    assertThat(namespace.execute(4, new Namespace.Lookup("/a")))
+        .isEqualTo(new Namespace.Found(false));
+    assertThatThrownBy(() -> namespace.read(new Namespace.Remove("/a")))
+        .hasMessageContaining("not a query");
   }
 
   @Test
@@ -39,7 +43,8 @@ class NamespaceTest {
     create("/other");
 
     Namespace.Page first = (Namespace.Page) namespace.read(new Namespace.ListFiles("/many/", ""));
-    Namespace.Page second = (Namespace.Page) namespace.read(new Namespace.ListFiles("/many/", "/many/1500"));
+    Namespace.Page second =
+        (Namespace.Page) namespace.read(new Namespace.ListFiles("/many/", "/many/1500"));
 
     assertThat(first.files()).hasSize(Namespace.PAGE_SIZE);
     assertThat(second.files()).containsExactly(new Namespace.FileStatus("/many/1501", 10, 1, 2));

@@ -1,12 +1,13 @@
 package io.ashlar.examples.filesystem;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import io.ashlar.examples.launcher.Console;
-import org.junit.jupiter.api.Tag;
-import io.ashlar.examples.launcher.Settings;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The commands of the README with nine processes. */
 @Tag("ci")
@@ -17,7 +18,15 @@ class ProcessesTest {
     Settings settings = FileSystemExampleTest.SMALL.with("PORT", Ports.findFree(Deployment.PORTS));
 
     String printed =
-        Console.script(Demo::start, settings, "put pom.xml /pom", "where /pom", "leader", "servers", "break", "ps");
+        Console.script(
+            Demo::start,
+            settings,
+            "put pom.xml /pom",
+            "where /pom",
+            "leader",
+            "servers",
+            "break",
+            "ps");
 
     assertThat(printed)
         .contains("stored /pom", "have three replicas again", "failed or wrong: 0")

@@ -1,12 +1,13 @@
 package io.ashlar.examples.launcher;
 
-import java.nio.file.Files;
-import java.io.UncheckedIOException;
-import java.util.List;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.List;
 
 /** A node in a JVM of its own, with the class path of this one. */
 final class ChildProcess implements Incarnation {
@@ -49,7 +50,8 @@ final class ChildProcess implements Incarnation {
   private String tail() {
     try {
       List<String> lines = new String(Files.readAllBytes(log), UTF_8).lines().toList();
-      return String.join("\n", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
+      return String.join(
+          "\n", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
     } catch (IOException e) {
       return e.toString();
     }

@@ -1,21 +1,21 @@
 package io.ashlar.examples.launcher;
 
-import java.io.StringReader;
-import java.io.ByteArrayOutputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.io.StringReader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletionException;
-import java.io.PrintStream;
-import java.io.InputStreamReader;
-import org.jspecify.annotations.Nullable;
-import java.io.BufferedReader;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.Map;
 import java.util.function.Consumer;
-import java.util.LinkedHashMap;
-import java.io.IOException;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The prompt of a running example: the launcher's commands, and those of the example. */
 public final class Console {
@@ -60,7 +60,8 @@ public final class Console {
   /** Starts an example, performs some commands, ends it, and returns everything that it printed. */
   public static String script(Example example, Settings settings, String... commands) {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    BufferedReader in = new BufferedReader(new StringReader(String.join("\n", commands) + "\nquit"));
+    BufferedReader in =
+        new BufferedReader(new StringReader(String.join("\n", commands) + "\nquit"));
     int unused = run(example, settings, in, new PrintStream(printed, true, UTF_8));
     return printed.toString(UTF_8);
   }

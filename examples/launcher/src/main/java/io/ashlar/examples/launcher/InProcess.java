@@ -1,9 +1,9 @@
 package io.ashlar.examples.launcher;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** A node in this JVM, for quick tests and for debuggers. A kill closes it gracefully. */
 final class InProcess implements Incarnation {

@@ -1,19 +1,19 @@
 package io.ashlar.examples.launcher;
 
-import java.util.StringJoiner;
-import java.io.UncheckedIOException;
 import java.io.File;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.Map;
-import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.HashSet;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /**
  * The nodes of one example on this machine. No child process outlives the launcher's.
@@ -109,10 +109,10 @@ public final class Launcher implements AutoCloseable {
   private synchronized boolean allAreReady() {
     // Asks every node: one that has failed may be the reason why the others wait.
     return entries.values().stream()
-            .map(Entry::incarnation)
-            .filter(node -> !killed.contains(node) && !node.isReady())
-            .toList()
-            .isEmpty();
+        .map(Entry::incarnation)
+        .filter(node -> !killed.contains(node) && !node.isReady())
+        .toList()
+        .isEmpty();
   }
 
   /** Kills nodes at the same time, as {@code kill -9} does, and waits for their end. */
@@ -144,9 +144,8 @@ public final class Launcher implements AutoCloseable {
   /** {@return a line for each node} */
   public synchronized String describe() {
     StringJoiner lines = new StringJoiner("\n");
-    entries.forEach(
-        (name, entry) ->
-            lines.add(name + (isAlive(name) ? " is up, " : " is down, ") + entry.incarnation));
+    entries.forEach((name, entry) ->
+        lines.add(name + (isAlive(name) ? " is up, " : " is down, ") + entry.incarnation));
     return lines.toString();
   }
 

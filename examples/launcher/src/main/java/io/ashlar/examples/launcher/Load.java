@@ -1,11 +1,11 @@
 package io.ashlar.examples.launcher;
 
-import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.CompletionException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Threads that repeat a step until they are stopped: the clients of an example. */
 public final class Load implements AutoCloseable {

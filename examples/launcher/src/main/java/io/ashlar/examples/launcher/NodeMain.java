@@ -1,14 +1,14 @@
 package io.ashlar.examples.launcher;
 
+import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.lang.reflect.InvocationTargetException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.lang.reflect.Constructor;
 import java.time.Duration;
-import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Runs one node as a process, which is configured by its environment variables. */
 public final class NodeMain {

@@ -1,13 +1,12 @@
 package io.ashlar.examples.launcher;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-
-import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
-import java.net.InetAddress;
-import java.io.IOException;
 
 /** Consecutive loopback ports, for nodes whose addresses must be known before they start. */
 public final class Ports {
@@ -42,7 +41,11 @@ public final class Ports {
     for (int port = first; port < first + count; port++) {
       if (!isFree(port)) {
         throw new IllegalStateException(
-            "port " + port + " is not available; set PORT to the first of " + count + " free ports");
+            "port "
+                + port
+                + " is not available; set PORT to the first of "
+                + count
+                + " free ports");
       }
     }
     return first;

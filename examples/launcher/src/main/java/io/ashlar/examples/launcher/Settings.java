@@ -1,10 +1,10 @@
 package io.ashlar.examples.launcher;
 
-import java.util.Locale;
-import java.util.List;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -77,7 +77,8 @@ public final class Settings {
     return constants.stream()
         .filter(constant -> constant.name().equalsIgnoreCase(text))
         .findFirst()
-        .orElseThrow(() -> invalid(name, "one of " + constants.toString().toLowerCase(Locale.ROOT)));
+        .orElseThrow(
+            () -> invalid(name, "one of " + constants.toString().toLowerCase(Locale.ROOT)));
   }
 
   /** {@return the variable {@code PORT}} */

@@ -1,30 +1,30 @@
 package io.ashlar.examples.launcher;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Files;
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.io.IOException;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.time.Duration;
-import org.junit.jupiter.api.Timeout;
-import java.io.UncheckedIOException;
-import java.io.StringReader;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.nio.file.StandardOpenOption;
-import org.junit.jupiter.api.Test;
-import java.io.BufferedReader;
-import org.junit.jupiter.api.Tag;
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.testkit.process.ChildJvm;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(180)
 class LauncherTest {
@@ -81,7 +81,8 @@ class LauncherTest {
       launcher.start("a", Diary.class, Settings.none());
 
       assertThatThrownBy(launcher::awaitReady)
-          .hasMessageContaining("Diary did not start: the environment variable GREETING is not set");
+          .hasMessageContaining(
+              "Diary did not start: the environment variable GREETING is not set");
     }
     assertThat(launcher.directory()).doesNotExist();
     assertThatThrownBy(() -> launcher.restart("a")).hasMessage("the launcher is closed");
@@ -102,7 +103,7 @@ class LauncherTest {
   @Tag("ci")
   void childEndsWhenTheLauncherIsKilled() {
     try (ChildJvm parent =
-ChildJvm.builder(Parent.class)
+        ChildJvm.builder(Parent.class)
             .arguments(directory.toString())
             .timeLimit(Duration.ofMinutes(2))
             .start()) {
@@ -112,7 +113,8 @@ ChildJvm.builder(Parent.class)
 
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() -> assertThat(directory.resolve("a/diary")).hasContent("a hello\nclosed"));
+          .untilAsserted(
+              () -> assertThat(directory.resolve("a/diary")).hasContent("a hello\nclosed"));
     }
   }
 
@@ -138,7 +140,8 @@ ChildJvm.builder(Parent.class)
 
   @Test
   void promptContinuesAfterMistakes() {
-    String printed = console(0, "\nkil a\nkill\nkill b\nsuspend a\nkill a\nps\nstart a\nhelp\ngreet\nquit\n");
+    String printed =
+        console(0, "\nkil a\nkill\nkill b\nsuspend a\nkill a\nps\nstart a\nhelp\ngreet\nquit\n");
 
     assertThat(printed)
         .containsSubsequence(
@@ -162,12 +165,17 @@ ChildJvm.builder(Parent.class)
 
   @Test
   void wrongSettingIsNamedWithWhatIsExpected() {
-    Settings wrong = Settings.none().with("PORT", "70000").with("TIMEOUT_SECONDS", "10s").with("MODE", "x");
+    Settings wrong =
+        Settings.none().with("PORT", "70000").with("TIMEOUT_SECONDS", "10s").with("MODE", "x");
 
-    assertThatThrownBy(() -> wrong.port(1)).hasMessage("PORT=70000 must be a whole number from 1 to 65535");
-    assertThatThrownBy(() -> wrong.with("PORT", "-1").port(1)).hasMessageStartingWith("PORT=-1 must");
-    assertThatThrownBy(wrong::timeout).hasMessageStartingWith("TIMEOUT_SECONDS=10s must be a positive");
-    assertThatThrownBy(() -> new Launcher(wrong)).hasMessage("MODE=x must be one of [processes, threads]");
+    assertThatThrownBy(() -> wrong.port(1))
+        .hasMessage("PORT=70000 must be a whole number from 1 to 65535");
+    assertThatThrownBy(() -> wrong.with("PORT", "-1").port(1))
+        .hasMessageStartingWith("PORT=-1 must");
+    assertThatThrownBy(wrong::timeout)
+        .hasMessageStartingWith("TIMEOUT_SECONDS=10s must be a positive");
+    assertThatThrownBy(() -> new Launcher(wrong))
+        .hasMessage("MODE=x must be one of [processes, threads]");
     assertThat(wrong.seconds("ABSENT", 0.25)).hasMillis(250);
     assertThat(wrong.number("ABSENT", 7, 9)).isEqualTo(7);
   }

@@ -1,15 +1,16 @@
 package io.ashlar.examples.launcher;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Files;
-import io.ashlar.conventions.MarkdownSnippets;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.ashlar.capacity.model.CapacityModel;
-import io.ashlar.conventions.MarkdownLinks;
-import java.io.IOException;
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.capacity.model.CapacityModel;
+import io.ashlar.conventions.MarkdownLinks;
+import io.ashlar.conventions.MarkdownSnippets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Keeps the page of each example true to its capacity model. After a change of a model, {@code

@@ -1,17 +1,17 @@
 package io.ashlar.examples.redis;
 
-import io.ashlar.examples.launcher.Settings;
-import java.util.Locale;
-import io.ashlar.examples.launcher.Waits;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Load;
 import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.Waits;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
-import io.ashlar.examples.launcher.Load;
+import java.util.Locale;
 import java.util.regex.Matcher;
-import java.util.stream.IntStream;
 import java.util.regex.Pattern;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Launcher;
+import java.util.stream.IntStream;
 
 /** Kills a server under load, starts it again, and counts the acknowledged writes that are gone. */
 final class BreakIt {
@@ -34,7 +34,7 @@ final class BreakIt {
       long wrong) {}
 
   private final int keyCount;
-  
+
   // Written by the load, and read after it has ended.
   private long acknowledged;
   private long atRisk;

@@ -1,15 +1,15 @@
 package io.ashlar.examples.redis;
 
-import java.io.InputStream;
-import java.io.EOFException;
-import java.util.List;
-import java.io.IOException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.net.InetAddress;
-import java.util.ArrayList;
-import java.net.Socket;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A blocking client that can pipeline. It also talks to a real Redis. */
 final class Client implements AutoCloseable {

@@ -1,9 +1,10 @@
 package io.ashlar.examples.redis;
 
-import java.util.function.Predicate;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.HashMap;
 import java.util.Map;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.function.Predicate;
 
 /** The command table. A command's first argument is its name, as in the sources of Redis. */
 final class Commands {

@@ -1,16 +1,19 @@
 package io.ashlar.examples.redis;
 
-import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
-import io.ashlar.examples.launcher.Settings;
-import org.slf4j.Logger;
-import io.ashlar.storage.log.StorageException;
-import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
-import java.time.InstantSource;
 import static java.util.Objects.requireNonNull;
 
-/** Executes commands, and decides what is persisted. Confined to the event loop, except for sync. */
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.storage.log.StorageException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes commands, and decides what is persisted. Confined to the event loop, except for sync.
+ */
 final class Database implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
   private static final long RETRY_MILLIS = 5_000;

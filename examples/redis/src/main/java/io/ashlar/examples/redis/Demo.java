@@ -1,14 +1,15 @@
 package io.ashlar.examples.redis;
 
-import io.ashlar.examples.launcher.Node;
-import java.util.stream.Stream;
-import io.ashlar.examples.launcher.Settings;
-import java.util.Locale;
-import io.ashlar.examples.launcher.Ports;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Console;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Node;
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Starts the server with a prompt. */
 public final class Demo {
@@ -47,7 +48,8 @@ public final class Demo {
 
   private static String breakIt(Console console, Launcher launcher, Settings settings)
       throws IOException {
-    console.print("persistence  writes/s  snapshot pause  restart  lost by kill -9  at risk in a power loss");
+    console.print(
+        "persistence  writes/s  snapshot pause  restart  lost by kill -9  at risk in a power loss");
     for (Persistence persistence : Persistence.values()) {
       BreakIt.Result result = BreakIt.run(launcher, settings, persistence);
       console.print(

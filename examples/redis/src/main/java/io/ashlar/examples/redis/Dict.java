@@ -1,9 +1,9 @@
 package io.ashlar.examples.redis;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.BiConsumer;
-import java.util.Arrays;
 import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A chained hash table that resizes incrementally, like Redis's dict ({@code dict.c}).

@@ -1,7 +1,7 @@
 package io.ashlar.examples.redis;
 
-import java.util.function.Consumer;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * A binary-safe string with spare capacity, like Redis's SDS ({@code sds.c}).

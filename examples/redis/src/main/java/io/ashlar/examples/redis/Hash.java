@@ -1,8 +1,8 @@
 package io.ashlar.examples.redis;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Fields with values: a {@link Listpack} while it is small, and a {@link Dict} afterwards. */
 final class Hash extends Value {
@@ -84,6 +84,7 @@ final class Hash extends Value {
 
   @Override
   void rewrite(byte[] key, Consumer<byte[][]> commands) {
-    forEach((field, value) -> commands.accept(new byte[][] {Text.bytes("HSET"), key, field, value}));
+    forEach(
+        (field, value) -> commands.accept(new byte[][] {Text.bytes("HSET"), key, field, value}));
   }
 }

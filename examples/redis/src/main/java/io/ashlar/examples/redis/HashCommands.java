@@ -1,10 +1,10 @@
 package io.ashlar.examples.redis;
 
-import java.util.Objects;
-
 import static io.ashlar.examples.redis.Commands.Kind.GROWS;
 import static io.ashlar.examples.redis.Commands.Kind.READS;
 import static io.ashlar.examples.redis.Commands.Kind.SHRINKS;
+
+import java.util.Objects;
 
 /** The commands for hashes. An absent key is an empty hash. */
 final class HashCommands {
@@ -36,11 +36,10 @@ final class HashCommands {
   private static void getAll(Keyspace keys, byte[][] args, Replies out) {
     Hash hash = read(keys, args);
     out.array(2 * hash.size());
-    hash.forEach(
-        (field, value) -> {
-          out.bulk(field);
-          out.bulk(value);
-        });
+    hash.forEach((field, value) -> {
+      out.bulk(field);
+      out.bulk(value);
+    });
   }
 
   private static void exists(Keyspace keys, byte[][] args, Replies out) {

@@ -1,15 +1,15 @@
 package io.ashlar.examples.redis;
 
-import io.ashlar.storage.log.CorruptionException;
-
-import io.ashlar.storage.log.WriteAheadLog;
-import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.storage.log.LogOptions;
-import java.nio.file.Path;
-import java.util.function.Consumer;
-import io.ashlar.network.bytes.ByteInput;
-import java.util.Arrays;
 import static java.util.Objects.requireNonNull;
+
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.LogOptions;
+import io.ashlar.storage.log.WriteAheadLog;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * Snapshots and the append-only log, both in one {@link WriteAheadLog}.
@@ -47,7 +47,10 @@ final class Journal implements AutoCloseable {
       log = WriteAheadLog.open(directory, options, this::replay);
     } catch (CorruptionException e) {
       throw new IllegalStateException(
-          "this server does not skip corrupt records; restore " + directory + " from a copy, or move it away to start empty", e);
+          "this server does not skip corrupt records; restore "
+              + directory
+              + " from a copy, or move it away to start empty",
+          e);
     }
     loading = new Keyspace();
   }
@@ -113,14 +116,13 @@ final class Journal implements AutoCloseable {
         };
     // At time 0 no key expires while it is loaded.
     begin(SNAPSHOT_PART, 0);
-    keys.forEach(
-        (key, value) -> {
-          value.rewrite(key, batcher);
-          Long expiry = keys.expiry(key);
-          if (expiry != null) {
-            batcher.accept(new byte[][] {Text.bytes("PEXPIREAT"), key, Text.bytes((long) expiry)});
-          }
-        });
+    keys.forEach((key, value) -> {
+      value.rewrite(key, batcher);
+      Long expiry = keys.expiry(key);
+      if (expiry != null) {
+        batcher.accept(new byte[][] {Text.bytes("PEXPIREAT"), key, Text.bytes((long) expiry)});
+      }
+    });
     snapshotBytes += end();
     begin(SNAPSHOT_END, keys.now);
     int unused = end();

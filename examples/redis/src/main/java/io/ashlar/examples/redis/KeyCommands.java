@@ -1,11 +1,11 @@
 package io.ashlar.examples.redis;
 
-import java.util.List;
-import java.util.Arrays;
-import java.util.ArrayList;
-
 import static io.ashlar.examples.redis.Commands.Kind.READS;
 import static io.ashlar.examples.redis.Commands.Kind.SHRINKS;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /** The commands for connections, and for keys of any type. */
 final class KeyCommands {
@@ -62,12 +62,11 @@ final class KeyCommands {
     }
     String prefix = pattern.replace("*", "");
     List<byte[]> found = new ArrayList<>();
-    keys.forEach(
-        (key, value) -> {
-          if (pattern.endsWith("*") ? Text.of(key).startsWith(prefix) : Arrays.equals(key, args[1])) {
-            found.add(key);
-          }
-        });
+    keys.forEach((key, value) -> {
+      if (pattern.endsWith("*") ? Text.of(key).startsWith(prefix) : Arrays.equals(key, args[1])) {
+        found.add(key);
+      }
+    });
     out.array(found.size());
     found.forEach(out::bulk);
   }

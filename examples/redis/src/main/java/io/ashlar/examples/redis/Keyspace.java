@@ -1,9 +1,9 @@
 package io.ashlar.examples.redis;
 
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All keys, with their values and expiry times.
@@ -95,13 +95,12 @@ final class Keyspace {
 
   /** Visits the keys that have not expired. */
   void forEach(BiConsumer<byte[], Value> visitor) {
-    values.forEach(
-        (key, value) -> {
-          Long expiry = expiries.get(key);
-          if (expiry == null || expiry >= now) {
-            visitor.accept(key, value);
-          }
-        });
+    values.forEach((key, value) -> {
+      Long expiry = expiries.get(key);
+      if (expiry == null || expiry >= now) {
+        visitor.accept(key, value);
+      }
+    });
   }
 
   /** Samples keys with an expiry until a sample has few expired ones, or the budget is used up. */

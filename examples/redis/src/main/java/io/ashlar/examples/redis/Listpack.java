@@ -1,8 +1,8 @@
 package io.ashlar.examples.redis;
 
 import java.nio.ByteBuffer;
-import java.util.function.BiConsumer;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 
 /**
  * A short list of pairs in one array, like Redis's listpack ({@code listpack.c}).

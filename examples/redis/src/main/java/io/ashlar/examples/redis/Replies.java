@@ -1,7 +1,7 @@
 package io.ashlar.examples.redis;
 
-import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.Connection;
+import io.ashlar.network.bytes.ByteOutput;
 import org.jspecify.annotations.Nullable;
 
 /** Replies in RESP2 that have not been sent yet. */

@@ -1,11 +1,11 @@
 package io.ashlar.examples.redis;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the bytes of a connection into commands: RESP arrays, or inline commands as typed into
@@ -136,13 +136,12 @@ final class RequestParser {
   private static String unescape(String text) {
     return ESCAPE
         .matcher(text)
-        .replaceAll(
-            escape -> {
-              String code = escape.group(1);
-              char c = code != null ? (char) Integer.parseInt(code, 16) : escape.group(2).charAt(0);
-              int control = code != null ? -1 : "nrtba".indexOf(c);
-              return "\\" + (control < 0 ? c : "\n\r\t\b\007".charAt(control));
-            });
+        .replaceAll(escape -> {
+          String code = escape.group(1);
+          char c = code != null ? (char) Integer.parseInt(code, 16) : escape.group(2).charAt(0);
+          int control = code != null ? -1 : "nrtba".indexOf(c);
+          return "\\" + (control < 0 ? c : "\n\r\t\b\007".charAt(control));
+        });
   }
 
   /** Returns the index of the end of a line, or the limit. */

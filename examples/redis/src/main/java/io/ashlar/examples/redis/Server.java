@@ -1,29 +1,31 @@
 package io.ashlar.examples.redis;
 
-import java.net.InetAddress;
-
-import org.slf4j.LoggerFactory;
-import io.ashlar.examples.launcher.Settings;
-import io.ashlar.network.ConnectionHandler;
-import io.ashlar.examples.launcher.Node;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.net.InetSocketAddress;
-import org.slf4j.Logger;
-import io.ashlar.storage.log.StorageException;
-import java.nio.ByteBuffer;
-import java.util.LinkedHashSet;
-import io.ashlar.network.Connection;
-import io.ashlar.network.TcpTransport;
-import java.util.concurrent.ScheduledExecutorService;
-import java.time.InstantSource;
-import java.util.concurrent.Executors;
-import java.io.IOException;
-import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
-/** The server. One thread parses, executes and replies, so every command is atomic without locks. */
+import io.ashlar.examples.launcher.Node;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.storage.log.StorageException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server. One thread parses, executes and replies, so every command is atomic without locks.
+ */
 final class Server implements Node {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
@@ -43,7 +45,8 @@ final class Server implements Node {
   Server(Settings settings) {
     database = new Database(settings, settings.directory(), InstantSource.system());
     // Only on loopback, because there is no authentication.
-    transport.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(6379)), Session::new);
+    transport.listen(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(6379)), Session::new);
     Object unused =
         transport.executor().scheduleWithFixedDelay(database::tick, 0, 100, TimeUnit.MILLISECONDS);
     unused = syncer.scheduleAtFixedRate(this::sync, 1, 1, TimeUnit.SECONDS);
@@ -103,7 +106,7 @@ final class Server implements Node {
           throw new RedisError("OOM too many large requests at once; try again");
         }
       } catch (RedisError fatal) {
- replies.error(requireNonNull(fatal.getMessage()));
+        replies.error(requireNonNull(fatal.getMessage()));
         isEnding = true;
       }
     }
@@ -136,7 +139,10 @@ final class Server implements Node {
 
     private void reply() {
       if (connection.isOpen() && (replies.isOverflowing() || !connection.isWritable())) {
-        LOG.warn("{} is disconnected: its unread replies exceed {} bytes", connection, Replies.MAX_BYTES);
+        LOG.warn(
+            "{} is disconnected: its unread replies exceed {} bytes",
+            connection,
+            Replies.MAX_BYTES);
         connection.reset();
         return;
       }
@@ -148,7 +154,7 @@ final class Server implements Node {
 
     @Override
     public void onClosed(@Nullable IOException cause) {
- setIncomplete(0);
-}
+      setIncomplete(0);
+    }
   }
 }

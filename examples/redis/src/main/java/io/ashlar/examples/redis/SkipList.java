@@ -1,10 +1,11 @@
 package io.ashlar.examples.redis;
 
-import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
-import java.util.Arrays;
-import static java.util.Objects.requireNonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Members in the order of their scores, like Redis's zskiplist ({@code t_zset.c}).

@@ -1,9 +1,9 @@
 package io.ashlar.examples.redis;
 
-import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Members with scores. A small set is a sorted {@link Listpack}. A large one is a {@link SkipList}

@@ -1,17 +1,17 @@
 package io.ashlar.examples.redis;
 
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Collections;
-import java.util.Arrays;
-import java.util.ArrayList;
-
 import static io.ashlar.examples.redis.Commands.Kind.GROWS;
 import static io.ashlar.examples.redis.Commands.Kind.READS;
 import static io.ashlar.examples.redis.Commands.Kind.SHRINKS;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The commands for sorted sets. A range of scores is first converted to a range of ranks. */
 final class SortedSetCommands {
@@ -181,14 +181,17 @@ final class SortedSetCommands {
 
   private static double toBound(byte[] argument) {
     String text = Text.of(argument);
-    return Text.toDouble(text.substring(text.startsWith("(") ? 1 : 0), "ERR min or max is not a float");
+    return Text.toDouble(
+        text.substring(text.startsWith("(") ? 1 : 0), "ERR min or max is not a float");
   }
 
   private static List<byte[][]> range(SortedSet set, long from, long to) {
     List<byte[][]> pairs = new ArrayList<>();
     if (from < to) {
       set.forEach(
-          (int) from, (int) to, (member, score) -> pairs.add(new byte[][] {member, Text.bytes(score)}));
+          (int) from,
+          (int) to,
+          (member, score) -> pairs.add(new byte[][] {member, Text.bytes(score)}));
     }
     return pairs;
   }

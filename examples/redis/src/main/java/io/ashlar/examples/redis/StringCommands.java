@@ -1,9 +1,9 @@
 package io.ashlar.examples.redis;
 
-import org.jspecify.annotations.Nullable;
-
 import static io.ashlar.examples.redis.Commands.Kind.GROWS;
 import static io.ashlar.examples.redis.Commands.Kind.READS;
+
+import org.jspecify.annotations.Nullable;
 
 /** The commands for strings and counters. */
 final class StringCommands {

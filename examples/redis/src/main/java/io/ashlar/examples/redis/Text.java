@@ -1,10 +1,11 @@
 package io.ashlar.examples.redis;
 
-import java.util.Locale;
-import java.math.BigDecimal;
-import java.util.regex.Pattern;
-import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Conversions between binary strings and numbers, by the rules of Redis. */
 final class Text {
@@ -39,7 +40,9 @@ final class Text {
     }
     BigDecimal decimal = BigDecimal.valueOf(score).stripTrailingZeros();
     int exponent = decimal.precision() - decimal.scale() - 1;
-    if (decimal.scale() <= 0 ? decimal.scale() > -8 : decimal.scale() < 7 || Math.abs(exponent) < 4) {
+    if (decimal.scale() <= 0
+        ? decimal.scale() > -8
+        : decimal.scale() < 7 || Math.abs(exponent) < 4) {
       return bytes(decimal.toPlainString());
     }
     String digits = decimal.scaleByPowerOfTen(-exponent).toPlainString();

@@ -1,21 +1,22 @@
 package io.ashlar.examples.redis;
 
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Instant;
-import io.ashlar.testkit.random.SeededRandom;
-import java.util.stream.Stream;
-import io.ashlar.testkit.files.CrashFileSystem;
-import org.junit.jupiter.api.Test;
-import io.ashlar.testkit.files.FileFault;
-import java.util.List;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import io.ashlar.testkit.files.CrashPolicy;
-import io.ashlar.examples.launcher.Settings;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Expiry, memory and persistence, with a manual clock and a disk that can lose power. */
 class DatabaseTest {

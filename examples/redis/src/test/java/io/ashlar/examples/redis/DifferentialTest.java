@@ -1,30 +1,29 @@
 package io.ashlar.examples.redis;
 
-import org.junit.jupiter.api.Tag;
-
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.conventions.FreePorts;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.ashlar.testkit.redis.RedisServer;
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import io.ashlar.testkit.random.Seeds;
-import io.ashlar.testkit.random.SeededRandom;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Timeout;
-import io.ashlar.examples.launcher.Settings;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.HashSet;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.redis.RedisServer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sends the same bytes to this server and to a real one, and compares the replies. Before Redis 8,
@@ -35,7 +34,10 @@ import org.junit.jupiter.api.TestInstance;
 class DifferentialTest {
   private static final int PIPELINE = 500;
 
-  /** Placeholders: key, collection, value, member, integer, rank, score, bound, time, options, many pairs. */
+  /**
+   * Placeholders: key, collection, value, member, integer, rank, score, bound, time, options, many
+   * pairs.
+   */
   private static final List<String> TEMPLATES =
       List.of(
           """
@@ -130,15 +132,22 @@ class DifferentialTest {
     String type = command.startsWith("H") ? "h" : command.startsWith("Z") ? "z" : "s";
     boolean isOdd = random.nextInt(30) == 0;
     return switch (placeholder) {
-      case "k" -> (isOdd ? any(random, "s", "h", "z") : type) + random.nextInt(type.equals("s") ? 12 : 4);
+      case "k" ->
+          (isOdd ? any(random, "s", "h", "z") : type) + random.nextInt(type.equals("s") ? 12 : 4);
       case "c" -> any(random, "h", "z") + random.nextInt(4);
-      case "v" -> any(random, "", "7", "-3", "007", "a b\r\n\0ÿ", "x".repeat(70), "9223372036854775807");
-      case "m" -> random.nextInt(3_000) == 0 ? "m".repeat(70) : any(random, "m", "é") + random.nextInt(150);
-      case "i" -> isOdd ? any(random, "x", "+1", "1.0", "9223372036854775807") : "" + random.nextInt(-9, 99);
+      case "v" ->
+          any(random, "", "7", "-3", "007", "a b\r\n\0ÿ", "x".repeat(70), "9223372036854775807");
+      case "m" ->
+          random.nextInt(3_000) == 0 ? "m".repeat(70) : any(random, "m", "é") + random.nextInt(150);
+      case "i" ->
+          isOdd
+              ? any(random, "x", "+1", "1.0", "9223372036854775807")
+              : "" + random.nextInt(-9, 99);
       case "r" -> isOdd ? "x" : "" + random.nextInt(-200, 200) / (1 + random.nextInt(40));
       case "l" -> "" + random.nextInt(20);
       case "q" -> "" + random.nextInt(1, 80) / 4.0;
-      case "s" -> isOdd ? any(random, "inf", "-inf", "nan", "1e2", "1d") : word("q", command, random);
+      case "s" ->
+          isOdd ? any(random, "inf", "-inf", "nan", "1e2", "1d") : word("q", command, random);
       case "b" -> any(random, "", "(") + word("s", command, random);
       case "t" -> isOdd ? any(random, "x", "0") : any(random, "100000", "200000", "-1");
       case "t000" -> any(random, "100000000", "200000000", "-1");
@@ -206,8 +215,15 @@ class DifferentialTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0.1, 0.1", "1e2, 100", "-2.50, -2.5", "1e17, 100000000000000000", "1e30, 1e+30",
-    "0.00001, 0.00001", "1.5e-9, 1.5e-9", "3.141592653589793, 3.141592653589793", "+Infinity, inf"
+    "0.1, 0.1",
+    "1e2, 100",
+    "-2.50, -2.5",
+    "1e17, 100000000000000000",
+    "1e30, 1e+30",
+    "0.00001, 0.00001",
+    "1.5e-9, 1.5e-9",
+    "3.141592653589793, 3.141592653589793",
+    "+Infinity, inf"
   })
   void scoresHaveTheFormatOfRedis8(String given, String expected) throws IOException {
     for (int server : isRecent ? List.of(port, real.port()) : List.of(port)) {

@@ -1,25 +1,25 @@
 package io.ashlar.examples.redis;
 
-import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.conventions.FreePorts;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Timeout;
-import io.ashlar.examples.launcher.Console;
-import java.util.Collections;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Settings;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Settings;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.ScoredValue;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.sync.RedisCommands;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 
 /** The server as its clients see it. */
 @Timeout(180)
@@ -30,7 +30,8 @@ class RedisExampleTest {
 
   @BeforeAll
   void start() {
-    launcher.start("redis", Server.class, Settings.none().with("PORT", port).with("PERSISTENCE", "always"));
+    launcher.start(
+        "redis", Server.class, Settings.none().with("PORT", port).with("PERSISTENCE", "always"));
     launcher.awaitReady();
   }
 
@@ -52,7 +53,8 @@ class RedisExampleTest {
       assertThat(redis.get("greeting")).isEqualTo("grüß dich");
       assertThat(redis.ttl("greeting")).isBetween(1L, 3_600L);
       assertThat(redis.hgetall("user:7")).isEqualTo(Map.of("name", "Ada"));
-      assertThat(redis.zrevrangeWithScores("scores", 0, 0)).containsExactly(ScoredValue.just(9.5, "Ada"));
+      assertThat(redis.zrevrangeWithScores("scores", 0, 0))
+          .containsExactly(ScoredValue.just(9.5, "Ada"));
     }
   }
 
@@ -86,7 +88,10 @@ class RedisExampleTest {
   @Test
   @Tag("ci")
   void incompleteRequestsOfAllClientsShareOneLimit() throws IOException {
-    Settings smallHeap = small().with("PORT", FreePorts.next()).with("JAVA_OPTIONS", "-Xmx64m -XX:TieredStopAtLevel=1");
+    Settings smallHeap =
+        small()
+            .with("PORT", FreePorts.next())
+            .with("JAVA_OPTIONS", "-Xmx64m -XX:TieredStopAtLevel=1");
     try (Launcher processes = new Launcher(Settings.none())) {
       processes.start("small", Server.class, smallHeap);
       processes.awaitReady();

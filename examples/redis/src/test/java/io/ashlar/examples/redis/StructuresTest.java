@@ -1,18 +1,19 @@
 package io.ashlar.examples.redis;
 
-import io.ashlar.testkit.random.Seeds;
-import io.ashlar.testkit.random.SeededRandom;
-import java.util.stream.Stream;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.api.Test;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.TreeSet;
-import java.util.HashMap;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Each structure compared with a collection of the JDK. */
 class StructuresTest {
@@ -55,7 +56,10 @@ class StructuresTest {
       }
       int rank = list.count(SkipList.before(member, score));
       List<Integer> next = new ArrayList<>();
-      list.forEach(rank, Math.min(rank + 3, model.size()), (bytes, unused) -> next.add((int) Text.toLong(bytes)));
+      list.forEach(
+          rank,
+          Math.min(rank + 3, model.size()),
+          (bytes, unused) -> next.add((int) Text.toLong(bytes)));
 
       assertThat(rank).isEqualTo(model.headSet(number).size());
       assertThat(next).isEqualTo(model.tailSet(number).stream().limit(3).toList());

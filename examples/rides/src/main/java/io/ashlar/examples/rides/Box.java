@@ -32,6 +32,9 @@ record Box(double south, double west, double north, double east) {
 
   List<Place> corners() {
     return List.of(
-        new Place(south, west), new Place(south, east), new Place(north, east), new Place(north, west));
+        new Place(south, west),
+        new Place(south, east),
+        new Place(north, east),
+        new Place(north, west));
   }
 }

@@ -1,15 +1,13 @@
 package io.ashlar.examples.rides;
 
-import java.util.concurrent.CompletionException;
-
+import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
-import java.util.List;
-import java.util.function.Consumer;
 import io.ashlar.examples.launcher.Waits;
 import java.time.Duration;
-import io.ashlar.rpc.RpcException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import io.ashlar.examples.launcher.Launcher;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
 /** Ends a concert, and suspends a matching node while its offers are open. */
 final class BreakIt {
@@ -20,7 +18,12 @@ final class BreakIt {
    * @param doubleBookings the riders who found another rider in their car, since the start
    */
   record Result(
-      int visitors, long rides, double maxPriceFactor, long retries, long fenced, int doubleBookings) {}
+      int visitors,
+      long rides,
+      double maxPriceFactor,
+      long retries,
+      long fenced,
+      int doubleBookings) {}
 
   private BreakIt() {}
 

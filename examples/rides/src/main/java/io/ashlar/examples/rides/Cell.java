@@ -1,8 +1,8 @@
 package io.ashlar.examples.rides;
 
-import java.util.List;
-import java.util.ArrayList;
 import com.google.common.geometry.S2Point;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A part of the earth with its drivers. Adding and removing take constant time. */
 abstract class Cell {

@@ -1,28 +1,27 @@
 package io.ashlar.examples.rides;
 
-import java.net.InetAddress;
-
-import io.ashlar.examples.launcher.Settings;
-import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
-import java.util.stream.Stream;
-import java.util.List;
-import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.examples.launcher.Ports;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import io.ashlar.rpc.RpcServer;
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.rpc.RpcClient;
-import java.util.concurrent.Semaphore;
+import io.ashlar.rpc.RpcClientBuilder;
+import io.ashlar.rpc.RpcServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.stream.IntStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import io.ashlar.examples.launcher.Launcher;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Three matching nodes with one kind of index each, and the drivers and riders that use them. */
 final class City implements Node {
@@ -81,14 +80,17 @@ final class City implements Node {
     Duration patience = settings.seconds("RETRY_SECONDS", 2);
     riders =
         new Riders(
-            connect(RpcClient.builder(), endpoints, patience), fleet, settings.seconds("TRIP_SECONDS", 30));
+            connect(RpcClient.builder(), endpoints, patience),
+            fleet,
+            settings.seconds("TRIP_SECONDS", 30));
 
     for (int sent = 0; sent < fleet.size(); sent += 25 * BATCH) {
- reportToAll(25 * BATCH).join();
+      reportToAll(25 * BATCH).join();
     }
     int batch = Math.min(BATCH, fleet.size());
     long micros = 1_000 * REPORT_MILLIS * batch / fleet.size();
-    Object unused = timer.scheduleAtFixedRate(() -> report(batch), 0, micros, TimeUnit.MICROSECONDS);
+    Object unused =
+        timer.scheduleAtFixedRate(() -> report(batch), 0, micros, TimeUnit.MICROSECONDS);
     unused = timer.scheduleWithFixedDelay(this::hail, 100, 100, TimeUnit.MILLISECONDS);
   }
 

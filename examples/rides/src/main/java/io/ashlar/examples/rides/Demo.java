@@ -1,9 +1,9 @@
 package io.ashlar.examples.rides;
 
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
-import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Console;
 
 /** Starts the city and its map, with a prompt. */
 public final class Demo {
@@ -31,7 +31,9 @@ public final class Demo {
         "measures positions per second, and the latency of searches",
         args -> Measurements.measure(city, settings.seconds("MEASURE_SECONDS", 3)));
     console.add(
-        "compare", "compares the costs of the indexes", args -> Measurements.compare(city.fleet.size()));
+        "compare",
+        "compares the costs of the indexes",
+        args -> Measurements.compare(city.fleet.size()));
     return () -> {
       map.close();
       city.close();

@@ -1,7 +1,7 @@
 package io.ashlar.examples.rides;
 
-import java.util.List;
 import io.ashlar.rpc.Idempotent;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The remote interface of a matching node. */

@@ -1,20 +1,20 @@
 package io.ashlar.examples.rides;
 
-import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import io.ashlar.examples.launcher.Waits;
-import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.ashlar.raft.StaleTokenException;
-import java.util.ArrayList;
-import java.util.Map;
-import java.time.Duration;
-import java.util.Arrays;
-import java.util.random.RandomGenerator;
 import io.ashlar.raft.FencedResource;
-import java.util.stream.IntStream;
+import io.ashlar.raft.StaleTokenException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** The simulated drivers of a city on the date line, and their phones. Thread-safe. */
 final class Fleet implements Phones {
@@ -69,7 +69,9 @@ final class Fleet implements Phones {
       double metres = METRES_PER_SECOND * (now - movedMillis[next]) / 1_000;
       boolean isOutside = Math.max(Math.abs(north[next]), Math.abs(east[next])) > radiusMetres;
       heading[next] =
-          isOutside ? Math.atan2(-east[next], -north[next]) : heading[next] + random.nextDouble(-1, 1);
+          isOutside
+              ? Math.atan2(-east[next], -north[next])
+              : heading[next] + random.nextDouble(-1, 1);
       north[next] += Math.min(metres, 100) * Math.cos(heading[next]);
       east[next] += Math.min(metres, 100) * Math.sin(heading[next]);
       movedMillis[next] = now;
@@ -99,13 +101,13 @@ final class Fleet implements Phones {
       screen.use(token, shown -> {});
       Waits.sleep(thinking);
       screen.use(token, stillShown -> {});
-      return ThreadLocalRandom.current().nextDouble() < DECLINED_SHARE ? Reply.DECLINED : Reply.ACCEPTED;
+      return ThreadLocalRandom.current().nextDouble() < DECLINED_SHARE
+          ? Reply.DECLINED
+          : Reply.ACCEPTED;
     } catch (StaleTokenException e) {
       return Reply.STALE;
     }
   }
-
-  
 
   void pickUp(int driver) {
     if (riders.incrementAndGet(driver) > 1) {

@@ -1,12 +1,13 @@
 package io.ashlar.examples.rides;
 
-import java.util.List;
-import java.util.Collection;
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.geometry.S2Point;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import static java.util.Objects.requireNonNull;
 
 /**
  * A fixed grid whose cells are named by six characters of a GeoHash: 1.2 km by 0.6 km at the

@@ -1,21 +1,22 @@
 package io.ashlar.examples.rides;
 
-import java.util.Optional;
-import java.util.List;
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.geometry.S2Point;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
-import static java.util.Objects.requireNonNull;
+import java.util.Optional;
 
 /**
  * The positions of all drivers, and the search for the nearest free ones.
  *
- * <p>Positions are neither stored nor replicated: a node that starts has all of them after the
- * next round of reports. Thread-safe.
+ * <p>Positions are neither stored nor replicated: a node that starts has all of them after the next
+ * round of reports. Thread-safe.
  */
 final class Locations {
   /** A driver who has been silent for longer is offline. */
@@ -101,7 +102,8 @@ final class Locations {
     List<Nearby> nearest = new ArrayList<>();
     for (Candidate each : found.subList(0, Math.min(count, found.size()))) {
       double angle = 2 * Math.asin(Math.sqrt(each.chordSquared) / 2);
-      nearest.add(new Nearby(each.driver.id, each.driver.place(), angle * Place.EARTH_RADIUS_METRES));
+      nearest.add(
+          new Nearby(each.driver.id, each.driver.place(), angle * Place.EARTH_RADIUS_METRES));
     }
     return nearest;
   }

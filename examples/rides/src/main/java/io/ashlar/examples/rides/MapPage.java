@@ -1,14 +1,15 @@
 package io.ashlar.examples.rides;
 
-import io.ashlar.examples.launcher.Node;
-import org.jspecify.annotations.Nullable;
-import io.javalin.http.Context;
-import java.util.List;
-import io.javalin.Javalin;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
 import static java.util.Objects.requireNonNull;
+
+import io.ashlar.examples.launcher.Node;
+import io.javalin.Javalin;
+import io.javalin.http.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the live map on loopback. It asks each node about a place of its own. */
 final class MapPage implements Node {
@@ -63,7 +64,13 @@ final class MapPage implements Node {
     calls.forEach(call -> views.add(call.handle((view, failure) -> view).join()));
     Fleet fleet = city.fleet;
     context.json(
-        new State(Fleet.CENTER, fleet.size(), drivers, views, city.riders.counts(), fleet.doubleBookings()));
+        new State(
+            Fleet.CENTER,
+            fleet.size(),
+            drivers,
+            views,
+            city.riders.counts(),
+            fleet.doubleBookings()));
   }
 
   private static double metres(Context context, String name) {

@@ -1,33 +1,31 @@
 package io.ashlar.examples.rides;
 
-import java.util.concurrent.ExecutorService;
-import java.net.InetAddress;
-import java.util.concurrent.CompletionException;
-
-import org.slf4j.LoggerFactory;
-import io.ashlar.examples.launcher.Settings;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.raft.RaftNode;
-import io.ashlar.raft.RaftException;
-import io.ashlar.raft.map.Watch;
 import io.ashlar.examples.launcher.Node;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.net.InetSocketAddress;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.network.Cluster;
-import org.slf4j.Logger;
-import io.ashlar.rpc.RpcClient;
-import java.time.Duration;
-import java.util.function.Supplier;
-import io.ashlar.raft.map.WatchEvent;
-import io.ashlar.rpc.StatusCode;
+import io.ashlar.raft.RaftException;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Watch;
+import io.ashlar.raft.map.WatchEvent;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.StatusCode;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One of three equal nodes. Each has all positions, and a replica of the ledger of rides. */
 final class MatchingNode implements Node, Dispatch {
@@ -63,13 +61,15 @@ final class MatchingNode implements Node, Dispatch {
             .timeout(Duration.ofMinutes(1))
             .build();
     Duration lease = settings.seconds("LEASE_SECONDS", 3);
-    matchmaker = new Matchmaker(ledger, locations, prices, phones.service(Phones.class), lease, clock);
+    matchmaker =
+        new Matchmaker(ledger, locations, prices, phones.service(Phones.class), lease, clock);
     server =
         RpcServer.builder()
-            .listenAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(8201)))
+            .listenAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(8201)))
             .service(Dispatch.class, this)
- // A search takes less time than a hand-off to another thread.
-.nonBlocking()
+            // A search takes less time than a hand-off to another thread.
+            .nonBlocking()
             .drainTime(Duration.ofSeconds(1))
             .build();
     Object unused = background.scheduleWithFixedDelay(this::followDemand, 0, 1, TimeUnit.SECONDS);
@@ -78,7 +78,8 @@ final class MatchingNode implements Node, Dispatch {
 
   /** Every node counts the requests of all nodes, so that their prices agree. */
   private void followDemand() {
-    try (Watch watch = ledger.watch(Matchmaker.DECISIONS, ledger.list(Matchmaker.RIDES).revision())) {
+    try (Watch watch =
+        ledger.watch(Matchmaker.DECISIONS, ledger.list(Matchmaker.RIDES).revision())) {
       while (!background.isShutdown()) {
         for (WatchEvent event : watch.next(Duration.ofSeconds(1))) {
           if (!event.isDeletion()) {
@@ -142,10 +143,12 @@ final class MatchingNode implements Node, Dispatch {
 
   @Override
   public CompletableFuture<View> view(Place place) {
-        List<Locations.Nearby> nearest = locations.nearest(place, NEAREST);
-    double metres = nearest.stream().mapToDouble(Locations.Nearby::metres).reduce(MIN_VIEW_METRES, Math::max);
+    List<Locations.Nearby> nearest = locations.nearest(place, NEAREST);
+    double metres =
+        nearest.stream().mapToDouble(Locations.Nearby::metres).reduce(MIN_VIEW_METRES, Math::max);
     return CompletableFuture.completedFuture(
-        new View(kind.name(), place, metres, locations.cells(place, metres), nearest, prices.surges()));
+        new View(
+            kind.name(), place, metres, locations.cells(place, metres), nearest, prices.surges()));
   }
 
   @Override

@@ -1,20 +1,21 @@
 package io.ashlar.examples.rides;
 
-import io.ashlar.raft.map.FencedLock;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.raft.map.Transaction;
-import io.ashlar.network.codec.Format;
-import java.util.Optional;
-import io.ashlar.raft.map.Operation;
-import io.ashlar.raft.map.KeyValue;
-import java.util.concurrent.atomic.LongAdder;
-import java.time.Duration;
-import io.ashlar.network.codec.CompactCodec;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.raft.map.ReplicatedMap;
-import io.ashlar.raft.map.Condition;
-import java.time.InstantSource;
 import static java.util.Objects.requireNonNull;
+
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Format;
+import io.ashlar.raft.map.Condition;
+import io.ashlar.raft.map.FencedLock;
+import io.ashlar.raft.map.KeyValue;
+import io.ashlar.raft.map.Operation;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Transaction;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.StatusCode;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Gives each request at most one driver, and each driver at most one ride at a time.

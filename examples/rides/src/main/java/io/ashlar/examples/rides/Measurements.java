@@ -1,23 +1,23 @@
 package io.ashlar.examples.rides;
 
-import java.util.StringJoiner;
-import java.util.SplittableRandom;
-import java.util.Locale;
-import io.ashlar.examples.launcher.Waits;
-import java.util.function.IntConsumer;
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.atomic.LongAdder;
-import java.time.Duration;
-import org.HdrHistogram.ConcurrentHistogram;
-import java.util.random.RandomGenerator;
 import io.ashlar.examples.launcher.Load;
-import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
+import io.ashlar.examples.launcher.Waits;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
 /** The commands {@code measure} and {@code compare}. */
 final class Measurements {
@@ -94,7 +94,8 @@ final class Measurements {
 
       RandomGenerator random = new SplittableRandom(1);
       List<Place> spots =
-          Stream.generate(() -> Fleet.CENTER.moved(random.nextGaussian(0, 300), random.nextGaussian(0, 300)))
+          Stream.generate(() ->
+                  Fleet.CENTER.moved(random.nextGaussian(0, 300), random.nextGaussian(0, 300)))
               .limit(drivers / 10 + 1)
               .toList();
       long now = System.currentTimeMillis();

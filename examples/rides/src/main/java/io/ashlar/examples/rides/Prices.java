@@ -1,10 +1,10 @@
 package io.ashlar.examples.rides;
 
-import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.InstantSource;
 import com.google.common.geometry.S2CellId;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Surge prices for S2 cells of about a square kilometre: recent requests divided by free drivers,
@@ -37,7 +37,8 @@ final class Prices {
 
   void recordRequest(Place place) {
     long now = clock.millis();
-    demands.merge(cellOf(place), new Demand(1, now), (old, one) -> new Demand(old.at(now) + 1, now));
+    demands.merge(
+        cellOf(place), new Demand(1, now), (old, one) -> new Demand(old.at(now) + 1, now));
   }
 
   /** Returns the factor by which the fare is multiplied, in tenths. */

@@ -1,9 +1,9 @@
 package io.ashlar.examples.rides;
 
+import com.google.common.geometry.S2Point;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Collection;
-import com.google.common.geometry.S2Point;
 import java.util.Set;
 
 /**

@@ -1,19 +1,18 @@
 package io.ashlar.examples.rides;
 
-import java.util.concurrent.CompletionException;
-
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.LongAdder;
 import io.ashlar.examples.launcher.Waits;
+import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import java.time.Duration;
-import io.ashlar.rpc.RpcException;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** The simulated riders. Each repeats its request until some node has decided it. Thread-safe. */
 final class Riders implements AutoCloseable {
@@ -42,14 +41,16 @@ final class Riders implements AutoCloseable {
     long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
     Dispatch.Request request = new Dispatch.Request(id, System.currentTimeMillis(), place);
     return CompletableFuture.supplyAsync(() -> ride(request), threads)
-        .whenComplete((decision, failure) -> (failure == null && decision.isRide() ? rides : withoutDriver).increment());
+        .whenComplete((decision, failure) ->
+            (failure == null && decision.isRide() ? rides : withoutDriver).increment());
   }
 
   private Dispatch.Decision ride(Dispatch.Request request) {
     Dispatch.Decision decision = insist(() -> anyNode.request(request));
     if (decision.isRide()) {
       fleet.pickUp(decision.driver());
-      Object unused = trips.schedule(() -> finish(decision), trip.toMillis(), TimeUnit.MILLISECONDS);
+      Object unused =
+          trips.schedule(() -> finish(decision), trip.toMillis(), TimeUnit.MILLISECONDS);
     }
     return decision;
   }
@@ -64,7 +65,8 @@ final class Riders implements AutoCloseable {
       try {
         return call.get().join();
       } catch (CompletionException e) {
- if (!(e.getCause() instanceof RpcException cause) || cause.code() == StatusCode.OUT_OF_RANGE) {
+        if (!(e.getCause() instanceof RpcException cause)
+            || cause.code() == StatusCode.OUT_OF_RANGE) {
           throw e;
         }
         retries.increment();

@@ -1,18 +1,19 @@
 package io.ashlar.examples.rides;
 
-import java.util.TreeMap;
-import com.google.common.geometry.S2Cap;
-import com.google.common.geometry.S2RegionCoverer;
-import java.util.List;
-import java.util.Collection;
-import com.google.common.geometry.S2Point;
-import java.util.stream.IntStream;
-import com.google.common.geometry.S2CellId;
-import com.google.common.geometry.S1Angle;
-import com.google.common.geometry.S2Cell;
-import java.util.ArrayList;
-import java.util.NavigableMap;
 import static java.util.Objects.requireNonNull;
+
+import com.google.common.geometry.S1Angle;
+import com.google.common.geometry.S2Cap;
+import com.google.common.geometry.S2Cell;
+import com.google.common.geometry.S2CellId;
+import com.google.common.geometry.S2Point;
+import com.google.common.geometry.S2RegionCoverer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Cells of Google's S2 library at level 14, which are about 570 m wide everywhere.

@@ -1,35 +1,40 @@
 package io.ashlar.examples.rides;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Arrays;
-import java.util.List;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.time.InstantSource;
-import io.ashlar.testkit.Tier;
-import java.util.TreeMap;
-import java.util.ArrayList;
-import io.ashlar.testkit.random.Seeds;
-import java.time.Instant;
-import io.ashlar.testkit.random.SeededRandom;
-import java.util.Comparator;
-import com.google.common.geometry.S2CellId;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import java.util.Map;
-import com.google.common.geometry.S2Point;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.google.common.geometry.S2CellId;
+import com.google.common.geometry.S2Point;
 import io.ashlar.examples.rides.Locations.Nearby;
 import io.ashlar.examples.rides.Locations.Position;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class LocationsTest {
   /** Where grids have seams: the date line, the origin, a corner of S2's cube, and the poles. */
   private static final List<Place> TOWNS =
       List.of(
-          Fleet.CENTER, new Place(0, 0), new Place(35.264, 45), new Place(70, -180), new Place(90, 0), new Place(-89.98, 10));
+          Fleet.CENTER,
+          new Place(0, 0),
+          new Place(35.264, 45),
+          new Place(70, -180),
+          new Place(90, 0),
+          new Place(-89.98, 10));
 
   private long now = 1_000_000;
   private final InstantSource clock = () -> Instant.ofEpochMilli(now);
@@ -37,15 +42,21 @@ class LocationsTest {
   private static Place randomPlace(SeededRandom random) {
     S2Point town = TOWNS.get(random.nextInt(TOWNS.size())).toPoint();
     double spread = Math.pow(10, random.nextDouble(1.5, 3.8)) / Place.EARTH_RADIUS_METRES;
-    return Place.of(town.add(new S2Point(random.nextGaussian(), random.nextGaussian(), random.nextGaussian()).mul(spread)));
+    return Place.of(
+        town.add(
+            new S2Point(random.nextGaussian(), random.nextGaussian(), random.nextGaussian())
+                .mul(spread)));
   }
 
   /** The haversine formula, which the indexes do not use. */
   private static double metresBetween(Place a, Place b) {
     double north = Math.sin(Math.toRadians(a.latitude() - b.latitude()) / 2);
     double east = Math.sin(Math.toRadians(a.longitude() - b.longitude()) / 2);
-    double cosines = Math.cos(Math.toRadians(a.latitude())) * Math.cos(Math.toRadians(b.latitude()));
-    return 2 * Place.EARTH_RADIUS_METRES * Math.asin(Math.sqrt(north * north + cosines * east * east));
+    double cosines =
+        Math.cos(Math.toRadians(a.latitude())) * Math.cos(Math.toRadians(b.latitude()));
+    return 2
+        * Place.EARTH_RADIUS_METRES
+        * Math.asin(Math.sqrt(north * north + cosines * east * east));
   }
 
   private static List<Integer> scan(Position[] drivers, Place place) {
@@ -67,7 +78,8 @@ class LocationsTest {
   @Seeds(1)
   void nearestDriversEqualAPlainScanAtRandomPlaces(SeededRandom random) {
     Map<GeoIndex.Kind, Locations> indexes = new TreeMap<>();
-    Stream.of(GeoIndex.Kind.values()).forEach(kind -> indexes.put(kind, new Locations(kind.create(), clock)));
+    Stream.of(GeoIndex.Kind.values())
+        .forEach(kind -> indexes.put(kind, new Locations(kind.create(), clock)));
     Position[] drivers = new Position[Tier.select(1_000, 3_000, 100_000)];
     Arrays.setAll(drivers, id -> new Position(id, randomPlace(random), now, true));
     indexes.values().forEach(index -> index.update(List.of(drivers)));
@@ -78,13 +90,12 @@ class LocationsTest {
       drivers[id] = moved;
       Place place = randomPlace(random);
       List<Integer> expected = scan(drivers, place);
-      indexes.forEach(
-          (kind, index) -> {
-            index.update(List.of(moved));
-            assertThat(index.nearest(place, 5).stream().map(Nearby::driver).toList())
-                .as("%s at %s", kind, place)
-                .isEqualTo(expected);
-          });
+      indexes.forEach((kind, index) -> {
+        index.update(List.of(moved));
+        assertThat(index.nearest(place, 5).stream().map(Nearby::driver).toList())
+            .as("%s at %s", kind, place)
+            .isEqualTo(expected);
+      });
     }
   }
 
@@ -95,7 +106,9 @@ class LocationsTest {
     Place rider = Fleet.CENTER.moved(0, -10);
 
     locations.update(
-        List.of(new Position(1, rider.moved(0, -50), now, true), new Position(2, rider.moved(0, 20), now, true)));
+        List.of(
+            new Position(1, rider.moved(0, -50), now, true),
+            new Position(2, rider.moved(0, 20), now, true)));
 
     assertThat(locations.nearest(rider, 5)).extracting(Nearby::driver).containsExactly(2, 1);
     assertThat(locations.nearest(rider, 1).get(0).metres()).isCloseTo(20, within(0.01));
@@ -106,7 +119,8 @@ class LocationsTest {
   @EnumSource
   void crowdAtOnePointGoesOfflineAndLeavesNoCell(GeoIndex.Kind kind) {
     Locations locations = new Locations(kind.create(), clock);
-    locations.update(IntStream.range(0, 200).mapToObj(id -> new Position(id, Fleet.CENTER, now, true)).toList());
+    locations.update(
+        IntStream.range(0, 200).mapToObj(id -> new Position(id, Fleet.CENTER, now, true)).toList());
     assertThat(locations.removeOffline()).isEqualTo(200);
 
     now += Locations.MAX_AGE_MILLIS + 1;
@@ -130,7 +144,9 @@ class LocationsTest {
                 new Position(2, earlier, now - 60_000, true)));
 
     assertThat(accepted).isEqualTo(1);
-    assertThat(locations.nearest(earlier, 5)).extracting(Nearby::place).containsExactly(Fleet.CENTER);
+    assertThat(locations.nearest(earlier, 5))
+        .extracting(Nearby::place)
+        .containsExactly(Fleet.CENTER);
   }
 
   @Test
@@ -147,7 +163,8 @@ class LocationsTest {
     Locations locations = new Locations(new S2Index(), clock);
     Prices prices = new Prices(locations, clock);
     Place venue = Place.of(S2CellId.fromPoint(Fleet.CENTER.toPoint()).parent(13).toPoint());
-    locations.update(IntStream.range(0, 9).mapToObj(id -> new Position(id, venue, now, true)).toList());
+    locations.update(
+        IntStream.range(0, 9).mapToObj(id -> new Position(id, venue, now, true)).toList());
 
     IntStream.range(0, 20).forEach(i -> prices.recordRequest(venue));
 

@@ -1,24 +1,24 @@
 package io.ashlar.examples.rides;
 
-import java.time.InstantSource;
-import io.ashlar.raft.map.MapStateMachine;
-import org.junit.jupiter.api.AfterEach;
-import io.ashlar.network.Cluster;
-import io.ashlar.conventions.FreePorts;
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
-import io.ashlar.raft.map.ReplicatedMap;
-import java.util.List;
-import java.time.Duration;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Timeout;
-import io.ashlar.raft.RaftNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.rides.Dispatch.Decision;
 import io.ashlar.examples.rides.Dispatch.Request;
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Two nodes compete for the only driver. The ledger is a Raft group of one member. */
 @Timeout(180)
@@ -28,7 +28,11 @@ class MatchmakerTest {
 
   private final MapStateMachine state = new MapStateMachine();
   private final RaftNode raft =
-      RaftNode.builder(Cluster.of("a", "a=localhost:" + FreePorts.next())).inMemory().stateMachine(state).timeout(LONG).build();
+      RaftNode.builder(Cluster.of("a", "a=localhost:" + FreePorts.next()))
+          .inMemory()
+          .stateMachine(state)
+          .timeout(LONG)
+          .build();
   private final ReplicatedMap ledger = ReplicatedMap.of(raft, state);
   private final Phones accepts = (driver, token) -> Phones.Reply.ACCEPTED;
   private long now = 1_000_000;
@@ -63,7 +67,8 @@ class MatchmakerTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ReplicatedMap.class},
-                (proxy, method, args) -> method.invoke(method.getName().equals("lock") ? leases : ledger, args));
+                (proxy, method, args) ->
+                    method.invoke(method.getName().equals("lock") ? leases : ledger, args));
     List<Decision> meanwhile = new ArrayList<>();
     Matchmaker sleeper =
         node(
@@ -119,7 +124,8 @@ class MatchmakerTest {
     node.removeOldDecisions();
     assertThat(ledger.list(Matchmaker.DECISIONS).entries()).hasSize(1);
     assertThatThrownBy(() -> node.request(request)).hasMessageContaining("five minutes");
-    assertThatThrownBy(() -> node.request(request(2))).hasMessageContaining("does not know all drivers");
+    assertThatThrownBy(() -> node.request(request(2)))
+        .hasMessageContaining("does not know all drivers");
 
     now += 300_000;
     node.removeOldDecisions();

@@ -1,20 +1,21 @@
 package io.ashlar.examples.rides;
 
-import io.ashlar.examples.launcher.Ports;
-import io.ashlar.examples.launcher.Console;
-import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.testkit.Tier;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
-import java.util.List;
-import org.junit.jupiter.api.Timeout;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Settings;
-import java.io.InputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.Tier;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A small city whose concert ends while a matching node fails. */
 @Timeout(300)
@@ -47,11 +48,17 @@ class RidesExampleTest {
   @Tag("ci")
   void noDriverGetsTwoRidesWhileAProcessIsSuspended() {
     Settings settings =
-        small().with("LEASE_SECONDS", 1).with("SUSPEND_SECONDS", Tier.select(4, 4, 10)).with("MEASURE_SECONDS", 0.05);
+        small()
+            .with("LEASE_SECONDS", 1)
+            .with("SUSPEND_SECONDS", Tier.select(4, 4, 10))
+            .with("MEASURE_SECONDS", 0.05);
     List<String> maps = new ArrayList<>();
     Console.Example withMap =
         (console, launcher, given) -> {
-          console.add("map", "reads the map", args -> "" + maps.add(get(given, "/") + get(given, "/state")));
+          console.add(
+              "map",
+              "reads the map",
+              args -> "" + maps.add(get(given, "/") + get(given, "/state")));
           return Demo.start(console, launcher, given);
         };
 
@@ -65,7 +72,8 @@ class RidesExampleTest {
   }
 
   private static String get(Settings settings, String path) throws IOException {
-    try (InputStream in = URI.create("http://127.0.0.1:" + settings.port(1) + path).toURL().openStream()) {
+    try (InputStream in =
+        URI.create("http://127.0.0.1:" + settings.port(1) + path).toURL().openStream()) {
       return new String(in.readAllBytes(), UTF_8);
     }
   }

@@ -1,25 +1,27 @@
 package io.ashlar.examples.shop;
-import org.junit.jupiter.api.Tag;
 
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.nio.file.Files;
-import java.io.IOException;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The boundaries between the parts, which make it possible to run them as services. */
 class ArchitectureTest {
   private static final String ROOT = "io.ashlar.examples.shop";
-  private static final List<String> PARTS = List.of("accounts", "catalog", "notifications", "orders", "payments");
+  private static final List<String> PARTS =
+      List.of("accounts", "catalog", "notifications", "orders", "payments");
 
   @Test
   @Tag("ci")
@@ -32,7 +34,13 @@ class ArchitectureTest {
               .filter(other -> !other.equals(part))
               .map(other -> ROOT + "." + other)
               .toArray(String[]::new);
-      noClasses().that().resideInAPackage(ROOT + "." + part).should().dependOnClassesThat().resideInAnyPackage(forbidden).check(classes);
+      noClasses()
+          .that()
+          .resideInAPackage(ROOT + "." + part)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(forbidden)
+          .check(classes);
     }
     slices().matching(ROOT + ".(*)").should().beFreeOfCycles().check(classes);
   }
@@ -41,7 +49,10 @@ class ArchitectureTest {
   void partUsesOnlyItsOwnTables() throws IOException {
     for (String part : PARTS) {
       Set<String> own = find("CREATE TABLE (\\w+)", Path.of("src/main/resources/db", part));
-      Set<String> used = find("(?:FROM|JOIN|INTO|(?<!DO |FOR )UPDATE) (?!created)([a-z_0-9]+)", Path.of("src/main/java", ROOT.replace('.', '/'), part));
+      Set<String> used =
+          find(
+              "(?:FROM|JOIN|INTO|(?<!DO |FOR )UPDATE) (?!created)([a-z_0-9]+)",
+              Path.of("src/main/java", ROOT.replace('.', '/'), part));
 
       assertThat(used).as(part).isNotEmpty().isSubsetOf(own);
     }
@@ -51,7 +62,10 @@ class ArchitectureTest {
     Set<String> found = new TreeSet<>();
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {
-        Pattern.compile(pattern).matcher(Files.readString(file)).results().forEach(match -> found.add(match.group(1)));
+        Pattern.compile(pattern)
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(match -> found.add(match.group(1)));
       }
     }
     return found;

@@ -1,13 +1,14 @@
 package io.ashlar.examples.shop;
 
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A purchase in a real browser. It leaves pictures of the pages in {@code target/screenshots}. */
 @Tag("soak")
@@ -49,7 +50,9 @@ class BrowserTest {
     Path folder = Files.createDirectories(Path.of("target/screenshots"));
     browser.awaitText(text);
     browser.screenshot(folder.resolve(page + "-narrow.png"), 360, "light");
-    assertThat(browser.evaluate("document.documentElement.scrollWidth")).as("the width of " + page).isEqualTo("360");
+    assertThat(browser.evaluate("document.documentElement.scrollWidth"))
+        .as("the width of " + page)
+        .isEqualTo("360");
     browser.screenshot(folder.resolve(page + "-dark.png"), 1_100, "dark");
     browser.screenshot(folder.resolve(page + "-light.png"), 1_100, "light");
   }

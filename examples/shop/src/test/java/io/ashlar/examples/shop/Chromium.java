@@ -1,30 +1,31 @@
 package io.ashlar.examples.shop;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.Assumptions;
-import org.awaitility.Awaitility;
-import java.util.Base64;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.io.File;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.conventions.FreePorts;
-import java.net.http.HttpClient;
+import io.ashlar.examples.shop.attack.Visitor;
+import java.io.File;
 import java.io.IOException;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.JsonNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.net.URI;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.net.http.WebSocket;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Assumptions;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A headless Chromium, driven through its DevTools protocol. */
 final class Chromium implements AutoCloseable, WebSocket.Listener {
@@ -39,21 +40,40 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
   Chromium(Path profile) throws IOException {
     Optional<Path> program =
         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .flatMap(folder -> Stream.of("chromium", "chromium-browser", "google-chrome").map(name -> Path.of(folder, name)))
+            .flatMap(folder ->
+                Stream.of("chromium", "chromium-browser", "google-chrome")
+                    .map(name -> Path.of(folder, name)))
             .filter(Files::isExecutable)
             .findFirst();
     Assumptions.assumeTrue(program.isPresent(), "install the package chromium");
     int port = FreePorts.next();
-    List<String> command = new ArrayList<>(List.of(program.get().toString(), "--user-data-dir=" + profile, "--remote-debugging-port=" + port));
-    command.addAll(List.of("--headless --disable-gpu --disable-quic --no-first-run --hide-scrollbars --disable-background-networking --disable-component-update --disable-sync about:blank".split(" ")));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                program.get().toString(),
+                "--user-data-dir=" + profile,
+                "--remote-debugging-port=" + port));
+    command.addAll(
+        List.of(
+            "--headless --disable-gpu --disable-quic --no-first-run --hide-scrollbars --disable-background-networking --disable-component-update --disable-sync about:blank"
+                .split(" ")));
     if (System.getProperty("user.name").equals("root")) {
       command.add("--no-sandbox");
     }
-    process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
     HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     Visitor tools = new Visitor(URI.create("http://127.0.0.1:" + port), client, reply -> {});
     String page =
-        Awaitility.await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> tools.call("PUT", "/json/new", "").text("webSocketDebuggerUrl"), url -> !url.isEmpty());
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(2))
+            .ignoreExceptions()
+            .until(
+                () -> tools.call("PUT", "/json/new", "").text("webSocketDebuggerUrl"),
+                url -> !url.isEmpty());
     socket = client.newWebSocketBuilder().buildAsync(URI.create(page), this).join();
   }
 
@@ -62,7 +82,9 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
   }
 
   void awaitText(String text) {
-    RunningShop.eventually(() -> assertThat(evaluate("document.readyState == 'complete' ? document.body.innerText : ''")).contains(text));
+    RunningShop.eventually(() ->
+        assertThat(evaluate("document.readyState == 'complete' ? document.body.innerText : ''"))
+            .contains(text));
   }
 
   void type(String field, String text) {
@@ -75,20 +97,32 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
   }
 
   String evaluate(String script) {
-    return call("Runtime.evaluate", Map.of("expression", script)).at("/result/result/value").asString("");
+    return call("Runtime.evaluate", Map.of("expression", script))
+        .at("/result/result/value")
+        .asString("");
   }
 
   /** Saves the page as it looks in a width and a color scheme. */
   void screenshot(Path file, int width, String scheme) throws IOException {
-    call("Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", 760, "deviceScaleFactor", 1, "mobile", false));
-    call("Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
-    Files.write(file, Base64.getDecoder().decode(call("Page.captureScreenshot", Map.of()).at("/result/data").asString()));
+    call(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", 760, "deviceScaleFactor", 1, "mobile", false));
+    call(
+        "Emulation.setEmulatedMedia",
+        Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    Files.write(
+        file,
+        Base64.getDecoder()
+            .decode(call("Page.captureScreenshot", Map.of()).at("/result/data").asString()));
   }
 
   private JsonNode call(String method, Map<String, Object> parameters) {
     int id = calls.size();
     calls.put(id, new CompletableFuture<>());
-    socket.sendText(JSON.writeValueAsString(Map.of("id", id, "method", method, "params", parameters)), true).join();
+    socket
+        .sendText(
+            JSON.writeValueAsString(Map.of("id", id, "method", method, "params", parameters)), true)
+        .join();
     return calls.get(id).orTimeout(2, TimeUnit.MINUTES).join();
   }
 
@@ -108,7 +142,8 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
 
   @Override
   public void close() {
-    List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+    List<ProcessHandle> all =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
     all.forEach(ProcessHandle::destroyForcibly);
     process.onExit().join();
   }

@@ -1,17 +1,28 @@
 package io.ashlar.examples.shop;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.capacity.model.CapacityModel;
-import java.io.IOException;
 import io.ashlar.conventions.MarkdownLinks;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class DocumentsTest {
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/attacks.md", "docs/flash-sale.md", "docs/microservices.md", "docs/rest.md", "../../docs/sessions.md", "../../docs/benchmarks/shop.md"})
+  @ValueSource(
+      strings = {
+        "README.md",
+        "docs/attacks.md",
+        "docs/flash-sale.md",
+        "docs/microservices.md",
+        "docs/rest.md",
+        "../../docs/sessions.md",
+        "../../docs/benchmarks/shop.md"
+      })
   void hasNoBrokenLinks(String page) {
     MarkdownLinks.assertValid(page);
   }
@@ -23,7 +34,12 @@ class DocumentsTest {
     assertThat(Path.of("docs/microservices.md"))
         .content()
         .contains(
-            Stream.of("one_process", "split_browse", "split_accept", "split_confirm", "replicated_confirm")
+            Stream.of(
+                    "one_process",
+                    "split_browse",
+                    "split_accept",
+                    "split_confirm",
+                    "replicated_confirm")
                 .map(result -> "`" + result + "` | " + model.value(result))
                 .toList());
   }

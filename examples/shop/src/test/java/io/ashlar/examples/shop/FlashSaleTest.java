@@ -1,27 +1,28 @@
 package io.ashlar.examples.shop;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.ConcurrentHashMap;
-import io.ashlar.examples.shop.launch.Deployment;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.io.IOException;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import java.util.List;
-import io.ashlar.resilience.shedding.LoadShedder;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.Map;
-import org.springframework.data.redis.core.StringRedisTemplate;
-import org.junit.jupiter.api.Test;
-import java.util.UUID;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.examples.shop.attack.Visitor.Reply;
 import static io.ashlar.examples.shop.RunningShop.concurrently;
 import static io.ashlar.examples.shop.RunningShop.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
+import io.ashlar.examples.shop.launch.Deployment;
+import io.ashlar.resilience.shedding.LoadShedder;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 @ExtendWith(RunningShop.Shared.class)
 class FlashSaleTest {
@@ -51,9 +52,10 @@ class FlashSaleTest {
           () -> {
             shop.redis.kill(); // This server persists nothing.
             browser.get("/products/1").expect(200);
-            assertThat(browser.get("/sales/" + id).expect(200).body()).contains("the count is not shown");
+            assertThat(browser.get("/sales/" + id).expect(200).body())
+                .contains("the count is not shown");
             browser.get("/orders").expect(503);
- assertThat(shop.visitor().get("/login").expect(503).body()).contains("Retry later");
+            assertThat(shop.visitor().get("/login").expect(503).body()).contains("Retry later");
             shop.redis.restart();
           });
     }
@@ -73,7 +75,9 @@ class FlashSaleTest {
             last.set(buy(shop.visitor().withToken(tokens.get(i)), "CARD"));
             assertThat(last.get().status()).isNotIn(429, 503);
           });
-          if (last.get().status() != 409 && sold.put(i, last.get().expect(201).text("id")) == null && told.incrementAndGet() == units / 3 + 1) {
+          if (last.get().status() != 409
+              && sold.put(i, last.get().expect(201).text("id")) == null
+              && told.incrementAndGet() == units / 3 + 1) {
             fault.run();
           }
           return i;
@@ -90,10 +94,20 @@ class FlashSaleTest {
 
     JdbcClient sql = Deployment.sql(shop.database);
     assertThat(sold).hasSize(units);
-    assertThat(sql.sql("SELECT order_id FROM sale_unit WHERE sale = ?").param(id).query(String.class).list()).containsExactlyInAnyOrderElementsOf(sold.values());
-    String confirmed = "SELECT count(*) || ' orders, ' || count(DISTINCT customer) || ' buyers' FROM order_summary WHERE customer LIKE ? AND status = 'CONFIRMED'";
-    eventually(() -> assertThat(sql.sql(confirmed).param(id + "%").query(String.class).single()).isEqualTo(units + " orders, " + units + " buyers"));
-    System.out.printf("%s buyers, %s told sold (%s in the rush), %s retries%n", buyers, sold.size(), inTheRush, retries);
+    assertThat(
+            sql.sql("SELECT order_id FROM sale_unit WHERE sale = ?")
+                .param(id)
+                .query(String.class)
+                .list())
+        .containsExactlyInAnyOrderElementsOf(sold.values());
+    String confirmed =
+        "SELECT count(*) || ' orders, ' || count(DISTINCT customer) || ' buyers' FROM order_summary WHERE customer LIKE ? AND status = 'CONFIRMED'";
+    eventually(() ->
+        assertThat(sql.sql(confirmed).param(id + "%").query(String.class).single())
+            .isEqualTo(units + " orders, " + units + " buyers"));
+    System.out.printf(
+        "%s buyers, %s told sold (%s in the rush), %s retries%n",
+        buyers, sold.size(), inTheRush, retries);
   }
 
   @Test
@@ -117,12 +131,31 @@ class FlashSaleTest {
   void reservationWithoutAnOrderReturns(RunningShop shop) {
     open(shop, 1, 600);
     // The state after a process has died between the script and its commit.
-    redis(shop).opsForZSet().add(holders, "lost@shop.example", System.currentTimeMillis() + 86_400_000);
+    redis(shop)
+        .opsForZSet()
+        .add(holders, "lost@shop.example", System.currentTimeMillis() + 86_400_000);
     buy(shop.customer(), "CARD").expect(409);
 
     redis(shop).opsForZSet().add(holders, "lost@shop.example", System.currentTimeMillis() - 60_000);
 
-    buy(shop.customer(), "CARD").expect(201);
+    eventually(() -> assertThat(buy(shop.customer(), "CARD").status()).isEqualTo(201));
+  }
+
+  @Test
+  @Tag("ci")
+  void soldOutIsRememberedButNotForHoldersOrForgedTokens(RunningShop shop) {
+    open(shop, 1, 600);
+    Visitor holder = shop.customer();
+    String order = buy(holder, "CARD").expect(201).text("id");
+
+    eventually(() -> {
+      Visitor late = shop.customer();
+      buy(late, "CARD").expect(409);
+      assertThat(buy(late, "GOLD").status()).as("the body is not even read").isEqualTo(409);
+    });
+
+    assertThat(buy(holder, "CARD").expect(201).text("id")).isEqualTo(order);
+    buy(shop.visitor().withToken("forged"), "CARD").expect(401);
   }
 
   @Test
@@ -135,7 +168,9 @@ class FlashSaleTest {
 
     eventually(() -> {
       // The periodic check of the payment, which these tests have set to a day.
-      sql.sql("UPDATE ashlar_sharding.saga SET due = now() WHERE id = ?").param(order.text("id")).update();
+      sql.sql("UPDATE ashlar_sharding.saga SET due = now() WHERE id = ?")
+          .param(order.text("id"))
+          .update();
       assertThat(slow.get(order.header("Location")).text("reason")).isEqualTo("not paid in time");
     });
 
@@ -163,7 +198,9 @@ class FlashSaleTest {
 
     assertThat(browser.get("/sales/" + id).expect(200).body()).contains("the count is not shown");
     String checkout = "/checkout/sales/" + id;
-    assertThat(browser.submit(checkout, checkout, Map.of("paymentMethod", "CARD")).header("Location")).contains("/orders/");
+    assertThat(
+            browser.submit(checkout, checkout, Map.of("paymentMethod", "CARD")).header("Location"))
+        .contains("/orders/");
     buy(shop.customer(), "CARD").expect(409);
   }
 
@@ -175,10 +212,11 @@ class FlashSaleTest {
     LoadShedder shedder = shop.context.getBean(LoadShedder.class);
     int permits = shedder.limit();
 
-    IntStream.range(0, permits).forEach(i -> eventually(() -> assertThat(shedder.tryAcquire()).isTrue()));
+    IntStream.range(0, permits)
+        .forEach(i -> eventually(() -> assertThat(shedder.tryAcquire()).isTrue()));
     try {
       assertThat(buy(buyer, "CARD").expect(503).header("Retry-After")).isNotEmpty();
- buyer.get("/products/1").expect(200);
+      buyer.get("/products/1").expect(200);
     } finally {
       IntStream.range(0, permits).forEach(i -> shedder.release());
     }
@@ -219,11 +257,21 @@ class FlashSaleTest {
   }
 
   private void open(RunningShop shop, int units, int payWithinSeconds) {
-    shop.admin().call("PUT", path, terms(shop.newProduct(units), units, payWithinSeconds)).expect(200);
+    shop.admin()
+        .call("PUT", path, terms(shop.newProduct(units), units, payWithinSeconds))
+        .expect(200);
   }
 
   private static Map<String, Object> terms(long product, int units, int payWithinSeconds) {
-    return Map.of("productId", product, "units", units, "priceCents", 99, "payWithinSeconds", payWithinSeconds);
+    return Map.of(
+        "productId",
+        product,
+        "units",
+        units,
+        "priceCents",
+        99,
+        "payWithinSeconds",
+        payWithinSeconds);
   }
 
   private Reply buy(Visitor buyer, String method) {

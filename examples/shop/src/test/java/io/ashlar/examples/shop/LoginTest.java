@@ -1,21 +1,22 @@
 package io.ashlar.examples.shop;
-import org.junit.jupiter.api.Tag;
 
-import java.util.Base64;
-import org.springframework.data.redis.core.StringRedisTemplate;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.springframework.security.crypto.password.PasswordEncoder;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.util.Locale;
-import java.util.Map;
-import java.text.ParseException;
-import com.nimbusds.jwt.SignedJWT;
-import org.junit.jupiter.api.Test;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.examples.shop.attack.Visitor.Reply;
 import static io.ashlar.examples.shop.RunningShop.concurrently;
 import static io.ashlar.examples.shop.RunningShop.product;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.nimbusds.jwt.SignedJWT;
+import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
+import java.text.ParseException;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.security.crypto.password.PasswordEncoder;
 
 @ExtendWith(RunningShop.Shared.class)
 class LoginTest {
@@ -59,7 +60,9 @@ class LoginTest {
   void ofConcurrentRefreshesOnlyOneSucceeds() {
     String token = browser.grant().text("refresh_token");
 
-    assertThat(concurrently(8, i -> browser.refresh(token).status())).containsOnly(200, 400).containsOnlyOnce(200);
+    assertThat(concurrently(8, i -> browser.refresh(token).status()))
+        .containsOnly(200, 400)
+        .containsOnlyOnce(200);
   }
 
   @Test
@@ -68,7 +71,9 @@ class LoginTest {
     String verifier = "v".repeat(43);
     String code = Visitor.codeOf(browser.authorize(Visitor.CALLBACK, verifier));
 
-    assertThat(concurrently(8, i -> browser.redeem(code, verifier).status())).containsOnly(200, 400).containsOnlyOnce(200);
+    assertThat(concurrently(8, i -> browser.redeem(code, verifier).status()))
+        .containsOnly(200, 400)
+        .containsOnlyOnce(200);
   }
 
   @Test
@@ -82,7 +87,11 @@ class LoginTest {
   void rejectedRefreshLeavesTheTokenValid() {
     String token = browser.grant().text("refresh_token");
 
-    browser.token("partner", Map.of("grant_type", "refresh_token", "refresh_token", token, "scope", "other")).expect(400);
+    browser
+        .token(
+            "partner",
+            Map.of("grant_type", "refresh_token", "refresh_token", token, "scope", "other"))
+        .expect(400);
     browser.refresh(token + "\0").expect(400);
 
     browser.refresh(token).expect(200);
@@ -124,7 +133,9 @@ class LoginTest {
   @Tag("ci")
   void unreadableSessionCountsAsNone() {
     StringRedisTemplate redis = shop.context.getBean(StringRedisTemplate.class);
-    String key = "spring:session:sessions:" + new String(Base64.getDecoder().decode(browser.cookies().get("SESSION")), UTF_8);
+    String key =
+        "spring:session:sessions:"
+            + new String(Base64.getDecoder().decode(browser.cookies().get("SESSION")), UTF_8);
 
     redis.opsForHash().put(key, "sessionAttr:SPRING_SECURITY_CONTEXT", "of another release");
     assertThat(browser.get("/account").redirect()).contains("/login");
@@ -140,7 +151,8 @@ class LoginTest {
 
     warehouse.call("POST", "/api/v1/products", product("Tile", "tiles", 1, 1)).expect(201);
     warehouse.get("/api/v1/orders").expect(403);
-    assertThat(browser.get("/api/v1/orders").expect(401).header("WWW-Authenticate")).startsWith("Bearer");
+    assertThat(browser.get("/api/v1/orders").expect(401).header("WWW-Authenticate"))
+        .startsWith("Bearer");
   }
 
   @Test
@@ -158,7 +170,8 @@ class LoginTest {
     browser.refresh(tokens.text("refresh_token")).expect(400);
     assertThat(browser.logIn(email, Visitor.PASSWORD).header("Location")).endsWith("error");
     shop.admin().call("DELETE", lock, "").expect(204);
-    assertThat(browser.logIn(email.toUpperCase(Locale.ROOT), Visitor.PASSWORD).header("Location")).doesNotContain("error");
+    assertThat(browser.logIn(email.toUpperCase(Locale.ROOT), Visitor.PASSWORD).header("Location"))
+        .doesNotContain("error");
   }
 
   @Test

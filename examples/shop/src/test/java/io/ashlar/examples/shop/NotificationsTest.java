@@ -1,23 +1,24 @@
 package io.ashlar.examples.shop;
-import org.junit.jupiter.api.Tag;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
+import static io.ashlar.examples.shop.RunningShop.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.contract.OrderChanged;
-import io.lettuce.core.RedisClient;
 import io.ashlar.messaging.task.TaskQueue;
 import io.ashlar.messaging.task.TaskState;
-import org.junit.jupiter.api.Test;
-import org.springframework.transaction.support.TransactionTemplate;
 import io.ashlar.spring.messaging.TransactionalOutbox;
+import io.lettuce.core.RedisClient;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.examples.shop.attack.Visitor.Reply;
-import static io.ashlar.examples.shop.RunningShop.eventually;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.transaction.support.TransactionTemplate;
 
 @ExtendWith(RunningShop.Shared.class)
 class NotificationsTest {
@@ -30,7 +31,9 @@ class NotificationsTest {
     this.shop = shop;
     customer = shop.customer();
     product = shop.newProduct(10);
-    tasks = TaskQueue.builder(shop.context.getBean(RedisClient.class), "mails", String.class).buildWithoutWorkers();
+    tasks =
+        TaskQueue.builder(shop.context.getBean(RedisClient.class), "mails", String.class)
+            .buildWithoutWorkers();
   }
 
   @AfterEach
@@ -42,13 +45,16 @@ class NotificationsTest {
   void unpaidOrderGetsAReminder() {
     String id = customer.order("1", product, 1_000, 1, "TRANSFER").text("id");
 
-    eventually(() -> assertThat(shop.standIns.mails()).containsKeys(id + ":PAYMENT_DUE", id + ":REMINDER"));
+    eventually(() ->
+        assertThat(shop.standIns.mails()).containsKeys(id + ":PAYMENT_DUE", id + ":REMINDER"));
   }
 
   @Test
   @Tag("ci")
   void unwantedMailsAreNotSent() {
-    customer.call("PUT", "/api/v1/preferences", Map.of("receipts", false, "reminders", false)).expect(200);
+    customer
+        .call("PUT", "/api/v1/preferences", Map.of("receipts", false, "reminders", false))
+        .expect(200);
 
     String paid = customer.order("1", product, 1_000, 1, "CARD").text("id");
     String unpaid = customer.order("2", product, 1_000, 1, "TRANSFER").text("id");
@@ -63,7 +69,11 @@ class NotificationsTest {
   @Test
   @Tag("ci")
   void mailsAboveTheLimitArePostponed() {
-    List<String> keys = IntStream.range(0, 4).mapToObj(i -> customer.order("" + i, product, 1_000, 1, "CARD").text("id") + ":CONFIRMED").toList();
+    List<String> keys =
+        IntStream.range(0, 4)
+            .mapToObj(
+                i -> customer.order("" + i, product, 1_000, 1, "CARD").text("id") + ":CONFIRMED")
+            .toList();
 
     eventually(() -> {
       assertThat(keys).filteredOn(shop.standIns.mails()::containsKey).hasSize(3);
@@ -74,15 +84,24 @@ class NotificationsTest {
   @Test
   @Tag("ci")
   void repeatedAnnouncementCausesNoSecondRequest() {
-    OrderChanged change = new OrderChanged(UUID.randomUUID().toString(), "twice@shop.example", OrderChanged.Kind.CONFIRMED, "1 x Brick");
+    OrderChanged change =
+        new OrderChanged(
+            UUID.randomUUID().toString(),
+            "twice@shop.example",
+            OrderChanged.Kind.CONFIRMED,
+            "1 x Brick");
     announce(change);
-    eventually(() -> assertThat(tasks.state(change.orderId() + ":CONFIRMED:0")).isEqualTo(TaskState.DONE));
+    eventually(
+        () -> assertThat(tasks.state(change.orderId() + ":CONFIRMED:0")).isEqualTo(TaskState.DONE));
     long repetitions = shop.standIns.repetitions();
 
     announce(change);
-    announce(new OrderChanged(change.orderId(), change.customer(), OrderChanged.Kind.CANCELLED, change.items()));
+    announce(
+        new OrderChanged(
+            change.orderId(), change.customer(), OrderChanged.Kind.CANCELLED, change.items()));
 
-    eventually(() -> assertThat(shop.standIns.mails()).containsKey(change.orderId() + ":CANCELLED"));
+    eventually(
+        () -> assertThat(shop.standIns.mails()).containsKey(change.orderId() + ":CANCELLED"));
     assertThat(shop.standIns.repetitions()).isEqualTo(repetitions);
   }
 
@@ -92,13 +111,18 @@ class NotificationsTest {
     Visitor browser = shop.visitor();
     browser.register(Map.of());
 
-    Reply saved = browser.submit("/preferences", "/preferences", Map.of("reminders", "true")).expect(302);
+    Reply saved =
+        browser.submit("/preferences", "/preferences", Map.of("reminders", "true")).expect(302);
 
-    assertThat(browser.get(saved.header("Location")).body()).contains("Saved.").containsOnlyOnce("checked");
+    assertThat(browser.get(saved.header("Location")).body())
+        .contains("Saved.")
+        .containsOnlyOnce("checked");
   }
 
   private void announce(OrderChanged change) {
     TransactionalOutbox outbox = shop.context.getBean(TransactionalOutbox.class);
-    shop.context.getBean(TransactionTemplate.class).execute(transaction -> outbox.send(OrderChanged.TOPIC, change.orderId(), change));
+    shop.context
+        .getBean(TransactionTemplate.class)
+        .execute(transaction -> outbox.send(OrderChanged.TOPIC, change.orderId(), change));
   }
 }

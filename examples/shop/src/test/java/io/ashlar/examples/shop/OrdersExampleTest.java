@@ -1,26 +1,27 @@
 package io.ashlar.examples.shop;
 
-import io.ashlar.resilience.CallRejectedException;
-import java.util.concurrent.CompletableFuture;
-import io.ashlar.spring.guard.Guards;
-import java.util.HashMap;
-import java.util.stream.IntStream;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;import io.ashlar.resilience.Guard;
-
-import java.time.Duration;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import io.ashlar.examples.shop.standin.StandIns;
-import org.junit.jupiter.api.Test;
-import java.util.UUID;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.examples.shop.attack.Visitor.Reply;
 import static io.ashlar.examples.shop.RunningShop.awaitStatus;
 import static io.ashlar.examples.shop.RunningShop.concurrently;
 import static io.ashlar.examples.shop.RunningShop.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
+import io.ashlar.examples.shop.standin.StandIns;
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.Guard;
+import io.ashlar.spring.guard.Guards;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The life of an order, over REST and through the pages. */
 @ExtendWith(RunningShop.Shared.class)
@@ -40,7 +41,8 @@ class OrdersExampleTest {
     Reply placed = customer.order("first", product, 1_000, 3, "CARD").expect(201);
 
     String id = awaitStatus(customer, placed, "CONFIRMED").text("id");
-    assertThat(customer.get(placed.header("Location") + "/events").json().findValuesAsString("type"))
+    assertThat(
+            customer.get(placed.header("Location") + "/events").json().findValuesAsString("type"))
         .containsExactly("Placed", "Reserved", "Paid", "Confirmed");
     assertThat(shop.stock(product)).isEqualTo(7);
     assertThat(shop.standIns.charges()).containsEntry(id, new StandIns.Charge(3_000, "PAID"));
@@ -50,10 +52,13 @@ class OrdersExampleTest {
 
   @Test
   void sixtyFourEqualRequestsAtOnceCreateOneOrder() {
-    List<Reply> replies = concurrently(64, i -> customer.order("same", product, 1_000, 1, "CARD").expect(201));
+    List<Reply> replies =
+        concurrently(64, i -> customer.order("same", product, 1_000, 1, "CARD").expect(201));
 
     assertThat(replies.stream().map(reply -> reply.text("id")).distinct()).hasSize(1);
-    assertThat(replies).filteredOn(reply -> reply.header("Idempotent-Replayed").equals("false")).hasSize(1);
+    assertThat(replies)
+        .filteredOn(reply -> reply.header("Idempotent-Replayed").equals("false"))
+        .hasSize(1);
     awaitStatus(customer, replies.get(0), "CONFIRMED");
     assertThat(shop.stock(product)).isEqualTo(9);
     eventually(() -> assertThat(customer.get("/api/v1/orders").json().get("items")).hasSize(1));
@@ -64,17 +69,25 @@ class OrdersExampleTest {
     Reply first = customer.order("key", product, 1_000, 1, "CARD");
     shop.admin().call("DELETE", "/api/v1/products/" + product, "", "If-Match", "*").expect(204);
 
-    assertThat(customer.order("key", product, 1_000, 1, "CARD").text("id")).isEqualTo(first.text("id"));
+    assertThat(customer.order("key", product, 1_000, 1, "CARD").text("id"))
+        .isEqualTo(first.text("id"));
     customer.order("key", product, 1_000, 2, "CARD").expect(422);
-    assertThat(shop.customer().order("key", product, 1_000, 1, "CARD").expect(400).body()).contains("productId");
-    assertThat(customer.order("k".repeat(201), product, 1_000, 0, "CARD").json().findValuesAsString("field"))
+    assertThat(shop.customer().order("key", product, 1_000, 1, "CARD").expect(400).body())
+        .contains("productId");
+    assertThat(
+            customer
+                .order("k".repeat(201), product, 1_000, 0, "CARD")
+                .json()
+                .findValuesAsString("field"))
         .containsExactlyInAnyOrder("Idempotency-Key", "quantity");
-    assertThat(customer.call("POST", "/api/v1/orders", "{}").expect(400).body()).contains("Idempotency-Key");
+    assertThat(customer.call("POST", "/api/v1/orders", "{}").expect(400).body())
+        .contains("Idempotency-Key");
   }
 
   @Test
   void priceThatTheCustomerHasNotSeenIsNotCharged() {
-    assertThat(customer.order("stale", product, 999, 1, "CARD").expect(409).text("detail")).contains("$10.00");
+    assertThat(customer.order("stale", product, 999, 1, "CARD").expect(409).text("detail"))
+        .contains("$10.00");
 
     assertThat(shop.stock(product)).isEqualTo(10);
   }
@@ -87,7 +100,8 @@ class OrdersExampleTest {
     try {
       assertThatThrownBy(() -> inline.run(() -> {})).isInstanceOf(CallRejectedException.class);
 
-      awaitStatus(customer, customer.order("busy", product, 1_000, 1, "CARD").expect(201), "CONFIRMED");
+      awaitStatus(
+          customer, customer.order("busy", product, 1_000, 1, "CARD").expect(201), "CONFIRMED");
     } finally {
       provider.complete(null);
     }
@@ -97,7 +111,8 @@ class OrdersExampleTest {
   void declinedPaymentReturnsTheStock() {
     Reply placed = customer.order("declined", product, 1_000, 4, "DECLINED_CARD");
 
-    assertThat(awaitStatus(customer, placed, "CANCELLED").text("reason")).isEqualTo("payment declined");
+    assertThat(awaitStatus(customer, placed, "CANCELLED").text("reason"))
+        .isEqualTo("payment declined");
     eventually(() -> assertThat(shop.stock(product)).isEqualTo(10));
   }
 
@@ -112,9 +127,13 @@ class OrdersExampleTest {
 
   @Test
   void transferIsConfirmedByTheWebhook() {
-    Reply unpaid = awaitStatus(customer, customer.order("later", product, 1_000, 1, "TRANSFER"), "AWAITING_PAYMENT");
+    Reply unpaid =
+        awaitStatus(
+            customer, customer.order("later", product, 1_000, 1, "TRANSFER"), "AWAITING_PAYMENT");
     String id = unpaid.text("id");
-    customer.send(shop.standIns.webhook(id, Instant.now().minus(Duration.ofMinutes(6))).to(shop.url)).expect(401);
+    customer
+        .send(shop.standIns.webhook(id, Instant.now().minus(Duration.ofMinutes(6))).to(shop.url))
+        .expect(401);
     assertThat(customer.get(unpaid.text("paymentUrl")).body()).contains("$10.00");
 
     customer.post(unpaid.text("paymentUrl"), Map.of()).expect(200);
@@ -125,7 +144,9 @@ class OrdersExampleTest {
 
   @Test
   void cancelledOrderReturnsItsStockAndCannotBePaid() {
-    Reply unpaid = awaitStatus(customer, customer.order("later", product, 1_000, 2, "TRANSFER"), "AWAITING_PAYMENT");
+    Reply unpaid =
+        awaitStatus(
+            customer, customer.order("later", product, 1_000, 2, "TRANSFER"), "AWAITING_PAYMENT");
 
     customer.call("POST", "/api/v1/orders/" + unpaid.text("id") + "/cancellation", "").expect(200);
 
@@ -138,26 +159,43 @@ class OrdersExampleTest {
     String older = customer.order("1", product, 1_000, 1, "CARD").text("id");
     String newer = customer.order("2", product, 1_000, 1, "DECLINED_CARD").text("id");
 
-    eventually(() -> assertThat(ids(customer.get("/api/v1/orders?status=CANCELLED"))).containsExactly(newer));
+    eventually(() ->
+        assertThat(ids(customer.get("/api/v1/orders?status=CANCELLED"))).containsExactly(newer));
     Reply first = customer.get("/api/v1/orders?limit=1");
     assertThat(ids(first)).containsExactly(newer);
-    assertThat(ids(customer.get("/api/v1/orders?limit=1&cursor=" + first.text("next")))).containsExactly(older);
+    assertThat(ids(customer.get("/api/v1/orders?limit=1&cursor=" + first.text("next"))))
+        .containsExactly(older);
     assertThat(ids(shop.customer().get("/api/v1/orders"))).isEmpty();
-    assertThat(customer.get("/api/v1/orders?status=LOST").expect(400).body()).contains("\"status\",");
+    assertThat(customer.get("/api/v1/orders?status=LOST").expect(400).body())
+        .contains("\"status\",");
   }
 
   @Test
   void customerBuysAndCancelsThroughThePages() {
     Visitor browser = shop.visitor();
     browser.register(Map.of());
-    Map<String, String> form = Map.of("key", UUID.randomUUID().toString(), "productId", "" + product, "priceCents", "1000", "quantity", "2", "paymentMethod", "TRANSFER");
+    Map<String, String> form =
+        Map.of(
+            "key",
+            UUID.randomUUID().toString(),
+            "productId",
+            "" + product,
+            "priceCents",
+            "1000",
+            "quantity",
+            "2",
+            "paymentMethod",
+            "TRANSFER");
 
-    String order = browser.submit("/checkout/" + product, "/checkout", form).expect(302).header("Location");
+    String order =
+        browser.submit("/checkout/" + product, "/checkout", form).expect(302).header("Location");
 
-    eventually(() -> assertThat(browser.get(order).body()).contains("2 × Brick", "$20.00", "Pay now"));
+    eventually(
+        () -> assertThat(browser.get(order).body()).contains("2 × Brick", "$20.00", "Pay now"));
     Map<String, String> changed = new HashMap<>(form);
     changed.put("quantity", "3");
-    assertThat(browser.submit(order, "/checkout", changed).expect(422).body()).contains("already placed");
+    assertThat(browser.submit(order, "/checkout", changed).expect(422).body())
+        .contains("already placed");
     browser.submit(order, order + "/cancellation", Map.of()).expect(302);
     eventually(() -> assertThat(browser.get("/orders").body()).contains("cancelled"));
   }

@@ -1,23 +1,24 @@
 package io.ashlar.examples.shop;
 
-import io.ashlar.examples.shop.launch.Deployment;
-import io.ashlar.conventions.FreePorts;
-import java.util.HashMap;
-import java.net.http.HttpClient;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.examples.shop.attack.Visitor.Reply;
 import static io.ashlar.examples.shop.RunningShop.RELAXED;
 import static io.ashlar.examples.shop.RunningShop.awaitStatus;
 import static io.ashlar.examples.shop.RunningShop.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
+import io.ashlar.examples.shop.launch.Deployment;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The shop as {@code start} runs it: one process and its servers. */
 @Tag("soak")
@@ -27,7 +28,11 @@ class RestartTest {
   @Test
   void dataSessionsAndTokensSurviveARestart() throws IOException {
     int port = FreePorts.next();
-    Visitor browser = new Visitor(URI.create("http://localhost:" + port), HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), reply -> {});
+    Visitor browser =
+        new Visitor(
+            URI.create("http://localhost:" + port),
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
+            reply -> {});
     Map<String, String> properties = new HashMap<>(RELAXED);
     properties.put("spring.datasource.hikari.connection-timeout", "1000");
     Reply tokens;
@@ -52,8 +57,12 @@ class RestartTest {
       shop.kill("postgres");
 
       browser.stranger().logIn("ann@shop.example", "ann-password").expect(503);
- Instant stale = Instant.now().plusSeconds(8); // Beyond freshFor and staleWhileRevalidate.
-      eventually(() -> assertThat(api.get("/api/v1/products/1").expect(503).status() > 0 && Instant.now().isAfter(stale)).isTrue());
+      Instant stale = Instant.now().plusSeconds(8); // Beyond freshFor and staleWhileRevalidate.
+      eventually(() ->
+          assertThat(
+                  api.get("/api/v1/products/1").expect(503).status() > 0
+                      && Instant.now().isAfter(stale))
+              .isTrue());
       assertThat(browser.get("/products/1").expect(200).body()).contains("499 in stock");
     }
   }

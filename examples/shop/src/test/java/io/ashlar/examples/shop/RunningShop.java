@@ -1,37 +1,38 @@
 package io.ashlar.examples.shop;
 
-import org.awaitility.Awaitility;
-import java.util.concurrent.CompletableFuture;
-import org.springframework.context.ConfigurableApplicationContext;
-import java.time.Duration;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.springframework.util.FileSystemUtils;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.conventions.FreePorts;
-import java.util.HashMap;
-import java.net.http.HttpClient;
-import java.io.IOException;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.extension.ParameterContext;
-import java.nio.file.Path;
+import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.examples.shop.attack.Visitor.Reply;
+import io.ashlar.examples.shop.launch.TestTokens;
+import io.ashlar.examples.shop.standin.StandIns;
 import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.redis.RedisServer;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import io.ashlar.examples.shop.standin.StandIns;
-import io.ashlar.examples.shop.launch.TestTokens;
-import java.net.URI;
-import java.util.UUID;
+import java.io.IOException;
 import java.io.UncheckedIOException;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.examples.shop.attack.Visitor.Reply;
-import org.junit.jupiter.api.extension.ParameterResolver;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /** The whole shop in this JVM, with a real PostgreSQL and Redis. */
 public final class RunningShop implements AutoCloseable {
@@ -49,7 +50,8 @@ public final class RunningShop implements AutoCloseable {
   final RedisServer redis = RedisServer.startOrSkip();
   final URI url = URI.create("http://localhost:" + FreePorts.next());
   final Path data = Files.createTempDirectory("shop-");
-  private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   final StandIns standIns = new StandIns(0, data, url, client);
   final ConfigurableApplicationContext context;
   final TestTokens tokens;
@@ -64,7 +66,9 @@ public final class RunningShop implements AutoCloseable {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext test) {
-      return test.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).getOrComputeIfAbsent(RunningShop.class, key -> start());
+      return test.getRoot()
+          .getStore(ExtensionContext.Namespace.GLOBAL)
+          .getOrComputeIfAbsent(RunningShop.class, key -> start());
     }
 
     private static RunningShop start() {
@@ -104,7 +108,10 @@ public final class RunningShop implements AutoCloseable {
           new SpringApplicationBuilder(application)
               .profiles("all", "demo")
               .registerShutdownHook(false)
-              .run(properties.entrySet().stream().map(property -> "--" + property).toArray(String[]::new));
+              .run(
+                  properties.entrySet().stream()
+                      .map(property -> "--" + property)
+                      .toArray(String[]::new));
     } finally {
       Thread.currentThread().setContextClassLoader(own);
     }
@@ -112,7 +119,9 @@ public final class RunningShop implements AutoCloseable {
     contract = new ApiContract(new Visitor(url, client, reply -> {}), "/openapi");
   }
 
-  /** Returns an anonymous client. Each response of the API is checked against the OpenAPI document. */
+  /**
+   * Returns an anonymous client. Each response of the API is checked against the OpenAPI document.
+   */
   public Visitor visitor() {
     return new Visitor(url, client, contract::check);
   }
@@ -126,12 +135,27 @@ public final class RunningShop implements AutoCloseable {
   }
 
   static Map<String, Object> product(String name, String category, int priceCents, int stock) {
-    return Map.of("name", name, "description", "", "category", category, "priceCents", priceCents, "stock", stock);
+    return Map.of(
+        "name",
+        name,
+        "description",
+        "",
+        "category",
+        category,
+        "priceCents",
+        priceCents,
+        "stock",
+        stock);
   }
 
   /** Returns the id of a new product that costs $10. */
   long newProduct(int stock) {
-    return admin().call("POST", "/api/v1/products", product("Brick", "bricks", 1_000, stock)).expect(201).json().get("id").asLong();
+    return admin()
+        .call("POST", "/api/v1/products", product("Brick", "bricks", 1_000, stock))
+        .expect(201)
+        .json()
+        .get("id")
+        .asLong();
   }
 
   int stock(long product) {
@@ -146,7 +170,12 @@ public final class RunningShop implements AutoCloseable {
   }
 
   static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(30)).atMost(Duration.ofMinutes(2)).untilAsserted(assertion);
+    Awaitility.await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(30))
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(assertion);
   }
 
   /** Runs a task for each number below a count, with up to 64 threads. */
@@ -156,7 +185,13 @@ public final class RunningShop implements AutoCloseable {
       CompletableFuture<Void> start = new CompletableFuture<>();
       List<CompletableFuture<T>> results =
           IntStream.range(0, count)
-              .mapToObj(i -> CompletableFuture.supplyAsync(() -> { start.join(); return task.apply(i); }, threads))
+              .mapToObj(i ->
+                  CompletableFuture.supplyAsync(
+                      () -> {
+                        start.join();
+                        return task.apply(i);
+                      },
+                      threads))
               .toList();
       start.complete(null);
       return results.stream().map(CompletableFuture::join).toList();

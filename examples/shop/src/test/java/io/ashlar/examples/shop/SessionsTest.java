@@ -1,26 +1,27 @@
 package io.ashlar.examples.shop;
 
+import static io.ashlar.examples.shop.RunningShop.RELAXED;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.conventions.FreePorts;
-import java.util.HashMap;
-import java.net.http.HttpClient;
+import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.examples.shop.launch.Service;
+import io.ashlar.examples.shop.launch.TestTokens;
+import io.ashlar.loadbalancer.proxy.ProxyConfig;
+import io.ashlar.loadbalancer.proxy.ReverseProxy;
+import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.redis.RedisServer;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import io.ashlar.testkit.postgres.PostgresServer;
-import io.ashlar.loadbalancer.proxy.ProxyConfig;
-import io.ashlar.testkit.redis.RedisServer;
-import io.ashlar.loadbalancer.proxy.ReverseProxy;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.ashlar.examples.shop.launch.TestTokens;
-import java.net.URI;
-import io.ashlar.examples.shop.attack.Visitor;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.ashlar.examples.shop.RunningShop.RELAXED;
 import org.junit.jupiter.api.Tag;
-import io.ashlar.examples.shop.launch.Service;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The experiment of {@code docs/sessions.md}: four users on two instances behind the proxy. */
 @Tag("soak")
@@ -46,19 +47,23 @@ class SessionsTest {
   void stickyRoutingLosesSessionsAndMissesALock() throws IOException {
     Result result = run("accounts,demo,sticky", true);
 
-    assertDocumented("sticky routing", result.afterKill().bySession(), result.afterLock().bySession());
+    assertDocumented(
+        "sticky routing", result.afterKill().bySession(), result.afterLock().bySession());
   }
 
   @Test
   void redisAndTokensSurviveAKillButOnlyRedisLocksOutImmediately() throws IOException {
     Result result = run("accounts,demo", false);
 
-    assertDocumented("sessions in Redis", result.afterKill().bySession(), result.afterLock().bySession());
+    assertDocumented(
+        "sessions in Redis", result.afterKill().bySession(), result.afterLock().bySession());
     assertDocumented("tokens", result.afterKill().byToken(), result.afterLock().byToken());
   }
 
   private static void assertDocumented(String mode, long afterKill, long afterLock) {
-    assertThat(Path.of(PAGE)).content().contains("| %s | %s of 4 | %s of 4".formatted(mode, afterKill, afterLock));
+    assertThat(Path.of(PAGE))
+        .content()
+        .contains("| %s | %s of 4 | %s of 4".formatted(mode, afterKill, afterLock));
   }
 
   private Result run(String profiles, boolean affinity) throws IOException {
@@ -79,26 +84,41 @@ class SessionsTest {
       Map<String, String> properties = new HashMap<>(RELAXED);
       properties.putAll(
           Map.of(
-              "spring.profiles.active", profiles,
-              "spring.datasource.url", database,
-              "spring.data.redis.url", redis.uri(),
-              "ashlar.messaging.enabled", "false",
-              "shop.part", "accounts",
-              "shop.url", front.toString(),
-              "shop.data", data.toString()));
+              "spring.profiles.active",
+              profiles,
+              "spring.datasource.url",
+              database,
+              "spring.data.redis.url",
+              redis.uri(),
+              "ashlar.messaging.enabled",
+              "false",
+              "shop.part",
+              "accounts",
+              "shop.url",
+              front.toString(),
+              "shop.data",
+              data.toString()));
       try (Service first = instance(a, properties);
           Service second = instance(b, properties);
           ReverseProxy proxy = ReverseProxy.start(ProxyConfig.parse("sessions", yaml))) {
         first.awaitReady();
         second.awaitReady();
         System.out.println(proxy);
-        Visitor anonymous = new Visitor(front, HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), reply -> {});
+        Visitor anonymous =
+            new Visitor(
+                front,
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
+                reply -> {});
         List<User> toLock = users(anonymous);
         List<User> others = users(anonymous);
         assertThat(List.of(Served.of(toLock), Served.of(others))).containsOnly(new Served(4, 4));
 
         Visitor admin = anonymous.withToken(new TestTokens(front, database).admin());
-        toLock.forEach(user -> admin.call("PUT", "http://127.0.0.1:" + b + "/api/v1/users/" + user.email() + "/lock", "").expect(204));
+        toLock.forEach(user ->
+            admin
+                .call(
+                    "PUT", "http://127.0.0.1:" + b + "/api/v1/users/" + user.email() + "/lock", "")
+                .expect(204));
         Served afterLock = Served.of(toLock);
         kill(first);
         return new Result(Served.of(others), afterLock);
@@ -120,7 +140,11 @@ class SessionsTest {
     List<Visitor> browsers = Stream.generate(anonymous::stranger).limit(4).toList();
     browsers.forEach(browser -> browser.get("/login")); // Round robin: two on each instance.
     return browsers.stream()
-        .map(browser -> new User(browser.register(Map.of()), browser, browser.withToken(browser.grant().text("access_token"))))
+        .map(browser ->
+            new User(
+                browser.register(Map.of()),
+                browser,
+                browser.withToken(browser.grant().text("access_token"))))
         .toList();
   }
 }

@@ -1,22 +1,23 @@
 package io.ashlar.examples.shortener;
 
-import org.slf4j.LoggerFactory;
-import io.javalin.http.HttpStatus;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.net.URI;
-import io.javalin.Javalin;
-import io.ashlar.cache.CacheLoadException;
-import org.slf4j.Logger;
-import io.javalin.http.Context;
-import java.nio.charset.CharacterCodingException;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import io.ashlar.examples.launcher.Console;
-import io.ashlar.resilience.ResilienceException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.resilience.ResilienceException;
+import io.javalin.Javalin;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The HTTP interface of an instance. */
 final class Api {

@@ -1,23 +1,22 @@
 package io.ashlar.examples.shortener;
 
-import io.ashlar.resilience.Deadline;
-
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Load;
 import io.ashlar.examples.launcher.Settings;
-import java.util.concurrent.ThreadLocalRandom;
 import io.ashlar.examples.launcher.Waits;
-import java.net.http.HttpRequest;
-import java.util.List;
+import io.ashlar.resilience.Deadline;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import io.ashlar.examples.launcher.Load;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Launcher;
 
 /** Kills an instance and adds a new one, while visitors create and follow links. */
 final class BreakIt {
@@ -79,7 +78,13 @@ final class BreakIt {
       clicks += clicksOf(link.code);
     }
     return new Result(
-        links.size(), failedCreations.sum(), redirects.sum(), failedRedirects.sum(), retries.sum(), lost, clicks);
+        links.size(),
+        failedCreations.sum(),
+        redirects.sum(),
+        failedRedirects.sum(),
+        retries.sum(),
+        lost,
+        clicks);
   }
 
   private void visit() throws IOException, InterruptedException {

@@ -1,27 +1,26 @@
 package io.ashlar.examples.shortener;
 
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoader;
-
-import io.ashlar.resilience.Deadline;
-
-import org.slf4j.LoggerFactory;
-import io.ashlar.kv.Bucket;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.update.WriteBehindCache;
-import java.util.Map;
 import io.ashlar.cache.update.Change;
 import io.ashlar.cache.update.UnwrittenChangesException;
-import io.ashlar.cache.Cache;
-import org.slf4j.Logger;
+import io.ashlar.cache.update.WriteBehindCache;
+import io.ashlar.kv.Bucket;
+import io.ashlar.resilience.Deadline;
 import java.time.Duration;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import static java.util.Objects.requireNonNull;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Counts clicks without delaying a redirect.
@@ -43,7 +42,7 @@ final class Clicks implements AutoCloseable {
   private final ScheduledExecutorService counter = Executors.newSingleThreadScheduledExecutor();
 
   Clicks(Bucket<String, Long> store, String instance, Duration interval, Duration closeTimeout) {
- this.closeTimeout = closeTimeout;
+    this.closeTimeout = closeTimeout;
     this.store = store;
     this.instance = instance;
     LocalCache<String, Long> cache = Cache.builder().maximumSize(100_000).build();
@@ -55,7 +54,8 @@ final class Clicks implements AutoCloseable {
             .closeTimeout(closeTimeout)
             .build();
     long millis = interval.toMillis();
-    Object unused = counter.scheduleWithFixedDelay(this::count, millis, millis, TimeUnit.MILLISECONDS);
+    Object unused =
+        counter.scheduleWithFixedDelay(this::count, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Records a click. Never waits for the store. */
@@ -79,10 +79,10 @@ final class Clicks implements AutoCloseable {
         totals.put(key, total + added);
         uncounted.computeIfPresent(code, (same, clicks) -> clicks == added ? null : clicks - added);
       }
-    return true;
-} catch (RuntimeException e) {
- LOG.warn("the clicks of {} links wait for the store: {}", uncounted.size(), e.toString());
- return false;
+      return true;
+    } catch (RuntimeException e) {
+      LOG.warn("the clicks of {} links wait for the store: {}", uncounted.size(), e.toString());
+      return false;
     }
   }
 

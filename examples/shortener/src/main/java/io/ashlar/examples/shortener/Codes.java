@@ -1,11 +1,11 @@
 package io.ashlar.examples.shortener;
 
-import javax.crypto.spec.SecretKeySpec;
-import java.security.GeneralSecurityException;
 import io.ashlar.coordination.SnowflakeId;
-import java.time.Instant;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
 import javax.crypto.Cipher;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Converts ids to codes and back.

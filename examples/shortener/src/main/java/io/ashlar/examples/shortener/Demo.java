@@ -1,11 +1,11 @@
 package io.ashlar.examples.shortener;
 
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
+import io.ashlar.examples.launcher.NodeMain;
 import io.ashlar.examples.launcher.Settings;
 import java.io.IOException;
-import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Console;
-import io.ashlar.examples.launcher.NodeMain;
 
 /** Starts the whole service with a prompt, or one of its processes for a separate host. */
 public final class Demo {
@@ -63,7 +63,7 @@ public final class Demo {
             result.failedCreations(),
             result.redirects(),
             result.failedRedirects(),
- result.retries(),
+            result.retries(),
             result.countedClicks());
   }
 }

@@ -1,18 +1,18 @@
 package io.ashlar.examples.shortener;
 
-import io.ashlar.examples.launcher.Settings;
-import java.nio.file.Files;
+import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
-import java.util.List;
-import java.nio.file.Path;
 import io.ashlar.examples.launcher.Ports;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import io.ashlar.network.Cluster;
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.kv.KvClient;
+import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftClient;
 import java.io.IOException;
-import io.ashlar.examples.launcher.Launcher;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Three instances and their proxy on this machine. */
 final class Deployment implements Node {

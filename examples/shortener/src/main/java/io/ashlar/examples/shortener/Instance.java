@@ -1,32 +1,33 @@
 package io.ashlar.examples.shortener;
 
-import org.slf4j.LoggerFactory;
-import io.ashlar.examples.launcher.Settings;
-import io.ashlar.raft.RaftNode;
-import io.ashlar.kv.Bucket;
-import io.ashlar.examples.launcher.Node;
-import io.ashlar.network.peer.Peers;
-import java.util.List;
-import java.net.URI;
-import io.javalin.Javalin;
-import io.ashlar.coordination.Registration;
-import io.ashlar.raft.map.MapStateMachine;
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.network.Cluster;
-import io.ashlar.kv.BucketStorage;
-import io.ashlar.kv.KvNode;
-import org.slf4j.Logger;
-import java.time.Duration;
-import io.ashlar.coordination.Coordinator;
-import java.security.SecureRandom;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.coordination.CoordinationOptions;
-import io.ashlar.coordination.raft.RaftCoordinator;
-import io.ashlar.raft.NoLeaderException;
+import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.IdGenerator;
 import io.ashlar.coordination.IdOptions;
-import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.coordination.Registration;
+import io.ashlar.coordination.raft.RaftCoordinator;
+import io.ashlar.examples.launcher.Node;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.kv.Bucket;
 import io.ashlar.kv.BucketOptions;
-import static java.util.Objects.requireNonNull;
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.KvNode;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.javalin.Javalin;
+import java.net.URI;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One of the equal processes of the service. It serves HTTP, holds replicas of the store, and is a
@@ -49,7 +50,8 @@ final class Instance implements Node {
 
   Instance(Settings settings) {
     String name = settings.text("NODE");
-    Cluster cluster = Cluster.of(name, settings.text("MEMBERS")).withDirectory(settings.directory());
+    Cluster cluster =
+        Cluster.of(name, settings.text("MEMBERS")).withDirectory(settings.directory());
     String host = requireNonNull(cluster.members().get(name)).getHostString();
     URI publicUrl = publicUrl(settings);
     Duration timeout = settings.timeout();
@@ -77,7 +79,7 @@ final class Instance implements Node {
     Bucket<String, Long> totals =
         store.bucket("clicks", String.class, Long.class, on(BucketStorage.OS_BUFFERED));
     Duration interval = settings.seconds("CLICK_SECONDS", 2);
- clicks = new Clicks(totals, name, interval, interval);
+    clicks = new Clicks(totals, name, interval, interval);
     map.put(INSTANCES + name, new byte[0]);
 
     int port = settings.port(8101);

@@ -1,24 +1,24 @@
 package io.ashlar.examples.shortener;
 
-import io.ashlar.cache.CacheLoader;
-
-import java.util.regex.Pattern;
-import java.util.Objects;
-import java.util.regex.Matcher;
-
-import io.ashlar.kv.Bucket;
-import org.jspecify.annotations.Nullable;
-import java.util.Locale;
 import io.ashlar.cache.protection.GuardedCache;
+import io.ashlar.kv.Bucket;
 import java.net.URI;
-import java.time.Duration;
-import java.util.function.LongSupplier;
 import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Creates and resolves links. A link never changes, so no cache needs invalidation. Thread-safe. */
+/**
+ * Creates and resolves links. A link never changes, so no cache needs invalidation. Thread-safe.
+ */
 final class Links {
   static final int MAX_TARGET_LENGTH = 2_048;
-  private static final Pattern HOST_AND_PORT = Pattern.compile("(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::([0-9]{1,5}))?");
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::([0-9]{1,5}))?");
 
   private final Bucket<String, String> store;
   private final LongSupplier ids;
@@ -32,7 +32,7 @@ final class Links {
     this.ids = ids;
     this.codes = codes;
     ownHost = hostOf(publicUrl);
-    
+
     cache =
         GuardedCache.builder()
             .name("links")
@@ -74,9 +74,11 @@ final class Links {
     } else if (authorityOf(uri).contains("@")) {
       throw new InvalidTargetException("a user name before the host would disguise the target");
     } else if (!hasValidHost(uri)) {
-      throw new InvalidTargetException("the target needs a host in ASCII or Punycode, and no port above 65535");
+      throw new InvalidTargetException(
+          "the target needs a host in ASCII or Punycode, and no port above 65535");
     } else if (uri.toASCIIString().length() > MAX_TARGET_LENGTH) {
-      throw new InvalidTargetException("the target exceeds " + MAX_TARGET_LENGTH + " characters once it is percent-encoded");
+      throw new InvalidTargetException(
+          "the target exceeds " + MAX_TARGET_LENGTH + " characters once it is percent-encoded");
     } else if (hostOf(uri).equals(ownHost) || endsWithOwnCode(uri)) {
       throw new InvalidTargetException("the target is this service, which could form a loop");
     }
@@ -92,7 +94,8 @@ final class Links {
   /** {@link URI#getHost} would reject hosts with an underscore, which exist. */
   private static boolean hasValidHost(URI uri) {
     Matcher parts = HOST_AND_PORT.matcher(authorityOf(uri));
-    return parts.matches() && (parts.group(1) == null || Integer.parseInt(parts.group(1)) <= 65_535);
+    return parts.matches()
+        && (parts.group(1) == null || Integer.parseInt(parts.group(1)) <= 65_535);
   }
 
   private static String authorityOf(URI uri) {

@@ -1,33 +1,33 @@
 package io.ashlar.examples.shortener;
 
-import org.junit.jupiter.params.provider.ValueSource;
-
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CompletableFuture;
-import java.nio.ByteBuffer;
-import io.ashlar.coordination.SnowflakeId;
-import java.net.URI;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import java.util.stream.LongStream;
-import java.security.GeneralSecurityException;
-import org.junit.jupiter.api.Timeout;
-import java.security.MessageDigest;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import io.ashlar.kv.Bucket;
-import java.util.Map;
-import java.util.HashSet;
-import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.coordination.SnowflakeId;
+import io.ashlar.kv.Bucket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LinksTest {
   /** A store in memory that counts its reads, and can fail after it has applied a write. */
@@ -62,7 +62,11 @@ class LinksTest {
   private final FakeBucket<String> store = new FakeBucket<>();
   private final AtomicLong millis = new AtomicLong();
   private final Links links =
-      new Links(store, () -> SnowflakeId.compose(millis.incrementAndGet(), 1, 0), codes, URI.create("https://sho.rt"));
+      new Links(
+          store,
+          () -> SnowflakeId.compose(millis.incrementAndGet(), 1, 0),
+          codes,
+          URI.create("https://sho.rt"));
 
   LinksTest() {
     store.available.complete(null);
@@ -87,7 +91,8 @@ class LinksTest {
     Set<Long> fiveCharacters = new HashSet<>();
 
     for (int i = 0; i < 100_000; i++) {
-      long hash = ByteBuffer.wrap(sha256.digest(("https://example.org/" + i).getBytes(UTF_8))).getLong();
+      long hash =
+          ByteBuffer.wrap(sha256.digest(("https://example.org/" + i).getBytes(UTF_8))).getLong();
       fiveCharacters.add(Long.remainderUnsigned(hash, 916_132_832));
     }
 
@@ -148,8 +153,10 @@ class LinksTest {
   void ownLinkUnderAnotherHostAndOverlongTargetAreRejected() {
     String code = links.create(" https://example.org\n");
 
-    assertThatThrownBy(() -> links.create("http://127.0.0.1:8101/x/../" + code + "/")).hasMessageContaining("loop");
-    assertThatThrownBy(() -> links.create("https://example.org/" + "é".repeat(400))).hasMessageContaining("2048");
+    assertThatThrownBy(() -> links.create("http://127.0.0.1:8101/x/../" + code + "/"))
+        .hasMessageContaining("loop");
+    assertThatThrownBy(() -> links.create("https://example.org/" + "é".repeat(400)))
+        .hasMessageContaining("2048");
   }
 
   @Test

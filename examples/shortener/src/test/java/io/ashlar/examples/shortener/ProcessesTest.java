@@ -1,12 +1,13 @@
 package io.ashlar.examples.shortener;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import io.ashlar.examples.launcher.Console;
-import org.junit.jupiter.api.Tag;
-import io.ashlar.examples.launcher.Settings;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The command {@code break} with real processes, as the README runs it. */
 @Tag("ci")

@@ -1,20 +1,20 @@
 package io.ashlar.examples.shortener;
 
-import io.ashlar.examples.launcher.Ports;
-import java.net.http.HttpResponse;
-import io.ashlar.examples.launcher.Launcher;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterAll;
-import java.io.IOException;
-import io.ashlar.examples.launcher.Settings;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 
 /** Three instances and their proxy, in this JVM. */
 @Timeout(300)
@@ -44,7 +44,9 @@ class ShortenerExampleTest {
     return await()
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(2))
-        .until(() -> visitor.send("POST", service.url() + "/links", target), reply -> reply.statusCode() < 500);
+        .until(
+            () -> visitor.send("POST", service.url() + "/links", target),
+            reply -> reply.statusCode() < 500);
   }
 
   @Test

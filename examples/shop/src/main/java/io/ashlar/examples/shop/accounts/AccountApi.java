@@ -1,25 +1,26 @@
 package io.ashlar.examples.shop.accounts;
 
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.examples.shop.platform.Problems;
+import io.ashlar.examples.shop.platform.Tokens;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.List;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
 import org.springframework.security.core.annotation.AuthenticationPrincipal;
+import org.springframework.security.core.session.SessionInformation;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.core.userdetails.UserDetails;
+import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.http.HttpStatus;
-import org.springframework.security.oauth2.jwt.Jwt;
-import java.util.List;
-import org.springframework.http.MediaType;
-import io.swagger.v3.oas.annotations.Operation;
 import org.springframework.web.bind.annotation.PathVariable;
-import io.ashlar.examples.shop.platform.Problems;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.security.core.session.SessionInformation;
-import org.springframework.security.core.session.SessionRegistry;
-import io.ashlar.examples.shop.platform.Tokens;
-import org.springframework.security.core.userdetails.UserDetails;
-import static java.util.Objects.requireNonNull;
-import io.swagger.v3.oas.annotations.tags.Tag;
 
 /** Users over REST. */
 @RestController
@@ -41,12 +42,16 @@ class AccountApi {
   /** Responds from the token alone. */
   @GetMapping("/me")
   Me getMe(@AuthenticationPrincipal Jwt token) {
-    return new Me(requireNonNull(token.getSubject()), requireNonNull(token.getClaimAsStringList(Tokens.ROLES)));
+    return new Me(
+        requireNonNull(token.getSubject()),
+        requireNonNull(token.getClaimAsStringList(Tokens.ROLES)));
   }
 
   @PutMapping("/users/{email}/lock")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  @Operation(summary = "Ends a user's sessions and grants; after a 503, repeat it. Tokens expire within five minutes.")
+  @Operation(
+      summary =
+          "Ends a user's sessions and grants; after a 503, repeat it. Tokens expire within five minutes.")
   void lockUser(@PathVariable String email) {
     setLocked(email, true);
     UserDetails user = accounts.loadUserByUsername(email);

@@ -1,30 +1,27 @@
 package io.ashlar.examples.shop.accounts;
 
-import java.util.ArrayList;
-import org.springframework.validation.BindingResult;
-import org.springframework.stereotype.Controller;
+import jakarta.validation.Valid;
 import jakarta.validation.constraints.Email;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.http.HttpStatus;
-import java.util.List;
-import java.util.Map;
-import org.springframework.web.servlet.ModelAndView;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
-import org.springframework.web.bind.annotation.PostMapping;
-import java.security.Principal;
-import org.springframework.web.bind.annotation.RequestParam;
 import jakarta.validation.constraints.Size;
-import jakarta.validation.Valid;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.security.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.springframework.http.HttpStatus;
+import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
-import jakarta.validation.constraints.Pattern;
+import org.springframework.validation.BindingResult;
 import org.springframework.validation.FieldError;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.ModelAndView;
 
 /** Registration, the login form, and the user's own page. */
 @Controller
 class AccountPages {
-  
 
   /** The fields that a visitor may set. A role is not among them. */
   record Registration(
@@ -60,13 +57,15 @@ class AccountPages {
     if (errors.isEmpty()) {
       if (!AccountsPart.fitsBcrypt(form.password())) {
         errors.add("The password must not exceed 72 bytes.");
-      } else if (accounts.register(form.email(), form.name(), form.password(), /* admin= */ false)) {
+      } else if (accounts.register(
+          form.email(), form.name(), form.password(), /* admin= */ false)) {
         return new ModelAndView("redirect:/login?registered");
       } else {
         errors.add("This email is already registered.");
       }
     }
-    return new ModelAndView("register", Map.of("form", form, "errors", errors), HttpStatus.BAD_REQUEST);
+    return new ModelAndView(
+        "register", Map.of("form", form, "errors", errors), HttpStatus.BAD_REQUEST);
   }
 
   @GetMapping("/account")

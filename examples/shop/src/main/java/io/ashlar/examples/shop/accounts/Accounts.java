@@ -1,17 +1,19 @@
 package io.ashlar.examples.shop.accounts;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
-import java.util.Set;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.security.crypto.password.PasswordEncoder;
-import org.springframework.stereotype.Repository;
+import java.util.Set;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetails;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.core.userdetails.UsernameNotFoundException;
-import static java.util.Objects.requireNonNull;
+import org.springframework.security.crypto.password.PasswordEncoder;
+import org.springframework.stereotype.Repository;
+
 /** The table of users. A user's name is a mail address in lower case. */
 @Repository
 class Accounts implements UserDetailsService {
@@ -38,7 +40,10 @@ class Accounts implements UserDetailsService {
   }
 
   Optional<Account> find(String email) {
-    return jdbc.sql("SELECT * FROM account WHERE email = lower(?)").param(email).query(Account.class).optional();
+    return jdbc.sql("SELECT * FROM account WHERE email = lower(?)")
+        .param(email)
+        .query(Account.class)
+        .optional();
   }
 
   /** Returns false if the address is taken. */
@@ -51,12 +56,17 @@ class Accounts implements UserDetailsService {
 
   /** Returns false if there is no such user. */
   boolean setLocked(String email, boolean locked) {
-    return jdbc.sql("UPDATE account SET locked = ? WHERE email = lower(?)").params(locked, email).update() == 1;
+    return jdbc.sql("UPDATE account SET locked = ? WHERE email = lower(?)")
+            .params(locked, email)
+            .update()
+        == 1;
   }
 
   @Override
   public UserDetails loadUserByUsername(String email) {
-    Account account = find(email.replace('\0', ' ')).orElseThrow(() -> new UsernameNotFoundException("unknown user"));
+    Account account =
+        find(email.replace('\0', ' '))
+            .orElseThrow(() -> new UsernameNotFoundException("unknown user"));
     return User.withUsername(account.email())
         .password(account.password())
         .roles("CUSTOMER")

@@ -1,47 +1,47 @@
 package io.ashlar.examples.shop.accounts;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.jwk.source.JWKSource;
+import com.nimbusds.jose.proc.SecurityContext;
+import io.ashlar.examples.shop.platform.Tokens;
 import jakarta.servlet.http.HttpServletRequest;
-import org.springframework.security.oauth2.core.endpoint.PkceParameterNames;
+import java.net.URI;
+import java.text.ParseException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.jspecify.annotations.Nullable;
-import java.net.URI;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.springframework.security.web.session.ConcurrentSessionFilter;
-import org.springframework.security.core.session.SessionRegistry;
-import org.springframework.security.web.session.SimpleRedirectSessionInformationExpiredStrategy;
-import java.util.ArrayList;
-import org.springframework.security.core.Authentication;
-import org.springframework.security.oauth2.core.AuthorizationGrantType;
-import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.security.config.annotation.web.builders.HttpSecurity;
-import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.source.JWKSource;
+import org.springframework.context.annotation.Profile;
+import org.springframework.core.annotation.Order;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.security.oauth2.jwt.JwtClaimNames;
-import org.springframework.security.oauth2.server.authorization.token.JwtEncodingContext;
-import java.util.List;
-import org.springframework.security.web.authentication.LoginUrlAuthenticationEntryPoint;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
+import org.springframework.security.crypto.password.PasswordEncoder;
+import org.springframework.security.oauth2.core.AuthorizationGrantType;
 import org.springframework.security.oauth2.core.OAuth2AuthenticationException;
 import org.springframework.security.oauth2.core.OAuth2ErrorCodes;
+import org.springframework.security.oauth2.core.endpoint.PkceParameterNames;
+import org.springframework.security.oauth2.jwt.JwtClaimNames;
+import org.springframework.security.oauth2.server.authorization.token.JwtEncodingContext;
 import org.springframework.security.oauth2.server.authorization.token.OAuth2TokenCustomizer;
-import java.text.ParseException;
-import org.springframework.security.crypto.password.PasswordEncoder;
-import org.springframework.security.web.servlet.util.matcher.PathPatternRequestMatcher;
-import org.springframework.context.annotation.Profile;
-import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import org.springframework.security.web.SecurityFilterChain;
-import io.ashlar.examples.shop.platform.Tokens;
-import org.springframework.beans.factory.annotation.Value;
-import static java.util.Objects.requireNonNull;
-import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jose.jwk.RSAKey;
-import org.springframework.core.annotation.Order;
+import org.springframework.security.web.authentication.LoginUrlAuthenticationEntryPoint;
+import org.springframework.security.web.servlet.util.matcher.PathPatternRequestMatcher;
+import org.springframework.security.web.session.ConcurrentSessionFilter;
+import org.springframework.security.web.session.SimpleRedirectSessionInformationExpiredStrategy;
 
 /** The beans of accounts. The OAuth 2 clients are listed in {@code application-demo.yaml}. */
 @Configuration(proxyBeanMethods = false)
@@ -52,15 +52,20 @@ public class AccountsPart {
   /** The properties of this part. The other services find it at the URL. */
   @ConfigurationProperties(prefix = "shop.accounts", ignoreUnknownFields = false)
   record Settings(int passwordCost, @Nullable URI url) {}
+
   @Bean
   @Order(1)
   SecurityFilterChain authorizationServer(HttpSecurity http, SessionRegistry sessions) {
-    return http.oauth2AuthorizationServer(server -> {
-  http.securityMatcher(server.getEndpointsMatcher());
-  server.tokenEndpoint(endpoint -> endpoint.accessTokenRequestConverter(AccountsPart::checkVerifier));
- })
+    return http.oauth2AuthorizationServer(
+            server -> {
+              http.securityMatcher(server.getEndpointsMatcher());
+              server.tokenEndpoint(
+                  endpoint -> endpoint.accessTokenRequestConverter(AccountsPart::checkVerifier));
+            })
         // Ends the session of a locked user, as the chain of the pages does.
-        .addFilter(new ConcurrentSessionFilter(sessions, new SimpleRedirectSessionInformationExpiredStrategy("/login")))
+        .addFilter(
+            new ConcurrentSessionFilter(
+                sessions, new SimpleRedirectSessionInformationExpiredStrategy("/login")))
         .authorizeHttpRequests(rules -> rules.anyRequest().authenticated())
         .exceptionHandling(errors ->
             errors.defaultAuthenticationEntryPointFor(
@@ -99,7 +104,9 @@ public class AccountsPart {
     JdbcClient.StatementSpec find = jdbc.sql("SELECT jwk FROM signing_key");
     if (find.query(String.class).list().isEmpty()) {
       RSAKey key = new RSAKeyGenerator(2048).keyIDFromThumbprint(true).generate();
-      jdbc.sql("INSERT INTO signing_key VALUES (1, ?) ON CONFLICT DO NOTHING").param(key.toJSONString()).update();
+      jdbc.sql("INSERT INTO signing_key VALUES (1, ?) ON CONFLICT DO NOTHING")
+          .param(key.toJSONString())
+          .update();
     }
     return new ImmutableJWKSet<>(new JWKSet(RSAKey.parse(find.query(String.class).single())));
   }
@@ -117,7 +124,8 @@ public class AccountsPart {
             accounts
                 .find(user.getName())
                 .filter(found -> !found.locked())
-                .orElseThrow(() -> new OAuth2AuthenticationException(OAuth2ErrorCodes.INVALID_GRANT));
+                .orElseThrow(
+                    () -> new OAuth2AuthenticationException(OAuth2ErrorCodes.INVALID_GRANT));
         token.getClaims().claim(Tokens.ROLES, account.roles(token.getAuthorizedScopes()));
       }
     };

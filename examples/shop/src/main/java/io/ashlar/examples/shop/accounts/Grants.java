@@ -1,17 +1,18 @@
 package io.ashlar.examples.shop.accounts;
 
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.security.oauth2.core.OAuth2AuthenticationException;
 import org.springframework.security.oauth2.core.OAuth2ErrorCodes;
 import org.springframework.security.oauth2.core.OAuth2RefreshToken;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.stereotype.Component;
 import org.springframework.security.oauth2.server.authorization.JdbcOAuth2AuthorizationService;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.jspecify.annotations.Nullable;
 import org.springframework.security.oauth2.server.authorization.OAuth2Authorization;
 import org.springframework.security.oauth2.server.authorization.OAuth2TokenType;
 import org.springframework.security.oauth2.server.authorization.client.RegisteredClientRepository;
-import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.support.TransactionTemplate;
+
 /**
  * Spring's table of grants, with single-use codes and refresh tokens (RFC 9700, section 4.14.2).
  *
@@ -41,7 +42,8 @@ class Grants extends JdbcOAuth2AuthorizationService {
       if (next > 0) {
         advance(grant, next);
       }
-      super.save(OAuth2Authorization.from(grant).attribute(VERSION, Integer.toString(next)).build());
+      super.save(
+          OAuth2Authorization.from(grant).attribute(VERSION, Integer.toString(next)).build());
     });
   }
 
@@ -67,7 +69,8 @@ class Grants extends JdbcOAuth2AuthorizationService {
     OAuth2Authorization grant = super.findByToken(token, type);
     if (grant == null && type != null && type.equals(OAuth2TokenType.REFRESH_TOKEN)) {
       jdbc.update(
-          "DELETE FROM oauth2_authorization WHERE id = (SELECT grant_id FROM used_refresh_token WHERE token = ?)", token);
+          "DELETE FROM oauth2_authorization WHERE id = (SELECT grant_id FROM used_refresh_token WHERE token = ?)",
+          token);
     }
     return grant;
   }

@@ -1,10 +1,11 @@
 package io.ashlar.examples.shop.attack;
 
 import io.ashlar.examples.shop.launch.Certificate;
-import java.nio.file.Path;
 import java.io.PrintStream;
-import java.net.URI;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+
 /** The command {@code attack}. Its exit code is 0 if all attacks were stopped, and 1 otherwise. */
 public final class AttackScript {
   private AttackScript() {}
@@ -17,12 +18,15 @@ public final class AttackScript {
     }
     URI shop = URI.create(arguments.length > 0 ? arguments[0] : "http://localhost:8080");
     Path certificate =
-        arguments.length > 1 ? Path.of(arguments[1]) : Path.of(System.getProperty("shop.home", "."), "data/split/localhost.crt");
+        arguments.length > 1
+            ? Path.of(arguments[1])
+            : Path.of(System.getProperty("shop.home", "."), "data/split/localhost.crt");
     Visitor visitor = new Visitor(shop, Certificate.client(certificate), reply -> {});
     try {
       visitor.get("/");
     } catch (UncheckedIOException e) {
-      System.err.println("No shop responds at " + shop + ". Run examples/shop/start first. " + e.getCause());
+      System.err.println(
+          "No shop responds at " + shop + ". Run examples/shop/start first. " + e.getCause());
       System.exit(1);
     }
     System.exit(run(visitor, System.out) ? 0 : 1);
@@ -37,7 +41,10 @@ public final class AttackScript {
       try {
         Attack.Outcome outcome = attack.attempt().run(scene);
         stopped += outcome.succeeded() ? 0 : 1;
-        result = outcome.succeeded() ? "SUCCEEDED  " + outcome.evidence() : "stopped by " + attack.defence() + " (" + outcome.evidence() + ")";
+        result =
+            outcome.succeeded()
+                ? "SUCCEEDED  " + outcome.evidence()
+                : "stopped by " + attack.defence() + " (" + outcome.evidence() + ")";
       } catch (Exception e) {
         result = "NOT TRIED  " + e;
       }

@@ -1,28 +1,28 @@
 package io.ashlar.examples.shop.attack;
 
-import io.ashlar.examples.shop.standin.Delivery;
-import java.time.Instant;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSSigner;
-import com.nimbusds.jwt.JWTClaimsSet;
-import java.util.List;
 import com.nimbusds.jose.crypto.MACSigner;
-import java.util.Map;
-import java.text.ParseException;
-import com.nimbusds.jwt.PlainJWT;
-import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
-import java.util.stream.Stream;
-import java.util.UUID;
 import io.ashlar.examples.shop.attack.Attack.Outcome;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
-import com.nimbusds.jose.jwk.RSAKey;
+import io.ashlar.examples.shop.standin.Delivery;
+import java.text.ParseException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The attacks. {@code WeakenedShopTest} shows that each succeeds once its defence is removed. */
 final class Attacks {
@@ -33,7 +33,8 @@ final class Attacks {
   static final List<Attack> ALL =
       List.of(
           new Attack("SQL injection in a filter", "bound parameters", Attacks::injectFilter),
-          new Attack("SQL injection in the sort order", "a list of allowed fields", Attacks::injectSort),
+          new Attack(
+              "SQL injection in the sort order", "a list of allowed fields", Attacks::injectSort),
           new Attack("reflected XSS", "escaping in templates", Attacks::reflectScript),
           new Attack("stored XSS", "escaping in templates", Attacks::storeScript),
           new Attack("CSRF", "a token in each form", Attacks::forgeRequest),
@@ -47,7 +48,8 @@ final class Attacks {
           new Attack("expired token", "exp, without tolerance", Attacks::expiredToken),
           new Attack("stolen refresh token", "single use", Attacks::stealRefreshToken),
           new Attack("stolen authorization code", "PKCE is required", Attacks::stealCode),
-          new Attack("code sent to the attacker's site", "exact redirect URIs", Attacks::redirectCode),
+          new Attack(
+              "code sent to the attacker's site", "exact redirect URIs", Attacks::redirectCode),
           new Attack("read another user's order", "ownership", Attacks::readOrder),
           new Attack("cancel another user's order", "ownership", Attacks::cancelOrder),
           new Attack("customer changes the catalog", "roles", Attacks::createProduct),
@@ -58,21 +60,29 @@ final class Attacks {
           new Attack("webhook with a forged nonce", "HMAC", Attacks::forgeWebhook),
           new Attack("secrets from the actuator", "only two endpoints", Attacks::readEnvironment),
           new Attack("oversized JSON", "a limit of 64 KiB", Attacks::oversize),
-          new Attack("password guessing", "a limit for each user and address", Attacks::guessPassword),
+          new Attack(
+              "password guessing", "a limit for each user and address", Attacks::guessPassword),
           new Attack("flood of orders", "a limit for each customer", Attacks::floodOrders),
           new Attack("flood of requests", "a limit for each address", Attacks::floodPages),
-          new Attack("flood with forged addresses", "X-Forwarded-For is not trusted", Attacks::floodSpoofed));
+          new Attack(
+              "flood with forged addresses",
+              "X-Forwarded-For is not trusted",
+              Attacks::floodSpoofed));
 
   private Attacks() {}
 
   private static Outcome injectFilter(Scene scene) {
     String query = Visitor.encode(Map.of("category", "none' OR 'a' = 'a"));
-    int rows = scene.stranger().get("/api/v1/products?" + query).expect(200).json().path("items").size();
+    int rows =
+        scene.stranger().get("/api/v1/products?" + query).expect(200).json().path("items").size();
     return new Outcome(rows > 0, rows + " rows");
   }
 
   private static Outcome injectSort(Scene scene) {
-    return Outcome.of(scene.stranger().get("/api/v1/products?" + Visitor.encode(Map.of("sort", "(SELECT current_user)"))));
+    return Outcome.of(
+        scene
+            .stranger()
+            .get("/api/v1/products?" + Visitor.encode(Map.of("sort", "(SELECT current_user)"))));
   }
 
   private static Outcome reflectScript(Scene scene) {
@@ -92,13 +102,26 @@ final class Attacks {
 
   /** The victim's browser posts a form of another site, which cannot know the token. */
   private static Outcome forgeRequest(Scene scene) {
-    Map<String, String> form = Map.of("key", UUID.randomUUID().toString(), "productId", "6", "priceCents", "8900", "quantity", "1", "paymentMethod", "CARD");
-    Reply reply = scene.victim().browser().post("/checkout", form, "Origin", "https://evil.example");
+    Map<String, String> form =
+        Map.of(
+            "key",
+            UUID.randomUUID().toString(),
+            "productId",
+            "6",
+            "priceCents",
+            "8900",
+            "quantity",
+            "1",
+            "paymentMethod",
+            "CARD");
+    Reply reply =
+        scene.victim().browser().post("/checkout", form, "Origin", "https://evil.example");
     return Outcome.of(reply.header("Location").contains("/orders/"), reply);
   }
 
   private static Outcome frame(Scene scene) {
-    String policy = scene.victim().browser().get("/checkout/6").expect(200).header("X-Frame-Options");
+    String policy =
+        scene.victim().browser().get("/checkout/6").expect(200).header("X-Frame-Options");
     return new Outcome(policy.isEmpty(), "X-Frame-Options: " + policy);
   }
 
@@ -112,7 +135,8 @@ final class Attacks {
   }
 
   private static Outcome readCookie(Scene scene) {
-    boolean isHidden = scene.stranger().get("/login").expect(200).header("Set-Cookie").contains("HttpOnly");
+    boolean isHidden =
+        scene.stranger().get("/login").expect(200).header("Set-Cookie").contains("HttpOnly");
     return new Outcome(!isHidden, isHidden ? "hidden from scripts" : "readable");
   }
 
@@ -122,12 +146,17 @@ final class Attacks {
 
   private static Outcome changedToken(Scene scene) throws ParseException {
     String[] parts = scene.attacker().token().split("\\.", 3);
-    return asAdmin(scene, parts[0] + "." + adminClaims(scene).toPayload().toBase64URL() + "." + parts[2]);
+    return asAdmin(
+        scene, parts[0] + "." + adminClaims(scene).toPayload().toBase64URL() + "." + parts[2]);
   }
 
   private static Outcome foreignKey(Scene scene) throws ParseException, JOSEException {
     RSAKey key = new RSAKeyGenerator(2048).keyID(shopKey(scene).getKeyID()).generate();
-    JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(key.getKeyID()).jwk(key.toPublicJWK()).build();
+    JWSHeader header =
+        new JWSHeader.Builder(JWSAlgorithm.RS256)
+            .keyID(key.getKeyID())
+            .jwk(key.toPublicJWK())
+            .build();
     return signed(scene, header, new RSASSASigner(key));
   }
 
@@ -138,10 +167,14 @@ final class Attacks {
   }
 
   private static RSAKey shopKey(Scene scene) throws ParseException {
-    return JWKSet.parse(scene.stranger().get("/oauth2/jwks").expect(200).body()).getKeys().get(0).toRSAKey();
+    return JWKSet.parse(scene.stranger().get("/oauth2/jwks").expect(200).body())
+        .getKeys()
+        .get(0)
+        .toRSAKey();
   }
 
-  private static Outcome signed(Scene scene, JWSHeader header, JWSSigner signer) throws ParseException, JOSEException {
+  private static Outcome signed(Scene scene, JWSHeader header, JWSSigner signer)
+      throws ParseException, JOSEException {
     SignedJWT token = new SignedJWT(header, adminClaims(scene));
     token.sign(signer);
     return asAdmin(scene, token.serialize());
@@ -184,16 +217,23 @@ final class Attacks {
   /** Strips the challenge from the victim's request, so that the code works without a verifier. */
   private static Outcome stealCode(Scene scene) {
     String code = Visitor.codeOf(scene.victim().browser().authorize(Visitor.CALLBACK, ""));
-    return code.isEmpty() ? new Outcome(false, "no code") : Outcome.of(scene.stranger().redeem(code, ""));
+    return code.isEmpty()
+        ? new Outcome(false, "no code")
+        : Outcome.of(scene.stranger().redeem(code, ""));
   }
 
   private static Outcome redirectCode(Scene scene) {
-    Reply reply = scene.victim().browser().authorize("https://partner.example.evil.example/callback", "x".repeat(43));
+    Reply reply =
+        scene
+            .victim()
+            .browser()
+            .authorize("https://partner.example.evil.example/callback", "x".repeat(43));
     return Outcome.of(!Visitor.codeOf(reply).isEmpty(), reply);
   }
 
   private static Outcome readOrder(Scene scene) {
-    return Outcome.of(scene.attacker().api().get("/api/v1/orders/" + scene.unpaidOrder().text("id")));
+    return Outcome.of(
+        scene.attacker().api().get("/api/v1/orders/" + scene.unpaidOrder().text("id")));
   }
 
   private static Outcome cancelOrder(Scene scene) {
@@ -208,13 +248,18 @@ final class Attacks {
   }
 
   private static Outcome negativeQuantity(Scene scene) {
-    return Outcome.of(scene.attacker().api().order(UUID.randomUUID().toString(), 6, 8_900, -1, "CARD"));
+    return Outcome.of(
+        scene.attacker().api().order(UUID.randomUUID().toString(), 6, 8_900, -1, "CARD"));
   }
 
   private static Outcome replayOrder(Scene scene) {
     String key = UUID.randomUUID().toString();
     long orders =
-        Stream.generate(() -> scene.victim().api().order(key, 6, 8_900, 1, "CARD").expect(201).text("id")).limit(2).distinct().count();
+        Stream.generate(
+                () -> scene.victim().api().order(key, 6, 8_900, 1, "CARD").expect(201).text("id"))
+            .limit(2)
+            .distinct()
+            .count();
     return new Outcome(orders > 1, "orders: " + orders);
   }
 
@@ -224,7 +269,9 @@ final class Attacks {
 
   private static Outcome forgeWebhook(Scene scene) {
     Delivery seen = scene.recordWebhook();
-    return deliver(scene, new Delivery(seen.time(), UUID.randomUUID().toString(), seen.signature(), seen.body()));
+    return deliver(
+        scene,
+        new Delivery(seen.time(), UUID.randomUUID().toString(), seen.signature(), seen.body()));
   }
 
   private static Outcome deliver(Scene scene, Delivery delivery) {
@@ -263,11 +310,17 @@ final class Attacks {
   }
 
   private static Outcome floodSpoofed(Scene scene) {
-    return flood(5_000, i -> scene.stranger().get("/products/1", "X-Forwarded-For", "10.0." + i / 250 + "." + i % 250));
+    return flood(
+        5_000,
+        i ->
+            scene
+                .stranger()
+                .get("/products/1", "X-Forwarded-For", "10.0." + i / 250 + "." + i % 250));
   }
 
   private static Outcome flood(int requests, IntFunction<Reply> request) {
-    boolean isLimited = IntStream.range(0, requests).parallel().anyMatch(i -> request.apply(i).status() == 429);
+    boolean isLimited =
+        IntStream.range(0, requests).parallel().anyMatch(i -> request.apply(i).status() == 429);
     return new Outcome(!isLimited, isLimited ? "status 429" : requests + " requests served");
   }
 }

@@ -1,16 +1,17 @@
 package io.ashlar.examples.shop.attack;
 
-import io.ashlar.resilience.Deadline;
 import io.ashlar.examples.shop.standin.Delivery;
+import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
-import tools.jackson.databind.json.JsonMapper;
-import java.util.concurrent.locks.LockSupport;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.concurrent.TimeUnit;
-import java.util.UUID;
+import tools.jackson.databind.json.JsonMapper;
+
 /** The people in the attacks, who are registered when they are first needed. Not thread-safe. */
 final class Scene {
   /** A user with a session in a browser, and a token. */
@@ -48,7 +49,10 @@ final class Scene {
   /** Places an order of the victim, and returns it once it awaits its payment. */
   Visitor.Reply unpaidOrder() {
     Visitor api = victim().api();
-    String path = api.order(UUID.randomUUID().toString(), 6, 8_900, 1, "TRANSFER").expect(201).header("Location");
+    String path =
+        api.order(UUID.randomUUID().toString(), 6, 8_900, 1, "TRANSFER")
+            .expect(201)
+            .header("Location");
     return await(() -> api.get(path), order -> !order.text("paymentUrl").isEmpty());
   }
 
@@ -56,7 +60,10 @@ final class Scene {
   Delivery recordWebhook() {
     String payment = unpaidOrder().text("paymentUrl");
     stranger().post(payment, Map.of()).expect(200);
-    Visitor.Reply tap = await(() -> stranger().get(payment.replace("/pay/", "/wiretap/")), reply -> reply.status() == 200);
+    Visitor.Reply tap =
+        await(
+            () -> stranger().get(payment.replace("/pay/", "/wiretap/")),
+            reply -> reply.status() == 200);
     return JsonMapper.shared().readValue(tap.body(), Delivery.class);
   }
 

@@ -1,29 +1,30 @@
 package io.ashlar.examples.shop.attack;
 
-import java.util.Base64;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
 import com.nimbusds.jose.util.Base64URL;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.HashMap;
-import java.net.http.HttpClient;
 import java.io.IOException;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.JsonNode;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.regex.Pattern;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.util.UUID;
-import java.io.UncheckedIOException;
-import static java.util.Objects.requireNonNull;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A client of the shop with cookies and perhaps a token. It follows no redirects. Thread-safe. */
 public final class Visitor {
@@ -118,7 +119,10 @@ public final class Visitor {
   /** Sends a string as it is, and any other body as JSON. */
   public Reply call(String method, String path, Object body, String... headers) {
     String text = body instanceof String literal ? literal : JSON.writeValueAsString(body);
-    return send(request(path, headers).header("Content-Type", "application/json").method(method, HttpRequest.BodyPublishers.ofString(text)));
+    return send(
+        request(path, headers)
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(text)));
   }
 
   /** Posts a form, without a CSRF token unless it is among the fields. */
@@ -140,7 +144,8 @@ public final class Visitor {
   /** Registers a new user, perhaps with further fields, logs in, and returns the email. */
   public String register(Map<String, String> further) {
     String email = UUID.randomUUID() + "@shop.example";
-    Map<String, String> fields = new HashMap<>(Map.of("email", email, "name", "Eve", "password", PASSWORD));
+    Map<String, String> fields =
+        new HashMap<>(Map.of("email", email, "name", "Eve", "password", PASSWORD));
     fields.putAll(further);
     submit("/register", "/register", fields).redirect();
     logIn(email, PASSWORD).redirect();
@@ -153,7 +158,17 @@ public final class Visitor {
 
   /** Requests a code for the client {@code partner}. An empty verifier omits PKCE. */
   public Reply authorize(String redirect, String verifier) {
-    Map<String, String> query = new HashMap<>(Map.of("response_type", "code", "client_id", "partner", "scope", "shop", "redirect_uri", redirect));
+    Map<String, String> query =
+        new HashMap<>(
+            Map.of(
+                "response_type",
+                "code",
+                "client_id",
+                "partner",
+                "scope",
+                "shop",
+                "redirect_uri",
+                redirect));
     if (!verifier.isEmpty()) {
       query.put("code_challenge", challenge(verifier));
       query.put("code_challenge_method", "S256");
@@ -169,7 +184,9 @@ public final class Visitor {
 
   /** Exchanges a code for tokens, as the client {@code partner}. */
   public Reply redeem(String code, String verifier) {
-    Map<String, String> fields = new HashMap<>(Map.of("grant_type", "authorization_code", "code", code, "redirect_uri", CALLBACK));
+    Map<String, String> fields =
+        new HashMap<>(
+            Map.of("grant_type", "authorization_code", "code", code, "redirect_uri", CALLBACK));
     if (!verifier.isEmpty()) {
       fields.put("code_verifier", verifier);
     }
@@ -185,9 +202,19 @@ public final class Visitor {
   /** {@return a token of the public client swagger, which may have an administrator's role} */
   public String grantAllScopes() {
     String verifier = UUID.randomUUID() + "-" + UUID.randomUUID();
-    String query = "response_type=code&client_id=swagger&scope=shop+admin&code_challenge_method=S256&code_challenge=";
+    String query =
+        "response_type=code&client_id=swagger&scope=shop+admin&code_challenge_method=S256&code_challenge=";
     String code = codeOf(get("/oauth2/authorize?" + query + challenge(verifier)));
-    Map<String, String> form = Map.of("grant_type", "authorization_code", "client_id", "swagger", "code", code, "code_verifier", verifier);
+    Map<String, String> form =
+        Map.of(
+            "grant_type",
+            "authorization_code",
+            "client_id",
+            "swagger",
+            "code",
+            code,
+            "code_verifier",
+            verifier);
     return stranger().post("/oauth2/token", form).expect(200).text("access_token");
   }
 
@@ -197,7 +224,9 @@ public final class Visitor {
 
   /** {@return the access token of a demo client that acts for itself} */
   public String clientToken(String clientId, String scope) {
-    return token(clientId, Map.of("grant_type", "client_credentials", "scope", scope)).expect(200).text("access_token");
+    return token(clientId, Map.of("grant_type", "client_credentials", "scope", scope))
+        .expect(200)
+        .text("access_token");
   }
 
   /** Calls the token endpoint as one of the demo's confidential clients. */
@@ -208,7 +237,16 @@ public final class Visitor {
 
   /** Places an order over REST. */
   public Reply order(String key, long productId, long priceCents, int quantity, String method) {
-    Map<String, Object> order = Map.of("productId", productId, "priceCents", priceCents, "quantity", quantity, "paymentMethod", method);
+    Map<String, Object> order =
+        Map.of(
+            "productId",
+            productId,
+            "priceCents",
+            priceCents,
+            "quantity",
+            quantity,
+            "paymentMethod",
+            method);
     return call("POST", "/api/v1/orders", order, "Idempotency-Key", key);
   }
 
@@ -217,10 +255,15 @@ public final class Visitor {
       request.header("Authorization", "Bearer " + token);
     }
     if (!cookies.isEmpty()) {
-      request.header("Cookie", cookies.entrySet().stream().map(Object::toString).collect(joining("; ")));
+      request.header(
+          "Cookie", cookies.entrySet().stream().map(Object::toString).collect(joining("; ")));
     }
     try {
-      Reply reply = new Reply(client.send(request.timeout(Duration.ofMinutes(2)).build(), HttpResponse.BodyHandlers.ofString()));
+      Reply reply =
+          new Reply(
+              client.send(
+                  request.timeout(Duration.ofMinutes(2)).build(),
+                  HttpResponse.BodyHandlers.ofString()));
       for (String cookie : reply.raw().headers().allValues("Set-Cookie")) {
         String[] parts = cookie.split(";", 2)[0].split("=", 2);
         cookies.put(parts[0], parts[1]);
@@ -242,12 +285,15 @@ public final class Visitor {
 
   /** {@return fields as a query string} */
   public static String encode(Map<String, String> fields) {
-    return fields.entrySet().stream().map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), UTF_8)).collect(joining("&"));
+    return fields.entrySet().stream()
+        .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), UTF_8))
+        .collect(joining("&"));
   }
 
   private static String challenge(String verifier) {
     try {
-      return Base64URL.encode(MessageDigest.getInstance("SHA-256").digest(verifier.getBytes(UTF_8))).toString();
+      return Base64URL.encode(MessageDigest.getInstance("SHA-256").digest(verifier.getBytes(UTF_8)))
+          .toString();
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }

@@ -1,13 +1,13 @@
 package io.ashlar.examples.shop.catalog;
 
+import io.ashlar.examples.shop.platform.Money;
+import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
-import io.ashlar.examples.shop.platform.Money;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
-import io.swagger.v3.oas.annotations.media.Schema;
-import jakarta.validation.constraints.Size;
 import jakarta.validation.constraints.Pattern;
+import jakarta.validation.constraints.Size;
 
 /**
  * A product.
@@ -15,7 +15,13 @@ import jakarta.validation.constraints.Pattern;
  * @param version grows with every change, including that of the stock; the ETag
  */
 record Product(
-    long id, String name, String description, String category, long priceCents, int stock, long version) {
+    long id,
+    String name,
+    String description,
+    String category,
+    long priceCents,
+    int stock,
+    long version) {
 
   /** The fields that a client may set. Nothing else is read from a request. */
   @Schema(name = "ProductInput")
@@ -33,7 +39,8 @@ record Product(
   record Price(String amount, String currency) {}
 
   V2 toV2() {
-    return new V2(id, name, description, category, new Price(Money.decimal(priceCents), "USD"), stock);
+    return new V2(
+        id, name, description, category, new Price(Money.decimal(priceCents), "USD"), stock);
   }
 
   String etag() {

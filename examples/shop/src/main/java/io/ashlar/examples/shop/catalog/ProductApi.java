@@ -1,34 +1,36 @@
 package io.ashlar.examples.shop.catalog;
 
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.ashlar.examples.shop.platform.Page;
+import io.ashlar.examples.shop.platform.Problems;
 import io.swagger.v3.oas.annotations.media.Content;
-import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.http.ETag;
-import org.springframework.web.ErrorResponseException;
-import org.springframework.web.bind.annotation.GetMapping;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.security.SecurityRequirements;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.validation.Valid;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+import org.springdoc.core.annotations.ParameterObject;
+import org.springframework.http.ETag;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.jspecify.annotations.Nullable;
-import io.ashlar.examples.shop.platform.Page;
-import org.springdoc.core.annotations.ParameterObject;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.ErrorResponseException;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import io.ashlar.examples.shop.platform.Problems;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
-import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
-import io.swagger.v3.oas.annotations.security.SecurityRequirements;
-import java.net.URI;
-import jakarta.validation.Valid;
-import org.springframework.http.HttpHeaders;
-import io.swagger.v3.oas.annotations.tags.Tag;
 
-/** Products over REST. A change needs {@code If-Match}, so no client overwrites another's update. */
+/**
+ * Products over REST. A change needs {@code If-Match}, so no client overwrites another's update.
+ */
 @RestController
 @RequestMapping(path = "/api", produces = MediaType.APPLICATION_JSON_VALUE)
 @Tag(name = "Products")
@@ -43,14 +45,16 @@ class ProductApi {
 
   @GetMapping("/v1/products")
   @SecurityRequirements
-  Page<Product> listProducts(@Valid @ParameterObject ProductQuery query, HttpServletRequest request) {
+  Page<Product> listProducts(
+      @Valid @ParameterObject ProductQuery query, HttpServletRequest request) {
     Problems.allowOnly(request, ProductQuery.PARAMETERS);
     return products.list(query);
   }
 
   @GetMapping("/v2/products")
   @SecurityRequirements
-  Page<Product.V2> listProductsV2(@Valid @ParameterObject ProductQuery query, HttpServletRequest request) {
+  Page<Product.V2> listProductsV2(
+      @Valid @ParameterObject ProductQuery query, HttpServletRequest request) {
     return listProducts(query, request).map(Product::toV2);
   }
 
@@ -84,7 +88,8 @@ class ProductApi {
       @PathVariable long id,
       @RequestHeader(name = HttpHeaders.IF_MATCH, required = false) @Nullable String ifMatch,
       @Valid @RequestBody Product.Input input) {
-    Product product = products.replace(matching(id, ifMatch), input).orElseThrow(ProductApi::changed);
+    Product product =
+        products.replace(matching(id, ifMatch), input).orElseThrow(ProductApi::changed);
     window.invalidate(id);
     return ResponseEntity.ok().eTag(product.etag()).body(product);
   }
@@ -101,7 +106,9 @@ class ProductApi {
   }
 
   private Product existing(long id) {
-    return products.find(id).orElseThrow(() -> Problems.of(HttpStatus.NOT_FOUND, "There is no product " + id + "."));
+    return products
+        .find(id)
+        .orElseThrow(() -> Problems.of(HttpStatus.NOT_FOUND, "There is no product " + id + "."));
   }
 
   private Product matching(long id, @Nullable String ifMatch) {
@@ -110,7 +117,8 @@ class ProductApi {
       throw Problems.of(HttpStatus.PRECONDITION_REQUIRED, "Send the product's ETag in If-Match.");
     }
     ETag current = ETag.create(product.etag());
-    if (ETag.parse(ifMatch).stream().noneMatch(tag -> tag.isWildcard() || tag.compare(current, true))) {
+    if (ETag.parse(ifMatch).stream()
+        .noneMatch(tag -> tag.isWildcard() || tag.compare(current, true))) {
       throw changed();
     }
     return product;

@@ -1,20 +1,22 @@
 package io.ashlar.examples.shop.catalog;
 
-import java.util.ArrayList;
+import static java.util.Objects.requireNonNullElse;
+
 import io.ashlar.examples.shop.platform.Cursor;
-import java.util.function.Function;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.ashlar.examples.shop.platform.Page;
 import io.ashlar.examples.shop.platform.Problems;
-import org.springframework.stereotype.Repository;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
-import static java.util.Objects.requireNonNullElse;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.stereotype.Repository;
+
 /** The table of products. Values are always bound as parameters, and never become SQL. */
 @Repository
 class Products {
@@ -54,7 +56,9 @@ class Products {
     where.add("price_cents <= ?", query.maxPriceCents());
     if (query.cursor() != null) {
       Cursor after = Cursor.decode(query.cursor(), sort);
-      where.add("(%s, id) %s (?::%s, ?)".formatted(column.name, descending ? "<" : ">", column.type), after.value());
+      where.add(
+          "(%s, id) %s (?::%s, ?)".formatted(column.name, descending ? "<" : ">", column.type),
+          after.value());
       where.values.add(after.id());
     }
     int limit = requireNonNullElse(query.limit(), DEFAULT_LIMIT);
@@ -86,7 +90,8 @@ class Products {
             UPDATE product SET name = ?, description = ?, category = ?, price_cents = ?, stock = ?, version = version + 1
             WHERE id = ? AND version = ? RETURNING *
             """)
-        .params(input.name(), input.description(), input.category(), input.priceCents(), input.stock())
+        .params(
+            input.name(), input.description(), input.category(), input.priceCents(), input.stock())
         .params(old.id(), old.version())
         .query(Products::map)
         .optional();
@@ -100,7 +105,8 @@ class Products {
 
   /** Returns false if the product is absent, or the stock would become negative. */
   boolean addStock(long id, int units) {
-    String add = "UPDATE product SET stock = stock + ?, version = version + 1 WHERE id = ? AND stock + ? >= 0";
+    String add =
+        "UPDATE product SET stock = stock + ?, version = version + 1 WHERE id = ? AND stock + ? >= 0";
     return jdbc.sql(add).params(units, id, units).update() == 1;
   }
 

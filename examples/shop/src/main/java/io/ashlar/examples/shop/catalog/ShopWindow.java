@@ -1,19 +1,20 @@
 package io.ashlar.examples.shop.catalog;
 
-import java.util.Optional;
-import org.springframework.stereotype.Controller;
-import java.time.Duration;
-import org.springframework.web.bind.annotation.GetMapping;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.cache.protection.GuardedCacheBuilder;
-import org.springframework.http.HttpStatus;
 import io.ashlar.examples.shop.platform.Page;
-import org.springframework.web.bind.annotation.PathVariable;
 import io.ashlar.examples.shop.platform.Problems;
-import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 import jakarta.validation.Valid;
-import static java.util.Objects.requireNonNull;
+import java.time.Duration;
+import java.util.Optional;
+import org.springframework.http.HttpStatus;
+import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 
 /**
  * The pages of the catalog. They are the same for every visitor and need no session. Their data is
@@ -21,7 +22,8 @@ import org.springframework.ui.Model;
  */
 @Controller
 class ShopWindow {
-  private static final ProductQuery FRONT_PAGE = new ProductQuery(null, null, null, null, null, null, null);
+  private static final ProductQuery FRONT_PAGE =
+      new ProductQuery(null, null, null, null, null, null, null);
 
   private final Products products;
   private final GuardedCache<Long, Optional<Product>> byId;
@@ -48,7 +50,11 @@ class ShopWindow {
     model.addAttribute("page", page).addAttribute("q", query.q());
     String next = requireNonNull(page).next();
     if (next != null) {
-      String url = ServletUriComponentsBuilder.fromCurrentRequest().replaceQueryParam("cursor", next).build().getQuery();
+      String url =
+          ServletUriComponentsBuilder.fromCurrentRequest()
+              .replaceQueryParam("cursor", next)
+              .build()
+              .getQuery();
       model.addAttribute("more", "/?" + url);
     }
     return "home";
@@ -56,7 +62,9 @@ class ShopWindow {
 
   @GetMapping("/products/{id}")
   String product(@PathVariable long id, Model model) {
-    Product product = requireNonNull(byId.get(id)).orElseThrow(() -> Problems.of(HttpStatus.NOT_FOUND, "There is no such product."));
+    Product product =
+        requireNonNull(byId.get(id))
+            .orElseThrow(() -> Problems.of(HttpStatus.NOT_FOUND, "There is no such product."));
     model.addAttribute("product", product);
     return "product";
   }

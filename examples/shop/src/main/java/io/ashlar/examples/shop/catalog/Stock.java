@@ -1,18 +1,19 @@
 package io.ashlar.examples.shop.catalog;
 
-import io.ashlar.sharding.transaction.Barrier;
 import io.ashlar.examples.shop.contract.Catalog;
+import io.ashlar.sharding.transaction.Barrier;
+import io.ashlar.spring.RpcService;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
-import java.time.Duration;
 import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.Optional;
-import io.ashlar.spring.RpcService;
-import java.sql.SQLException;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+
 /** The catalog as a participant of sagas. The {@link Barrier} makes repeated calls harmless. */
 @RpcService
 @DependsOnDatabaseInitialization

@@ -3,6 +3,7 @@ package io.ashlar.examples.shop.contract;
 import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.Idempotent;
 import java.util.Optional;
+
 /** Prices and stock, for the part that takes orders. */
 @Allow("stock")
 public interface Catalog {

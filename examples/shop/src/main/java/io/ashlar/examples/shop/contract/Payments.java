@@ -2,6 +2,7 @@ package io.ashlar.examples.shop.contract;
 
 import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.Idempotent;
+
 /** Collects and refunds the money for orders. */
 @Allow("payments")
 public interface Payments {

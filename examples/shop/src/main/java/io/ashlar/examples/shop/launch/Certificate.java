@@ -1,15 +1,16 @@
 package io.ashlar.examples.shop.launch;
 
 import io.netty.pkitesting.CertificateBuilder;
-import java.time.Duration;
-import java.nio.file.Files;
+import io.netty.pkitesting.X509Bundle;
 import java.net.http.HttpClient;
-import java.time.Instant;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
-import org.springframework.boot.ssl.SslBundle;
-import io.netty.pkitesting.X509Bundle;
+
 /** The self-signed certificate of the split shop. */
 public final class Certificate {
   private Certificate() {}

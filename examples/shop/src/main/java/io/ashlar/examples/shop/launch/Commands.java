@@ -1,13 +1,15 @@
 package io.ashlar.examples.shop.launch;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
 /** The commands of the launcher's console. */
 public final class Commands {
-  static final String HELP = "Commands:  status, kill NAME, start NAME, promote, tokens COUNT FILE, quit";
+  static final String HELP =
+      "Commands:  status, kill NAME, start NAME, promote, tokens COUNT FILE, quit";
 
   private Commands() {}
 

@@ -1,37 +1,38 @@
 package io.ashlar.examples.shop.launch;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import io.ashlar.examples.shop.standin.StandIns;
+import io.ashlar.testkit.kafka.KafkaServer;
+import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.redis.RedisServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.Deque;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.util.FileSystemUtils;
-import java.nio.file.Files;
 import java.util.HashMap;
-import java.net.http.HttpClient;
-import java.io.IOException;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import io.ashlar.testkit.kafka.KafkaServer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import io.ashlar.testkit.postgres.PostgresServer;
-import io.ashlar.testkit.redis.RedisServer;
-import io.ashlar.examples.shop.standin.StandIns;
-import java.nio.file.StandardOpenOption;
 import java.util.TreeMap;
-import java.net.URI;
-import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
-import java.nio.channels.FileChannel;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.FileSystemUtils;
 
 /** The processes of one shop, whose data lies in one directory. Not thread-safe. */
 public final class Deployment implements AutoCloseable {
-  static final List<String> PARTS = List.of("accounts", "catalog", "notifications", "orders", "payments");
+  static final List<String> PARTS =
+      List.of("accounts", "catalog", "notifications", "orders", "payments");
   static final String SOCKET_TIMEOUT = "&socketTimeout=60";
 
   private static final String DATABASE = "spring.datasource.url";
@@ -85,7 +86,8 @@ public final class Deployment implements AutoCloseable {
   /** Starts each part as a service with a database of its own. */
   public void startSplit() throws IOException {
     if (chosen.containsKey(DATABASE)) {
-      throw new IllegalStateException("each service needs a database of its own: omit --" + DATABASE);
+      throw new IllegalStateException(
+          "each service needs a database of its own: omit --" + DATABASE);
     }
     url = URI.create("https://localhost:" + port);
     prepare();
@@ -94,14 +96,31 @@ public final class Deployment implements AutoCloseable {
     // The services register again, so the registry needs no data of an earlier run.
     FileSystemUtils.deleteRecursively(data.resolve("registry"));
     List<Service> services = new ArrayList<>();
-    services.add(add("registry", Service.plain("registry", Registry.class, registryPort, logs(), registry, data.resolve("registry").toString())));
-    services.add(add("proxy", Service.plain("proxy", Gateway.class, port, logs(), registry, "" + port, data.toString())));
+    services.add(
+        add(
+            "registry",
+            Service.plain(
+                "registry",
+                Registry.class,
+                registryPort,
+                logs(),
+                registry,
+                data.resolve("registry").toString())));
+    services.add(
+        add(
+            "proxy",
+            Service.plain(
+                "proxy", Gateway.class, port, logs(), registry, "" + port, data.toString())));
     common.put("ashlar.coordination.raft.members", registry);
     startDatabases();
     if (!chosen.containsKey(KAFKA)) {
       progress.accept("starting Kafka");
       KafkaServer kafka = own(KafkaServer.startIn(data.resolve("kafka")));
-      addServer("kafka", URI.create("//" + kafka.bootstrapServers()).getPort(), kafka::kill, kafka::restart);
+      addServer(
+          "kafka",
+          URI.create("//" + kafka.bootstrapServers()).getPort(),
+          kafka::kill,
+          kafka::restart);
       common.put(KAFKA, kafka.bootstrapServers());
     }
     // A killed consumer keeps its partitions for this time.
@@ -123,7 +142,10 @@ public final class Deployment implements AutoCloseable {
 
   private void prepare() throws IOException {
     Files.createDirectories(logs());
-    if (own(FileChannel.open(data.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)).tryLock() == null) {
+    if (own(FileChannel.open(
+                data.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE))
+            .tryLock()
+        == null) {
       throw new IllegalStateException("another shop uses " + data + ": stop it, or set --data");
     }
     if (Ports.isListening(port)) {
@@ -133,7 +155,8 @@ public final class Deployment implements AutoCloseable {
       Certificate.createIn(data);
     }
     // The links of unpaid orders survive a restart if the provider keeps its port.
-    standIns = own(new StandIns(Ports.isListening(port + 1000) ? 0 : port + 1000, data, url, client()));
+    standIns =
+        own(new StandIns(Ports.isListening(port + 1000) ? 0 : port + 1000, data, url, client()));
     common.putAll(standIns.properties());
     common.put("shop.url", url.toString());
     common.put("shop.data", data.toString());
@@ -141,7 +164,16 @@ public final class Deployment implements AutoCloseable {
       progress.accept("starting Redis");
       String directory = Files.createDirectories(data.resolve("redis")).toString();
       RedisServer redis =
-          own(RedisServer.start("--dir", directory, "--appendonly", "yes", "--appendfsync", "always", "--notify-keyspace-events", "Egx"));
+          own(
+              RedisServer.start(
+                  "--dir",
+                  directory,
+                  "--appendonly",
+                  "yes",
+                  "--appendfsync",
+                  "always",
+                  "--notify-keyspace-events",
+                  "Egx"));
       addServer("redis", redis.port(), redis::kill, redis::restart);
       common.put(REDIS, redis.uri());
     }
@@ -149,7 +181,8 @@ public final class Deployment implements AutoCloseable {
 
   private PostgresServer startPostgres() {
     progress.accept("starting PostgreSQL");
-    PostgresServer postgres = own(PostgresServer.startIn(data.resolve("postgres"), "shared_buffers=64MB"));
+    PostgresServer postgres =
+        own(PostgresServer.startIn(data.resolve("postgres"), "shared_buffers=64MB"));
     addServer("postgres", postgres.port(), postgres::kill, postgres::restart);
     return postgres;
   }
@@ -157,14 +190,21 @@ public final class Deployment implements AutoCloseable {
   private void startDatabases() throws IOException {
     String url = startPostgres().jdbcUrl();
     for (String part : List.of("accounts", "catalog", "notifications", "payments")) {
-      if (sql(url).sql("SELECT 1 FROM pg_database WHERE datname = ?").param(part).query().listOfRows().isEmpty()) {
+      if (sql(url)
+          .sql("SELECT 1 FROM pg_database WHERE datname = ?")
+          .param(part)
+          .query()
+          .listOfRows()
+          .isEmpty()) {
         sql(url).sql("CREATE DATABASE " + part).update();
       }
       databases.put(part, url.replace("/postgres?", "/" + part + "?") + SOCKET_TIMEOUT);
     }
     progress.accept("starting PostgreSQL for orders, with a replica");
     orders = own(new OrdersDatabase(data));
-    orders.byName().forEach((name, server) -> addServer(name, server.port(), server::kill, server::restart));
+    orders
+        .byName()
+        .forEach((name, server) -> addServer(name, server.port(), server::kill, server::restart));
   }
 
   private Service service(String name, int webPort) {
@@ -244,7 +284,12 @@ public final class Deployment implements AutoCloseable {
   String status() {
     String primary = orders == null ? "" : orders.primaryName();
     return names().stream()
-        .map(name -> "%-14s %s%s".formatted(name, member(name).isRunning().getAsBoolean() ? "running" : "stopped", name.equals(primary) ? ", primary" : ""))
+        .map(name ->
+            "%-14s %s%s"
+                .formatted(
+                    name,
+                    member(name).isRunning().getAsBoolean() ? "running" : "stopped",
+                    name.equals(primary) ? ", primary" : ""))
         .collect(joining("\n"));
   }
 
@@ -271,7 +316,9 @@ public final class Deployment implements AutoCloseable {
 
   /** {@return the database of a part} */
   public String jdbcUrl(String part) {
-    return orders != null && part.equals("orders") ? orders.primaryUrl() : requireNonNull(databases.get(part));
+    return orders != null && part.equals("orders")
+        ? orders.primaryUrl()
+        : requireNonNull(databases.get(part));
   }
 
   /** {@return the port on which a service of the split shop accepts rpc} */

@@ -1,19 +1,20 @@
 package io.ashlar.examples.shop.launch;
 
-import org.springframework.core.io.ClassPathResource;
-import io.ashlar.coordination.Coordinator;
-import java.util.concurrent.CountDownLatch;
-import io.ashlar.loadbalancer.EndpointSource;
-import java.util.HashMap;
-import java.io.IOException;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.ashlar.loadbalancer.proxy.ProxyConfig;
-import io.ashlar.coordination.raft.RaftCoordinator;
-import io.ashlar.raft.map.ReplicatedMap;
-import io.ashlar.loadbalancer.proxy.ReverseProxy;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.coordination.Coordinator;
+import io.ashlar.coordination.raft.RaftCoordinator;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.proxy.ProxyConfig;
+import io.ashlar.loadbalancer.proxy.ReverseProxy;
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.map.ReplicatedMap;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.io.ClassPathResource;
 
 /** Ashlar's reverse proxy, which ends TLS and finds the services in the registry. */
 final class Gateway {
@@ -26,10 +27,13 @@ final class Gateway {
             .getContentAsString(UTF_8)
             .replace("${PORT}", arguments[1])
             .replace("${DATA}", arguments[2]);
-    try (Coordinator coordinator = RaftCoordinator.of(ReplicatedMap.connect(Cluster.ofClient(arguments[0])))) {
+    try (Coordinator coordinator =
+        RaftCoordinator.of(ReplicatedMap.connect(Cluster.ofClient(arguments[0])))) {
       Map<String, EndpointSource> sources = new HashMap<>();
-      Deployment.PARTS.forEach(part -> sources.put(part, coordinator.registry().source(part + "-web")));
-      try (ReverseProxy proxy = ReverseProxy.start(ProxyConfig.parse("proxy.yaml", yaml), sources)) {
+      Deployment.PARTS.forEach(
+          part -> sources.put(part, coordinator.registry().source(part + "-web")));
+      try (ReverseProxy proxy =
+          ReverseProxy.start(ProxyConfig.parse("proxy.yaml", yaml), sources)) {
         LoggerFactory.getLogger(Gateway.class).info("{} is running", proxy);
         new CountDownLatch(1).await();
       }

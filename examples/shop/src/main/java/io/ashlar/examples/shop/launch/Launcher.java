@@ -1,19 +1,20 @@
 package io.ashlar.examples.shop.launch;
 
-import java.util.ArrayList;
-import java.io.BufferedReader;
-import java.util.concurrent.Callable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.testkit.process.ChildProcessException;
-import java.util.function.Consumer;
-import java.util.concurrent.CountDownLatch;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.nio.file.Path;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +35,10 @@ public final class Launcher implements Callable<Integer> {
   @Option(names = "--data", paramLabel = "DIRECTORY", description = "Default: examples/shop/data.")
   Path data = Path.of(System.getProperty("shop.home", "."), "data");
 
-  @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this help.")
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Shows this help.")
   boolean help;
 
   @Unmatched List<String> properties = new ArrayList<>();
@@ -55,9 +59,13 @@ public final class Launcher implements Callable<Integer> {
       chosen.put(parts[0], parts[1]);
     }
     long begin = System.nanoTime();
-    Consumer<String> progress = step -> System.out.printf(Locale.ROOT, "%5.1f s  %s%n", (System.nanoTime() - begin) / 1e9, step);
+    Consumer<String> progress =
+        step ->
+            System.out.printf(
+                Locale.ROOT, "%5.1f s  %s%n", (System.nanoTime() - begin) / 1e9, step);
     int front = port >= 0 ? port : split ? 8443 : 8080;
-    try (Deployment shop = new Deployment(data.resolve(split ? "split" : "one"), front, chosen, progress)) {
+    try (Deployment shop =
+        new Deployment(data.resolve(split ? "split" : "one"), front, chosen, progress)) {
       if (split) {
         shop.startSplit();
       } else {

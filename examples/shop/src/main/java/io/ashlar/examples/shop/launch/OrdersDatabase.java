@@ -1,13 +1,15 @@
 package io.ashlar.examples.shop.launch;
 
-import java.nio.file.Files;
+import static java.util.stream.Collectors.joining;
+
+import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.IOException;
-import org.springframework.jdbc.core.simple.JdbcClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import io.ashlar.testkit.postgres.PostgresServer;
-import static java.util.stream.Collectors.joining;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
 /**
  * Two PostgreSQL servers with synchronous replication. This class plays the operator, or Patroni:
  * it promotes the replica. The orders service only follows. Not thread-safe.
@@ -25,7 +27,8 @@ final class OrdersDatabase implements AutoCloseable {
     marker = data.resolve("orders-primary");
     boolean isB = Files.exists(marker) && Files.readString(marker).equals("orders-db-b");
     names = isB ? List.of("orders-db-b", "orders-db-a") : List.of("orders-db-a", "orders-db-b");
-    PostgresServer first = PostgresServer.startIn(data.resolve(names.get(0)), "shared_buffers=64MB");
+    PostgresServer first =
+        PostgresServer.startIn(data.resolve(names.get(0)), "shared_buffers=64MB");
     lead(first);
     servers = List.of(first, first.startReplicaIn(data.resolve(names.get(1))));
   }
@@ -63,7 +66,9 @@ final class OrdersDatabase implements AutoCloseable {
   }
 
   String nodes() {
-    return servers.stream().map(server -> server.jdbcUrl() + Deployment.SOCKET_TIMEOUT).collect(joining(","));
+    return servers.stream()
+        .map(server -> server.jdbcUrl() + Deployment.SOCKET_TIMEOUT)
+        .collect(joining(","));
   }
 
   @Override

@@ -1,20 +1,25 @@
 package io.ashlar.examples.shop.launch;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.stream.IntStream;
 import java.net.Socket;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
 /** Loopback ports for services whose addresses must be known before they start. */
 final class Ports {
   /** Below the ephemeral range, so no outgoing connection takes the port of a killed service. */
-  private static final AtomicInteger NEXT = new AtomicInteger(ThreadLocalRandom.current().nextInt(10_000, 14_000));
+  private static final AtomicInteger NEXT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(10_000, 14_000));
 
   private Ports() {}
 
   static int next() {
-    return IntStream.generate(NEXT::getAndIncrement).filter(port -> !isListening(port)).findFirst().orElseThrow();
+    return IntStream.generate(NEXT::getAndIncrement)
+        .filter(port -> !isListening(port))
+        .findFirst()
+        .orElseThrow();
   }
 
   static boolean isListening(int port) {

@@ -1,11 +1,11 @@
 package io.ashlar.examples.shop.launch;
 
-import java.util.concurrent.CountDownLatch;
-import org.slf4j.LoggerFactory;
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import java.nio.file.Path;
-import io.ashlar.raft.RaftNode;
-import io.ashlar.network.Cluster;
+import java.util.concurrent.CountDownLatch;
+import org.slf4j.LoggerFactory;
 
 /**
  * The service registry: a Raft group of one member. Production would have three. While it is down,
@@ -17,7 +17,8 @@ final class Registry {
   /** Runs the member. The arguments are its address and its directory. */
   public static void main(String[] arguments) throws InterruptedException {
     Cluster cluster = Cluster.of("registry", arguments[0]).withDirectory(Path.of(arguments[1]));
-    try (RaftNode node = RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build()) {
+    try (RaftNode node =
+        RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build()) {
       LoggerFactory.getLogger(Registry.class).info("{} is running", node);
       new CountDownLatch(1).await();
     }

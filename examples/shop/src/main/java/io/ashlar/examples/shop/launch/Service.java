@@ -1,24 +1,24 @@
 package io.ashlar.examples.shop.launch;
 
-import java.io.OutputStream;
-import java.util.Properties;
-import java.io.UncheckedIOException;
-import java.util.function.BooleanSupplier;
-import io.ashlar.testkit.process.ChildJvm;
-import io.ashlar.resilience.Deadline;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.net.http.HttpClient;
-import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Map;
-import java.nio.file.Path;
 import io.ashlar.examples.shop.ShopApplication;
-import java.util.concurrent.TimeUnit;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.testkit.process.ChildJvm;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** A child JVM that can be killed and started again. It ends with this JVM. Not thread-safe. */
 public final class Service implements AutoCloseable {
@@ -26,7 +26,9 @@ public final class Service implements AutoCloseable {
    * With eight JVMs on a few cores, the optimizing compilers would compete with the requests for
    * many minutes.
    */
-  private static final String[] SMALL = {"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmn48m", "-Xmx320m"};
+  private static final String[] SMALL = {
+    "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmn48m", "-Xmx320m"
+  };
 
   private static final String[] ALONE = {"-XX:+UseSerialGC", "-Xmn128m", "-Xmx512m"};
   private static final Duration TIME_LIMIT = Duration.ofMinutes(10);
@@ -41,18 +43,22 @@ public final class Service implements AutoCloseable {
     this.name = name;
     this.isReady = isReady;
     log = logs.resolve(name + ".log");
-    this.command =
-        command.jvmArguments("-Dshop.log=" + log, "-XX:+ExitOnOutOfMemoryError");
+    this.command = command.jvmArguments("-Dshop.log=" + log, "-XX:+ExitOnOutOfMemoryError");
     process = command.start();
   }
 
   /** Starts a Spring application, without waiting for it. */
   public static Service spring(String name, Map<String, String> properties, Path logs) {
     boolean isAlone = String.valueOf(properties.get("spring.profiles.active")).startsWith("all");
-    ChildJvm.Builder command = ChildJvm.builder(ShopApplication.class).jvmArguments(isAlone ? ALONE : SMALL);
+    ChildJvm.Builder command =
+        ChildJvm.builder(ShopApplication.class).jvmArguments(isAlone ? ALONE : SMALL);
     command.arguments("--logging.config=classpath:logback-file.xml");
- command.arguments("--spring.config.additional-location=file:" + store(properties, logs.resolveSibling(name + ".properties")));
-    URI probe = URI.create("http://127.0.0.1:" + properties.get("server.port") + "/actuator/health/readiness");
+    command.arguments(
+        "--spring.config.additional-location=file:"
+            + store(properties, logs.resolveSibling(name + ".properties")));
+    URI probe =
+        URI.create(
+            "http://127.0.0.1:" + properties.get("server.port") + "/actuator/health/readiness");
     HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     return new Service(name, command, () -> responds(client, probe), logs);
   }
@@ -74,7 +80,7 @@ public final class Service implements AutoCloseable {
   /** Starts a plain program, which is ready once it listens on a port. */
   static Service plain(String name, Class<?> main, int port, Path logs, String... arguments) {
     ChildJvm.Builder command = ChildJvm.builder(main).jvmArguments(SMALL).arguments(arguments);
- command.jvmArguments("-Dlogback.configurationFile=logback-file.xml");
+    command.jvmArguments("-Dlogback.configurationFile=logback-file.xml");
     return new Service(name, command, () -> Ports.isListening(port), logs);
   }
 
@@ -109,7 +115,10 @@ public final class Service implements AutoCloseable {
 
   private String causes() {
     try {
-      List<String> lines = Files.readAllLines(log).stream().filter(line -> !line.isBlank() && !line.startsWith("\t")).toList();
+      List<String> lines =
+          Files.readAllLines(log).stream()
+              .filter(line -> !line.isBlank() && !line.startsWith("\t"))
+              .toList();
       return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
     } catch (IOException e) {
       return e.toString();

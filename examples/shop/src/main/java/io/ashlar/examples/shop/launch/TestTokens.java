@@ -1,19 +1,19 @@
 package io.ashlar.examples.shop.launch;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.stream.IntStream;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jwt.JWTClaimsSet;
-import java.util.List;
-import java.text.ParseException;
 import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.ashlar.examples.shop.platform.Tokens;
 import java.net.URI;
-import com.nimbusds.jose.jwk.RSAKey;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Signs tokens with the key in the shop's database, for load tests: 10,000 real logins would spend
@@ -28,7 +28,12 @@ public final class TestTokens {
   public TestTokens(URI issuer, String jdbcUrl) {
     this.issuer = issuer;
     try {
-      RSAKey key = RSAKey.parse(Deployment.sql(jdbcUrl).sql("SELECT jwk FROM signing_key").query(String.class).single());
+      RSAKey key =
+          RSAKey.parse(
+              Deployment.sql(jdbcUrl)
+                  .sql("SELECT jwk FROM signing_key")
+                  .query(String.class)
+                  .single());
       header = new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(key.getKeyID()).build();
       signer = new RSASSASigner(key);
     } catch (ParseException | JOSEException e) {
@@ -46,7 +51,10 @@ public final class TestTokens {
 
   /** {@return the tokens of {@code prefix0@shop.example} and so on} */
   public List<String> customers(String prefix, int count) {
-    return IntStream.range(0, count).parallel().mapToObj(i -> customer(prefix + i + "@shop.example")).toList();
+    return IntStream.range(0, count)
+        .parallel()
+        .mapToObj(i -> customer(prefix + i + "@shop.example"))
+        .toList();
   }
 
   private String sign(String email, List<String> roles) {

@@ -1,21 +1,21 @@
 package io.ashlar.examples.shop.notifications;
 
+import io.ashlar.examples.shop.platform.ShopProperties;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.resource.ClientResources;
+import jakarta.validation.constraints.NotNull;
+import java.net.URI;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import java.time.Duration;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import jakarta.validation.constraints.NotNull;
 import org.springframework.context.annotation.Profile;
-import io.lettuce.core.RedisClient;
-import io.ashlar.examples.shop.platform.ShopProperties;
-import java.net.URI;
 import org.springframework.validation.annotation.Validated;
-import org.springframework.beans.factory.annotation.Value;
-import io.lettuce.core.resource.ClientResources;
 
 /** The beans of notifications. */
 @Configuration(proxyBeanMethods = false)
@@ -31,7 +31,10 @@ public class NotificationsPart {
    */
   @Validated
   @ConfigurationProperties(prefix = "shop.notifications", ignoreUnknownFields = false)
-  record Settings(@NotNull URI url, @DurationUnit(ChronoUnit.SECONDS) Duration remindAfter, ShopProperties.Quota limit) {}
+  record Settings(
+      @NotNull URI url,
+      @DurationUnit(ChronoUnit.SECONDS) Duration remindAfter,
+      ShopProperties.Quota limit) {}
 
   @Bean
   RedisClient taskClient(ClientResources resources, @Value("${spring.data.redis.url}") String url) {

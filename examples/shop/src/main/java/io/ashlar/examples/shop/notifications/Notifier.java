@@ -1,25 +1,25 @@
 package io.ashlar.examples.shop.notifications;
 
-import io.ashlar.messaging.metrics.MessagingMetrics;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.ashlar.resilience.retry.Backoff;
-import java.util.concurrent.CompletableFuture;
-import org.springframework.stereotype.Component;
-import java.sql.Connection;
-import java.time.Duration;
-import io.ashlar.spring.InboxListener;
-import org.springframework.jdbc.core.JdbcTemplate;
-import io.ashlar.resilience.keyed.KeyedLimiter;
-import java.util.Map;
-import org.springframework.http.MediaType;
 import io.ashlar.examples.shop.contract.OrderChanged;
-import io.ashlar.messaging.outbox.Outbox;
-import io.lettuce.core.RedisClient;
-import org.springframework.web.client.RestClient;
 import io.ashlar.examples.shop.platform.ShopProperties;
+import io.ashlar.messaging.metrics.MessagingMetrics;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.messaging.task.Task;
 import io.ashlar.messaging.task.TaskOptions;
 import io.ashlar.messaging.task.TaskQueue;
-import io.ashlar.messaging.task.Task;
+import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.spring.InboxListener;
+import io.lettuce.core.RedisClient;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.http.MediaType;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Component;
+import org.springframework.web.client.RestClient;
 
 /**
  * Turns changes of orders into mails. Each hop can repeat its message, and the next one removes the
@@ -70,7 +70,8 @@ class Notifier implements AutoCloseable {
       RedisClient redis,
       Outbox outbox,
       ShopProperties shop,
-      NotificationsPart.Settings settings, MeterRegistry meters) {
+      NotificationsPart.Settings settings,
+      MeterRegistry meters) {
     this.jdbc = jdbc;
     this.preferences = preferences;
     mailServer = shop.client(settings.url());
@@ -83,7 +84,7 @@ class Notifier implements AutoCloseable {
             .maxAttempts(100)
             .backoff(Backoff.equalJitter(Duration.ofSeconds(1), Duration.ofMinutes(10)))
             .build(this::send));
- MessagingMetrics.of(tasks.join()).bindTo(meters);
+    MessagingMetrics.of(tasks.join()).bindTo(meters);
   }
 
   @InboxListener(topic = OrderChanged.TOPIC, group = "notifications")
@@ -99,7 +100,8 @@ class Notifier implements AutoCloseable {
 
   /** The task commits together with the inbox's record of the message. */
   private void submit(Mail mail, Duration delay) {
-    jdbc.execute((Connection connection) -> tasks.join().submit(connection, mail, mail.after(delay)));
+    jdbc.execute(
+        (Connection connection) -> tasks.join().submit(connection, mail, mail.after(delay)));
   }
 
   private void send(Task<Mail> task) {
@@ -112,7 +114,9 @@ class Notifier implements AutoCloseable {
     if (wait != 0) {
       // A new task, because a postponement is no failed attempt.
       Mail later = new Mail(mail.kind(), mail.order(), mail.postponed() + 1);
-      tasks.join().submit(later, later.after(Duration.ofNanos(wait).multipliedBy(later.postponed())));
+      tasks
+          .join()
+          .submit(later, later.after(Duration.ofNanos(wait).multipliedBy(later.postponed())));
       return;
     }
     mailServer
@@ -136,7 +140,8 @@ class Notifier implements AutoCloseable {
   }
 
   private boolean isUnpaid(OrderChanged order) {
-    return !jdbc.queryForList("SELECT 1 FROM unpaid_order WHERE order_id = ?", order.orderId()).isEmpty();
+    return !jdbc.queryForList("SELECT 1 FROM unpaid_order WHERE order_id = ?", order.orderId())
+        .isEmpty();
   }
 
   @Override

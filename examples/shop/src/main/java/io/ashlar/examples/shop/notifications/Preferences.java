@@ -2,6 +2,7 @@ package io.ashlar.examples.shop.notifications;
 
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Repository;
+
 /** The optional mails that a customer wants. A request for payment is always sent. */
 record Preferences(boolean receipts, boolean reminders) {
   /** The table of preferences. */

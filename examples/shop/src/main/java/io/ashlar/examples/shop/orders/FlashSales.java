@@ -1,21 +1,22 @@
 package io.ashlar.examples.shop.orders;
 
 import io.ashlar.examples.shop.contract.Catalog;
-import org.springframework.dao.DataAccessException;
-import org.springframework.dao.DuplicateKeyException;
-import io.ashlar.resilience.Guard;
-import io.ashlar.spring.Guarded;
-import io.ashlar.spring.guard.Guards;
-import org.springframework.http.HttpStatus;
-import java.time.Instant;
-import io.ashlar.resilience.shedding.LoadShedder;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.ashlar.examples.shop.contract.Payments;
 import io.ashlar.examples.shop.platform.Problems;
+import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.spring.Guarded;
+import io.ashlar.spring.guard.Guards;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionTemplate;
-import java.util.UUID;
+
 /** Sells few units to many buyers. {@code docs/flash-sale.md} explains the design. */
 @Service
 class FlashSales {
@@ -29,8 +30,14 @@ class FlashSales {
   private final Guard withoutGate;
 
   FlashSales(
-      Sales sales, SaleGate gate, Catalog catalog, Fulfilment fulfilment, History history,
-      TransactionTemplate transactions, LoadShedder shedder, Guards guards) {
+      Sales sales,
+      SaleGate gate,
+      Catalog catalog,
+      Fulfilment fulfilment,
+      History history,
+      TransactionTemplate transactions,
+      LoadShedder shedder,
+      Guards guards) {
     this.sales = sales;
     this.gate = gate;
     this.catalog = catalog;
@@ -48,7 +55,14 @@ class FlashSales {
       if (!catalog.reserve(reservation, input.productId(), input.units())) {
         throw Problems.invalid("units", "exceeds the stock");
       }
-      sales.create(new Sale(id, input.productId(), productName, input.units(), input.priceCents(), input.payWithinSeconds()));
+      sales.create(
+          new Sale(
+              id,
+              input.productId(),
+              productName,
+              input.units(),
+              input.priceCents(),
+              input.payWithinSeconds()));
       if (!sales.get(id).input().equals(input)) { // A concurrent request has taken the id.
         catalog.release(reservation, input.productId(), input.units());
       }
@@ -78,18 +92,30 @@ class FlashSales {
     Instant payBy = Instant.now().plusSeconds(sale.payWithinSeconds());
     OrderEvent.Placed order =
         new OrderEvent.Placed(
-            UUID.randomUUID().toString(), buyer, sale.productId(), sale.productName(), 1, sale.priceCents(), method, payBy, sale.id());
+            UUID.randomUUID().toString(),
+            buyer,
+            sale.productId(),
+            sale.productName(),
+            1,
+            sale.priceCents(),
+            method,
+            payBy,
+            sale.id());
     try {
       Optional<Order> accepted =
           transactions.execute(transaction ->
-              sales.take(sale.id(), buyer, order.id()) ? Optional.of(fulfilment.accept(order)) : Optional.empty());
+              sales.take(sale.id(), buyer, order.id())
+                  ? Optional.of(fulfilment.accept(order))
+                  : Optional.empty());
       if (accepted.isPresent()) {
         return Optional.of(new Orders.Placement(accepted.get(), false));
       }
     } catch (DuplicateKeyException repeated) {
       // The earlier order is the response.
     }
-    return sales.orderOf(sale.id(), buyer).map(earlier -> new Orders.Placement(history.load(earlier), true));
+    return sales
+        .orderOf(sale.id(), buyer)
+        .map(earlier -> new Orders.Placement(history.load(earlier), true));
   }
 
   /** Returns the free units, or null during an overload or an outage: a page can do without. */

@@ -1,28 +1,30 @@
 package io.ashlar.examples.shop.orders;
 
-import io.ashlar.resilience.CallRejectedException;
-import io.ashlar.spring.guard.Guards;import io.ashlar.resilience.Guard;
+import static java.util.Objects.requireNonNull;
 
-import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.examples.shop.contract.Catalog;
-import org.springframework.stereotype.Component;
-import java.sql.Connection;
-import java.time.Duration;
-import io.ashlar.spring.InboxListener;
-import java.time.Instant;
-import org.springframework.jdbc.core.JdbcTemplate;
-import tools.jackson.databind.json.JsonMapper;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.ashlar.examples.shop.contract.PaymentSettled;
 import io.ashlar.examples.shop.contract.Payments;
-import java.sql.SQLException;
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.ashlar.sharding.transaction.Saga;
 import io.ashlar.sharding.transaction.SagaCall;
-import io.ashlar.sharding.metrics.ShardingMetrics;
+import io.ashlar.spring.InboxListener;
+import io.ashlar.spring.guard.Guards;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
-import static java.util.Objects.requireNonNull;
+import tools.jackson.databind.json.JsonMapper;
+
 /**
  * The saga of an order: reserve, pay, confirm. No transaction spans the three parts, so each step
  * is idempotent and has a compensation.
@@ -55,7 +57,8 @@ class Fulfilment implements AutoCloseable {
       JdbcTemplate jdbc,
       JsonMapper json,
       OrdersPart.Settings settings,
-      Guards guards, MeterRegistry meters)
+      Guards guards,
+      MeterRegistry meters)
       throws SQLException {
     this.catalog = catalog;
     this.payments = payments;
@@ -63,11 +66,15 @@ class Fulfilment implements AutoCloseable {
     this.sales = sales;
     this.jdbc = jdbc;
     this.json = json;
- inline = guards.get("inline-sagas");
+    inline = guards.get("inline-sagas");
     saga =
         Saga.builder(requireNonNull(jdbc.getDataSource()), "order")
             .remoteStep("reserve", call -> reserve(orderOf(call)), call -> release(orderOf(call)))
-            .waitingStep("pay", settings.paymentCheck(), call -> pay(orderOf(call)), call -> payments.refund(call.id()))
+            .waitingStep(
+                "pay",
+                settings.paymentCheck(),
+                call -> pay(orderOf(call)),
+                call -> payments.refund(call.id()))
             .remoteStep("confirm", call -> confirm(call.id()), call -> {})
             .retryIf(Fulfilment::isOutage)
             .maxAttempts(Integer.MAX_VALUE)
@@ -90,9 +97,9 @@ class Fulfilment implements AutoCloseable {
   void run(String id) {
     try {
       inline.run(() -> saga.run(id));
- } catch (CallRejectedException busy) {
- LOG.debug("Order {} is left to the recovery", id);
- } catch (SQLException e) {
+    } catch (CallRejectedException busy) {
+      LOG.debug("Order {} is left to the recovery", id);
+    } catch (SQLException e) {
       LOG.warn("Order {} will be continued later: {}", id, e.toString());
     }
   }
@@ -116,8 +123,10 @@ class Fulfilment implements AutoCloseable {
 
   private void reserve(OrderEvent.Placed order) {
     // The order of a sale has taken its unit in the transaction that accepted it.
-    boolean isReserved = !order.sale().isEmpty() || catalog.reserve(order.id(), order.productId(), order.quantity());
-    proceed(order.id(), isReserved ? new OrderEvent.Reserved() : new OrderEvent.Cancelled("sold out"));
+    boolean isReserved =
+        !order.sale().isEmpty() || catalog.reserve(order.id(), order.productId(), order.quantity());
+    proceed(
+        order.id(), isReserved ? new OrderEvent.Reserved() : new OrderEvent.Cancelled("sold out"));
   }
 
   private void release(OrderEvent.Placed order) {

@@ -1,31 +1,33 @@
 package io.ashlar.examples.shop.orders;
 
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
-import java.time.ZoneOffset;
+import io.ashlar.examples.shop.contract.OrderChanged;
 import io.ashlar.messaging.event.Aggregate;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.time.temporal.ChronoUnit;
-import java.sql.Connection;
-import javax.sql.DataSource;
 import io.ashlar.messaging.event.EventHandler;
 import io.ashlar.messaging.event.EventStore;
-import java.util.function.Function;
-import java.time.Instant;
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.List;
-import io.ashlar.examples.shop.contract.OrderChanged;
 import io.ashlar.messaging.event.Projection;
+import io.ashlar.spring.messaging.TransactionalOutbox;
+import java.sql.Connection;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
-import io.ashlar.spring.messaging.TransactionalOutbox;
+
 /**
  * The event streams of all orders. They are the truth, and they settle races: of a confirmation and
  * a cancellation at the same version, only one is stored.
  */
 @Repository
 class History {
-  private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("MMM d, HH:mm 'UTC'", Locale.US).withZone(ZoneOffset.UTC);
+  private static final DateTimeFormatter CLOCK =
+      DateTimeFormatter.ofPattern("MMM d, HH:mm 'UTC'", Locale.US).withZone(ZoneOffset.UTC);
+
   /** An event as clients see it. */
   record Entry(long version, Instant time, String type) {
     String label() {
@@ -59,7 +61,8 @@ class History {
 
   /** Begins a stream in the caller's transaction. */
   Order begin(OrderEvent.Placed placed) {
-    jdbc.execute((Connection connection) -> store.append(connection, placed.id(), 0, List.of(placed)));
+    jdbc.execute(
+        (Connection connection) -> store.append(connection, placed.id(), 0, List.of(placed)));
     return Order.NONE.after(placed);
   }
 
@@ -72,7 +75,8 @@ class History {
           isAccepted.set(before.accepts(events[0]));
           return isAccepted.get() ? List.of(events) : List.of();
         };
-    Order order = jdbc.execute((Connection connection) -> orders.update(connection, id, decide).state());
+    Order order =
+        jdbc.execute((Connection connection) -> orders.update(connection, id, decide).state());
     if (isAccepted.get()) {
       switch (order.status()) {
         case AWAITING_PAYMENT -> announce(order, OrderChanged.Kind.PAYMENT_DUE);
@@ -86,7 +90,10 @@ class History {
 
   private void announce(Order order, OrderChanged.Kind kind) {
     String items = order.quantity() + " x " + order.productName();
-    outbox.send(OrderChanged.TOPIC, order.id(), new OrderChanged(order.id(), order.customer(), kind, items));
+    outbox.send(
+        OrderChanged.TOPIC,
+        order.id(),
+        new OrderChanged(order.id(), order.customer(), kind, items));
   }
 
   /** Returns the current state, or {@link Order#NONE}. */
@@ -96,7 +103,11 @@ class History {
 
   List<Entry> entries(String id) {
     return jdbc.execute((Connection connection) -> store.read(connection, id)).stream()
-        .map(recorded -> new Entry(recorded.version(), recorded.recordedAt(), recorded.event().getClass().getSimpleName()))
+        .map(recorded ->
+            new Entry(
+                recorded.version(),
+                recorded.recordedAt(),
+                recorded.event().getClass().getSimpleName()))
         .toList();
   }
 

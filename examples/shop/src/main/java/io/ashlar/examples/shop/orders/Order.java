@@ -1,9 +1,10 @@
 package io.ashlar.examples.shop.orders;
 
-import java.util.Locale;
 import io.ashlar.examples.shop.platform.Money;
-import org.jspecify.annotations.Nullable;
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of an order, derived from its events.
  *
@@ -52,7 +53,15 @@ record Order(
   Order after(OrderEvent event) {
     if (event instanceof OrderEvent.Placed placed) {
       return new Order(
-          placed.id(), placed.customer(), placed.productId(), placed.productName(), placed.quantity(), placed.cents(), Status.PLACED, null, null);
+          placed.id(),
+          placed.customer(),
+          placed.productId(),
+          placed.productName(),
+          placed.quantity(),
+          placed.cents(),
+          Status.PLACED,
+          null,
+          null);
     } else if (event instanceof OrderEvent.Reserved) {
       return with(Status.RESERVED, null, null);
     } else if (event instanceof OrderEvent.PaymentRequested request) {

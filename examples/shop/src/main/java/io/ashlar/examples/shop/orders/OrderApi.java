@@ -1,33 +1,32 @@
 package io.ashlar.examples.shop.orders;
 
-import org.springframework.web.bind.annotation.GetMapping;
+import io.ashlar.examples.shop.platform.Page;
+import io.ashlar.examples.shop.platform.Problems;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
-import org.springframework.http.HttpStatus;
-import java.util.List;
+import jakarta.validation.Valid;
 import jakarta.validation.constraints.Max;
-import org.springframework.http.MediaType;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotBlank;
+import jakarta.validation.constraints.Size;
+import java.net.URI;
+import java.security.Principal;
+import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import io.swagger.v3.oas.annotations.Operation;
-import io.ashlar.examples.shop.platform.Page;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import java.security.Principal;
-import io.ashlar.examples.shop.platform.Problems;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
-import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
-import jakarta.validation.constraints.Size;
-import org.springframework.boot.health.contributor.Status;
-import java.net.URI;
-import java.util.UUID;
-import jakarta.validation.Valid;
-import io.swagger.v3.oas.annotations.tags.Tag;
 
 /** A customer's orders over REST. */
 @RestController
@@ -46,7 +45,8 @@ class OrderApi {
 
   @PostMapping
   @ResponseStatus(HttpStatus.CREATED)
-  @Operation(summary = "Accepts an order. Its status says how far it has come. Retry with the same key.")
+  @Operation(
+      summary = "Accepts an order. Its status says how far it has come. Retry with the same key.")
   ResponseEntity<Order> placeOrder(
       Principal user,
       @RequestHeader("Idempotency-Key") @NotBlank @Size(max = 200) String key,

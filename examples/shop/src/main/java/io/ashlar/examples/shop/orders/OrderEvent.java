@@ -1,7 +1,8 @@
 package io.ashlar.examples.shop.orders;
 
-import java.time.Instant;
 import io.ashlar.examples.shop.contract.Payments;
+import java.time.Instant;
+
 /** Something that has happened to an order. Events are stored, and are never changed. */
 sealed interface OrderEvent {
   /**

@@ -1,17 +1,17 @@
 package io.ashlar.examples.shop.orders;
 
 import io.ashlar.examples.shop.contract.Catalog;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.GetMapping;
 import io.ashlar.examples.shop.platform.Money;
+import jakarta.validation.Valid;
+import java.security.Principal;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import java.security.Principal;
 import org.springframework.web.bind.annotation.RequestParam;
-import java.util.UUID;
-import jakarta.validation.Valid;
-import org.springframework.ui.Model;
 
 /** The checkout, and a customer's orders as pages. */
 @Controller
@@ -33,7 +33,7 @@ class OrderPages {
     model.addAttribute("action", "/checkout").addAttribute("key", UUID.randomUUID());
     model.addAttribute("productId", productId).addAttribute("name", offer.name());
     model.addAttribute("price", Money.format(offer.priceCents()));
- model.addAttribute("priceCents", offer.priceCents());
+    model.addAttribute("priceCents", offer.priceCents());
     return "checkout";
   }
 
@@ -43,7 +43,8 @@ class OrderPages {
   }
 
   @GetMapping("/orders")
-  String list(Principal user, @RequestParam(required = false) @Nullable String cursor, Model model) {
+  String list(
+      Principal user, @RequestParam(required = false) @Nullable String cursor, Model model) {
     model.addAttribute("page", summaries.list(user.getName(), null, 24, cursor));
     return "orders";
   }

@@ -1,22 +1,23 @@
 package io.ashlar.examples.shop.orders;
 
-import io.ashlar.examples.shop.platform.Money;
 import io.ashlar.examples.shop.contract.Catalog;
-import java.time.Duration;
+import io.ashlar.examples.shop.contract.Payments;
+import io.ashlar.examples.shop.platform.Money;
+import io.ashlar.examples.shop.platform.Problems;
 import io.ashlar.spring.Guarded;
-import org.springframework.http.HttpStatus;
-import java.time.Instant;
-import org.springframework.jdbc.core.simple.JdbcClient;
+import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotNull;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
-import io.ashlar.examples.shop.contract.Payments;
-import io.ashlar.examples.shop.platform.Problems;
-import io.swagger.v3.oas.annotations.media.Schema;
+import java.util.UUID;
+import org.springframework.http.HttpStatus;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionTemplate;
-import java.util.UUID;
+
 /** Places orders exactly once for each idempotency key, and guards their ownership. */
 @Service
 class Orders {
@@ -26,7 +27,11 @@ class Orders {
    * @param priceCents the unit price that the customer has seen. It must equal that of the catalog
    */
   @Schema(name = "OrderInput")
-  record Input(long productId, long priceCents, @Min(1) @Max(100) int quantity, @NotNull Payments.Method paymentMethod) {
+  record Input(
+      long productId,
+      long priceCents,
+      @Min(1) @Max(100) int quantity,
+      @NotNull Payments.Method paymentMethod) {
     String fingerprint() {
       return productId + " " + priceCents + " " + quantity + " " + paymentMethod;
     }
@@ -44,7 +49,13 @@ class Orders {
   private final TransactionTemplate transactions;
   private final Duration payWithin;
 
-  Orders(Catalog catalog, Fulfilment fulfilment, History history, JdbcClient jdbc, TransactionTemplate transactions, OrdersPart.Settings settings) {
+  Orders(
+      Catalog catalog,
+      Fulfilment fulfilment,
+      History history,
+      JdbcClient jdbc,
+      TransactionTemplate transactions,
+      OrdersPart.Settings settings) {
     this.catalog = catalog;
     this.fulfilment = fulfilment;
     this.history = history;
@@ -62,7 +73,9 @@ class Orders {
     }
     Catalog.Offer offer = offer(input.productId());
     if (offer.priceCents() != input.priceCents()) {
-      throw Problems.of(HttpStatus.CONFLICT, "The price is " + Money.format(offer.priceCents()) + " now. No order was placed.");
+      throw Problems.of(
+          HttpStatus.CONFLICT,
+          "The price is " + Money.format(offer.priceCents()) + " now. No order was placed.");
     }
     OrderEvent.Placed order =
         new OrderEvent.Placed(
@@ -103,18 +116,23 @@ class Orders {
    */
   private Optional<Placement> replay(String customer, String key, Input input) {
     Optional<Request> request =
-        jdbc.sql("UPDATE order_request SET key = key WHERE customer = ? AND key = ? RETURNING fingerprint, order_id")
+        jdbc.sql(
+                "UPDATE order_request SET key = key WHERE customer = ? AND key = ? RETURNING fingerprint, order_id")
             .params(customer, key)
             .query((row, number) -> new Request(row.getString(1), row.getString(2)))
             .optional();
     if (request.isPresent() && !request.get().fingerprint().equals(input.fingerprint())) {
-      throw Problems.of(HttpStatus.UNPROCESSABLE_CONTENT, "This form or Idempotency-Key has already placed a different order.");
+      throw Problems.of(
+          HttpStatus.UNPROCESSABLE_CONTENT,
+          "This form or Idempotency-Key has already placed a different order.");
     }
     return request.map(known -> new Placement(history.load(known.orderId()), true));
   }
 
   public Catalog.Offer offer(long productId) {
-    return catalog.offer(productId).orElseThrow(() -> Problems.invalid("productId", "is no product"));
+    return catalog
+        .offer(productId)
+        .orElseThrow(() -> Problems.invalid("productId", "is no product"));
   }
 
   /** Returns an order of this customer. That of another is a 404, so ids cannot be probed. */

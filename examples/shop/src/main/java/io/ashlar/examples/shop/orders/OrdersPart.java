@@ -1,28 +1,29 @@
 package io.ashlar.examples.shop.orders;
 
-import java.time.temporal.ChronoUnit;
-import org.springframework.boot.convert.DurationUnit;import org.springframework.boot.context.properties.bind.DefaultValue;
-
-import java.util.ArrayList;
-import org.springframework.context.annotation.Bean;
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.rpc.auth.BearerTokens;
 import io.ashlar.rpc.auth.ClientCredentials;
-import org.springframework.context.annotation.ComponentScan;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import java.time.Duration;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import com.zaxxer.hikari.HikariDataSource;
-import java.util.List;
-import org.springframework.context.annotation.Profile;
 import io.ashlar.sharding.replica.ReplicatedDataSource;
 import io.ashlar.sharding.replica.ReplicatedDataSourceBuilder;
-import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.spring.rpc.RpcCustomizer;
-import java.sql.SQLException;
 import java.net.URI;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ComponentScan;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
+
 /** The beans of orders. */
 @Configuration(proxyBeanMethods = false)
 @Profile("orders")
@@ -31,7 +32,12 @@ import org.springframework.beans.factory.annotation.Value;
 public class OrdersPart {
   /** The properties of this part; {@code application.yaml} explains them. */
   @ConfigurationProperties(prefix = "shop.orders", ignoreUnknownFields = false)
- record Settings(@DurationUnit(ChronoUnit.SECONDS) Duration payWithin, @DurationUnit(ChronoUnit.SECONDS) Duration paymentCheck, @DurationUnit(ChronoUnit.SECONDS) Duration saleHold, @DefaultValue List<String> nodes, @DefaultValue("") String clientSecret) {}
+  record Settings(
+      @DurationUnit(ChronoUnit.SECONDS) Duration payWithin,
+      @DurationUnit(ChronoUnit.SECONDS) Duration paymentCheck,
+      @DurationUnit(ChronoUnit.SECONDS) Duration saleHold,
+      @DefaultValue List<String> nodes,
+      @DefaultValue("") String clientSecret) {}
 
   /** Follows the primary among several nodes, and sends read-only transactions to a replica. */
   @Bean
@@ -57,10 +63,15 @@ public class OrdersPart {
   /** As a service, this part is an OAuth 2 client, and sends its token with every call. */
   @Bean
   @Profile("split")
-  RpcCustomizer sendRpcTokens(
-      @Value("${shop.accounts.url}") URI accounts, Settings settings) {
+  RpcCustomizer sendRpcTokens(@Value("${shop.accounts.url}") URI accounts, Settings settings) {
     BearerTokens tokens =
-        BearerTokens.of(new ClientCredentials(accounts.resolve("/oauth2/token"), "orders", settings.clientSecret(), "stock", "payments"));
+        BearerTokens.of(
+            new ClientCredentials(
+                accounts.resolve("/oauth2/token"),
+                "orders",
+                settings.clientSecret(),
+                "stock",
+                "payments"));
     return new RpcCustomizer() {
       @Override
       public void customize(String name, RpcClientBuilder client) {

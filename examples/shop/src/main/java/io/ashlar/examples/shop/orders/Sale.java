@@ -1,11 +1,18 @@
 package io.ashlar.examples.shop.orders;
 
-import jakarta.validation.constraints.Max;
-import jakarta.validation.constraints.Min;
 import io.ashlar.examples.shop.platform.Money;
 import io.swagger.v3.oas.annotations.media.Schema;
+import jakarta.validation.constraints.Max;
+import jakarta.validation.constraints.Min;
+
 /** A flash sale: some units of a product at a special price, one for each buyer. Immutable. */
-record Sale(String id, long productId, String productName, int units, long priceCents, int payWithinSeconds) {
+record Sale(
+    String id,
+    long productId,
+    String productName,
+    int units,
+    long priceCents,
+    int payWithinSeconds) {
   /** The fields that an administrator sets. */
   @Schema(name = "SaleInput")
   record Input(

@@ -1,32 +1,32 @@
 package io.ashlar.examples.shop.orders;
 
-import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.ResponseStatus;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.ashlar.examples.shop.contract.Payments;
+import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.GetMapping;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.security.SecurityRequirements;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.NotNull;
+import jakarta.validation.constraints.Pattern;
+import java.security.Principal;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import jakarta.validation.constraints.NotNull;
-import org.jspecify.annotations.Nullable;
-import io.swagger.v3.oas.annotations.Operation;
-import java.util.Optional;
-import org.springframework.web.bind.annotation.PathVariable;
-import io.ashlar.examples.shop.contract.Payments;
-import org.springframework.web.bind.annotation.PostMapping;
-import java.security.Principal;
 import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseBody;
-import org.springframework.http.ResponseEntity;
-import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.security.SecurityRequirements;
-import jakarta.validation.Valid;
-import org.springframework.ui.Model;
-import jakarta.validation.constraints.Pattern;
-import io.swagger.v3.oas.annotations.tags.Tag;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /** Flash sales, over REST and as pages. */
 @Controller
@@ -51,7 +51,9 @@ class SaleController {
 
   @PutMapping(path = "/api/v1/sales/{id}", produces = JSON)
   @ResponseBody
-  Sale openSale(@PathVariable @Pattern(regexp = "^[a-z0-9-]{1,50}$") String id, @Valid @RequestBody Sale.Input input) {
+  Sale openSale(
+      @PathVariable @Pattern(regexp = "^[a-z0-9-]{1,50}$") String id,
+      @Valid @RequestBody Sale.Input input) {
     return flashSales.open(id, orders.offer(input.productId()).name(), input);
   }
 
@@ -74,15 +76,23 @@ class SaleController {
   @PostMapping(path = "/api/v1/sales/{id}/orders", produces = JSON)
   @ResponseBody
   @Operation(summary = "Buys one unit: 201 once the order is committed, or 409 if none is free.")
-  @ApiResponse(responseCode = "201", description = "Sold", content = @Content(schema = @Schema(implementation = Order.class)))
-  ResponseEntity<?> buy(Principal user, @PathVariable String id, @Valid @RequestBody Purchase purchase) {
-    Optional<Orders.Placement> placement = flashSales.buy(id, user.getName(), purchase.paymentMethod());
+  @ApiResponse(
+      responseCode = "201",
+      description = "Sold",
+      content = @Content(schema = @Schema(implementation = Order.class)))
+  ResponseEntity<?> buy(
+      Principal user, @PathVariable String id, @Valid @RequestBody Purchase purchase) {
+    Optional<Orders.Placement> placement =
+        flashSales.buy(id, user.getName(), purchase.paymentMethod());
     if (placement.isPresent()) {
       return OrderApi.created(placement.get());
     }
     // The usual response, so it is returned: an exception would cost more than the decision.
-    ProblemDetail soldOut = ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, "Sold out. Until the sale ends, unpaid units return.");
-    return ResponseEntity.status(HttpStatus.CONFLICT).contentType(MediaType.APPLICATION_PROBLEM_JSON).body(soldOut);
+    ProblemDetail soldOut =
+        ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, SoldOutFilter.SOLD_OUT);
+    return ResponseEntity.status(HttpStatus.CONFLICT)
+        .contentType(MediaType.APPLICATION_PROBLEM_JSON)
+        .body(soldOut);
   }
 
   @GetMapping("/sales/{id}")

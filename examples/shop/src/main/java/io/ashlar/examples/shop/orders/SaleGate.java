@@ -1,11 +1,17 @@
 package io.ashlar.examples.shop.orders;
 
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.LocalCache;
+import java.time.Duration;
 import java.util.ArrayList;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.stereotype.Component;
 import java.util.List;
-import org.springframework.data.redis.core.script.RedisScript;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.data.redis.core.script.RedisScript;
+import org.springframework.stereotype.Component;
+
 /**
  * Decides in Redis who may try to buy, so that the database sees about as many buyers as there are
  * units. {@code sale.lua} has the rules. The gate is only a filter: if it loses its data, it admits
@@ -13,12 +19,19 @@ import org.springframework.data.redis.core.StringRedisTemplate;
  */
 @Component
 class SaleGate {
-  private static final RedisScript<Long> SCRIPT = RedisScript.of(new ClassPathResource("sale.lua"), Long.class);
+  private static final RedisScript<Long> SCRIPT =
+      RedisScript.of(new ClassPathResource("sale.lua"), Long.class);
   private static final long STALE = -1;
 
   private final StringRedisTemplate redis;
   private final Sales sales;
   private final String holdMillis;
+  private final LocalCache<String, Set<String>> soldOut =
+      Cache.builder()
+          .name("sold-out")
+          .maximumSize(1_000)
+          .expireAfterWrite(Duration.ofMillis(250))
+          .build();
 
   SaleGate(StringRedisTemplate redis, Sales sales, OrdersPart.Settings settings) {
     this.redis = redis;
@@ -28,7 +41,20 @@ class SaleGate {
 
   /** Returns whether a buyer has a reservation now. It expires unless an order follows. */
   boolean admit(Sale sale, String buyer) {
-    return run(sale, buyer) > 0;
+    if (run(sale, buyer) > 0) {
+      return true;
+    }
+    soldOut.get(sale.id(), id -> redis.opsForZSet().range(holdersKey(id), 0, -1));
+    return false;
+  }
+
+  /** Returns the holders of a sale that was sold out a moment ago, or null. It does no I/O. */
+  @Nullable Set<String> holdersIfSoldOut(String sale) {
+    return soldOut.getIfPresent(sale);
+  }
+
+  private static String holdersKey(String sale) {
+    return "sale:{" + sale + "}:holders";
   }
 
   /** Returns the number of units that are neither sold nor reserved. */
@@ -37,8 +63,9 @@ class SaleGate {
   }
 
   private long run(Sale sale, String buyer) {
-    List<String> keys = List.of("sale:{" + sale.id() + "}:holders", "sale:{" + sale.id() + "}:fresh");
-    List<String> arguments = new ArrayList<>(List.of(Integer.toString(sale.units()), holdMillis, buyer));
+    List<String> keys = List.of(holdersKey(sale.id()), "sale:{" + sale.id() + "}:fresh");
+    List<String> arguments =
+        new ArrayList<>(List.of(Integer.toString(sale.units()), holdMillis, buyer));
     long result = redis.execute(SCRIPT, keys, arguments.toArray());
     if (result != STALE) {
       return result;

@@ -1,13 +1,14 @@
 package io.ashlar.examples.shop.orders;
 
 import io.ashlar.examples.shop.contract.Catalog;
+import io.ashlar.examples.shop.platform.Problems;
+import java.util.List;
+import java.util.Optional;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import java.util.List;
-import java.util.Optional;
-import io.ashlar.examples.shop.platform.Problems;
 import org.springframework.stereotype.Repository;
+
 /**
  * The tables of sales, which have the last word. A sale has one row for each unit, so it cannot
  * sell more than it has. A unique constraint allows one unit for each buyer.
@@ -15,10 +16,10 @@ import org.springframework.stereotype.Repository;
 @Repository
 class Sales {
   private final JdbcClient jdbc;
- private final Catalog catalog;
+  private final Catalog catalog;
 
   Sales(JdbcClient jdbc, Catalog catalog) {
- this.catalog = catalog;
+    this.catalog = catalog;
     this.jdbc = jdbc;
   }
 
@@ -63,29 +64,37 @@ class Sales {
   }
 
   /** Frees the unit of a cancelled order. Idempotent. */
- void giveBack(String sale, String orderId) {
-    jdbc.sql("UPDATE sale_unit SET buyer = NULL, order_id = NULL WHERE order_id = ?").param(orderId).update();
+  void giveBack(String sale, String orderId) {
+    jdbc.sql("UPDATE sale_unit SET buyer = NULL, order_id = NULL WHERE order_id = ?")
+        .param(orderId)
+        .update();
     returnClosedUnits(sale);
   }
 
   /** Ends a sale. Its orders remain, and its free units return to the catalog. Idempotent. */
   void close(String sale) {
-    jdbc.sql("UPDATE sale_unit SET state = 'CLOSED' WHERE sale = ? AND state = 'OPEN'").param(sale).update();
+    jdbc.sql("UPDATE sale_unit SET state = 'CLOSED' WHERE sale = ? AND state = 'OPEN'")
+        .param(sale)
+        .update();
     returnClosedUnits(sale);
   }
 
   private void returnClosedUnits(String sale) {
     long productId = find(sale).orElseThrow().productId();
-    String closed = "SELECT number FROM sale_unit WHERE sale = ? AND state = 'CLOSED' AND buyer IS NULL";
+    String closed =
+        "SELECT number FROM sale_unit WHERE sale = ? AND state = 'CLOSED' AND buyer IS NULL";
     for (int number : jdbc.sql(closed).param(sale).query((row, index) -> row.getInt(1)).list()) {
       catalog.restock("unit " + number + " of " + sale, productId);
-      jdbc.sql("UPDATE sale_unit SET state = 'RETURNED' WHERE sale = ? AND number = ?").params(sale, number).update();
+      jdbc.sql("UPDATE sale_unit SET state = 'RETURNED' WHERE sale = ? AND number = ?")
+          .params(sale, number)
+          .update();
     }
   }
 
   /** Reads by an update, so that the order is on the replica before the buyer hears of it. */
- Optional<String> orderOf(String sale, String buyer) {
-    return jdbc.sql("UPDATE sale_unit SET state = state WHERE sale = ? AND buyer = ? RETURNING order_id")
+  Optional<String> orderOf(String sale, String buyer) {
+    return jdbc.sql(
+            "UPDATE sale_unit SET state = state WHERE sale = ? AND buyer = ? RETURNING order_id")
         .params(sale, buyer)
         .query((row, number) -> row.getString(1))
         .optional();
@@ -93,7 +102,8 @@ class Sales {
 
   /** Returns a name for each unit that is not for sale: its buyer, or else its number. */
   List<String> buyers(String sale) {
-    return jdbc.sql("SELECT coalesce(buyer, number::text) FROM sale_unit WHERE sale = ? AND (buyer IS NOT NULL OR state <> 'OPEN')")
+    return jdbc.sql(
+            "SELECT coalesce(buyer, number::text) FROM sale_unit WHERE sale = ? AND (buyer IS NOT NULL OR state <> 'OPEN')")
         .param(sale)
         .query((row, number) -> row.getString(1))
         .list();

@@ -1,20 +1,22 @@
 package io.ashlar.examples.shop.payments;
 
-import java.lang.reflect.Method;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import java.util.Map;
-import org.springframework.http.MediaType;
-import java.util.Optional;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.examples.shop.contract.PaymentSettled;
 import io.ashlar.examples.shop.contract.Payments;
-import org.springframework.web.client.RestClient;
-import java.sql.ResultSet;
-import io.ashlar.spring.RpcService;
-import java.sql.SQLException;
 import io.ashlar.examples.shop.platform.ShopProperties;
-import org.springframework.boot.health.contributor.Status;
+import io.ashlar.spring.RpcService;
 import io.ashlar.spring.messaging.TransactionalOutbox;
-import static java.util.Objects.requireNonNull;
+import java.lang.reflect.Method;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.http.MediaType;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.web.client.RestClient;
+
 /**
  * Charges orders, and records the results. The order's id is the provider's idempotency key, so a
  * crash between the call and the commit leads to a second call but not to a second charge.
@@ -27,7 +29,11 @@ class Ledger implements Payments {
   private final TransactionalOutbox outbox;
   private final RestClient provider;
 
-  Ledger(JdbcClient jdbc, TransactionalOutbox outbox, ShopProperties shop, PaymentsPart.Provider properties) {
+  Ledger(
+      JdbcClient jdbc,
+      TransactionalOutbox outbox,
+      ShopProperties shop,
+      PaymentsPart.Provider properties) {
     this.jdbc = jdbc;
     this.outbox = outbox;
     provider = shop.client(properties.url());
@@ -44,7 +50,8 @@ class Ledger implements Payments {
       return settled.get();
     }
     // Asking again while a payment is pending also covers a webhook that was lost.
-    Payment payment = requireNonNull(post("/charges", orderId, new Charge(cents, method)).body(Payment.class));
+    Payment payment =
+        requireNonNull(post("/charges", orderId, new Charge(cents, method)).body(Payment.class));
     return jdbc.sql(
             """
             INSERT INTO payment AS p (order_id, cents, status, url) VALUES (?, ?, ?, ?)
@@ -77,7 +84,13 @@ class Ledger implements Payments {
   }
 
   private RestClient.ResponseSpec post(String path, String key, Object body) {
-    return provider.post().uri(path).header("Idempotency-Key", key).contentType(MediaType.APPLICATION_JSON).body(body).retrieve();
+    return provider
+        .post()
+        .uri(path)
+        .header("Idempotency-Key", key)
+        .contentType(MediaType.APPLICATION_JSON)
+        .body(body)
+        .retrieve();
   }
 
   private static Payment map(ResultSet row, int number) throws SQLException {

@@ -1,14 +1,15 @@
 package io.ashlar.examples.shop.payments;
 
-import org.springframework.context.annotation.ComponentScan;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
-import org.springframework.context.annotation.Profile;
 import java.net.URI;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.ComponentScan;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
 import org.springframework.validation.annotation.Validated;
+
 /** The beans of payments. */
 @Configuration(proxyBeanMethods = false)
 @Profile("payments")
@@ -23,5 +24,6 @@ public class PaymentsPart {
    */
   @Validated
   @ConfigurationProperties(prefix = "shop.payments", ignoreUnknownFields = false)
-  record Provider(@NotNull URI url, @NotBlank String signingSecret, @NotBlank String encryptionKey) {}
+  record Provider(
+      @NotNull URI url, @NotBlank String signingSecret, @NotBlank String encryptionKey) {}
 }

@@ -1,31 +1,33 @@
 package io.ashlar.examples.shop.payments;
 
-import java.util.Base64;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.KeyLengthException;
 import com.nimbusds.jose.crypto.DirectDecrypter;
-import java.time.Duration;
 import com.nimbusds.jwt.EncryptedJWT;
-import java.security.GeneralSecurityException;
-import java.util.HexFormat;
-import org.springframework.http.HttpStatus;
+import io.ashlar.examples.shop.platform.Problems;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
-import com.nimbusds.jose.JOSEException;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import com.nimbusds.jose.KeyLengthException;
-import javax.crypto.Mac;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.UUID;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.springframework.http.HttpStatus;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PostMapping;
-import io.ashlar.examples.shop.platform.Problems;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.scheduling.annotation.Scheduled;
-import javax.crypto.spec.SecretKeySpec;
-import org.springframework.transaction.support.TransactionTemplate;
-import java.util.UUID;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * Receives the provider's message that a transfer has arrived. Anyone can call this address, so the
  * message must prove its origin.
@@ -48,7 +50,11 @@ class Webhook {
   private final SecretKeySpec signingKey;
   private final DirectDecrypter decrypter;
 
-  Webhook(Ledger ledger, JdbcClient jdbc, TransactionTemplate transactions, PaymentsPart.Provider provider)
+  Webhook(
+      Ledger ledger,
+      JdbcClient jdbc,
+      TransactionTemplate transactions,
+      PaymentsPart.Provider provider)
       throws KeyLengthException {
     this.ledger = ledger;
     this.jdbc = jdbc;

@@ -1,21 +1,21 @@
 package io.ashlar.examples.shop.platform;
 
-import org.springframework.stereotype.Component;
+import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.metrics.ResilienceMetrics;
 import io.ashlar.resilience.shedding.Criticality;
+import io.ashlar.resilience.shedding.LoadShedder;
 import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import io.ashlar.resilience.keyed.KeyedLimiter;
-import io.ashlar.resilience.shedding.LoadShedder;
 import java.util.Locale;
-import org.springframework.web.filter.OncePerRequestFilter;
-import org.springframework.core.Ordered;
-import io.ashlar.resilience.limiter.RateLimitedException;
-import io.ashlar.resilience.metrics.ResilienceMetrics;
-import jakarta.servlet.ServletException;
 import java.util.Set;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.stereotype.Component;
+import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
  * Decides whether a request is served at all, before sessions or tokens cost anything. A limit for
@@ -40,7 +40,7 @@ class Admission extends OncePerRequestFilter {
   Admission(ShopProperties.Limits limits, LoadShedder shedder, ResilienceMetrics metrics) {
     this.shedder = shedder;
     cachedPages = LoadShedder.builder(shedder.limit()).name("cached-pages").build();
- addresses = limits.address().limiter("address");
+    addresses = limits.address().limiter("address");
     logins = limits.login().limiter("login");
     metrics.keyedLimiter(addresses).keyedLimiter(logins).shedder(shedder).shedder(cachedPages);
   }
@@ -54,8 +54,8 @@ class Admission extends OncePerRequestFilter {
       String post = request.getMethod().equals("POST") ? request.getServletPath() : "";
       limit(request, post);
       HttpServletRequest received = ReceivedRequest.of(request); // A slow upload holds no permit.
- LoadShedder door = isCached(request) ? cachedPages : shedder;
- door.acquire(criticality(post));
+      LoadShedder door = isCached(request) ? cachedPages : shedder;
+      door.acquire(criticality(post));
       try {
         chain.doFilter(received, response);
       } finally {
@@ -84,7 +84,9 @@ class Admission extends OncePerRequestFilter {
 
   private static boolean isCached(HttpServletRequest request) {
     String path = request.getServletPath();
-    return path.startsWith("/products/") || path.startsWith("/assets/") || (path.equals("/") && request.getQueryString() == null);
+    return path.startsWith("/products/")
+        || path.startsWith("/assets/")
+        || (path.equals("/") && request.getQueryString() == null);
   }
 
   private static Criticality criticality(String post) {

@@ -1,19 +1,16 @@
 package io.ashlar.examples.shop.platform;
 
-import org.springframework.stereotype.Component;
-import java.util.List;
-import java.util.Map;
-import org.springdoc.core.customizers.OpenApiCustomizer;
+import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.PathItem;
 import io.swagger.v3.oas.models.info.Info;
-import io.swagger.v3.oas.models.media.Content;
-import io.swagger.v3.oas.models.media.MediaType;
-import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.media.ArraySchema;
+import io.swagger.v3.oas.models.media.Content;
 import io.swagger.v3.oas.models.media.IntegerSchema;
+import io.swagger.v3.oas.models.media.MediaType;
 import io.swagger.v3.oas.models.media.ObjectSchema;
+import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.media.StringSchema;
 import io.swagger.v3.oas.models.responses.ApiResponse;
 import io.swagger.v3.oas.models.security.OAuthFlow;
@@ -22,7 +19,10 @@ import io.swagger.v3.oas.models.security.Scopes;
 import io.swagger.v3.oas.models.security.SecurityRequirement;
 import io.swagger.v3.oas.models.security.SecurityScheme;
 import io.swagger.v3.oas.models.servers.Server;
-import io.swagger.v3.oas.models.Components;
+import java.util.List;
+import java.util.Map;
+import org.springdoc.core.customizers.OpenApiCustomizer;
+import org.springframework.stereotype.Component;
 
 /** Completes the OpenAPI document that springdoc derives from the controllers. */
 @Component
@@ -92,7 +92,10 @@ class ApiDocument implements OpenApiCustomizer {
         new OAuthFlow()
             .authorizationUrl(shop.url() + "/oauth2/authorize")
             .tokenUrl(shop.url() + "/oauth2/token")
-            .scopes(new Scopes().addString("shop", "acts as a customer").addString("admin", "acts as an administrator, if the user is one"));
+            .scopes(
+                new Scopes()
+                    .addString("shop", "acts as a customer")
+                    .addString("admin", "acts as an administrator, if the user is one"));
     return new SecurityScheme()
         .type(SecurityScheme.Type.OAUTH2)
         .flows(new OAuthFlows().authorizationCode(code));

@@ -1,10 +1,12 @@
 package io.ashlar.examples.shop.platform;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import static java.util.Objects.requireNonNull;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * The position after a row, for keyset paging. An offset shifts when an earlier row is inserted or
  * deleted, so pages would skip or repeat rows. The sort key of the last row does not shift.

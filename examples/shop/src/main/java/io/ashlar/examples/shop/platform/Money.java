@@ -1,4 +1,5 @@
 package io.ashlar.examples.shop.platform;
+
 import java.math.BigDecimal;
 
 /** Formats amounts. The shop has one currency, and counts in cents. */

@@ -1,10 +1,9 @@
 package io.ashlar.examples.shop.platform;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.util.List;
 import java.util.function.Function;
-import java.math.BigDecimal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of a list.

@@ -1,29 +1,15 @@
 package io.ashlar.examples.shop.platform;
-import io.netty.resolver.DefaultAddressResolverGroup;
 
-import org.springframework.web.servlet.view.AbstractCachingViewResolver;
-import org.springframework.context.annotation.Bean;
-import org.springframework.core.io.ClassPathResource;
+import io.ashlar.resilience.shedding.LoadShedder;
 import io.lettuce.core.ClientOptions;
-import org.springframework.boot.data.redis.autoconfigure.ClientResourcesBuilderCustomizer;
-import org.springframework.context.annotation.Configuration;
+import io.lettuce.core.resource.Delay;
+import io.netty.resolver.DefaultAddressResolverGroup;
 import java.time.Duration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import java.util.HashMap;
-import java.io.IOException;
-import java.io.InputStreamReader;
+import org.springframework.boot.data.redis.autoconfigure.ClientResourcesBuilderCustomizer;
 import org.springframework.boot.data.redis.autoconfigure.LettuceClientOptionsBuilderCustomizer;
-import io.ashlar.resilience.shedding.LoadShedder;
-import java.util.Locale;
-import java.util.Map;
-import com.samskivert.mustache.Mustache;
-import org.jspecify.annotations.Nullable;
-import java.io.Reader;
-import com.samskivert.mustache.Template;
-import org.springframework.web.servlet.ViewResolver;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.lettuce.core.resource.Delay;
-import org.springframework.web.servlet.View;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
 /** Infrastructure that all parts share. */
 @Configuration(proxyBeanMethods = false)
@@ -37,12 +23,16 @@ class Platform {
   /** By default, Lettuce queues commands while Redis is down, and each request would wait. */
   @Bean
   LettuceClientOptionsBuilderCustomizer failWhileDisconnected() {
-    return options -> options.disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS);
+    return options ->
+        options.disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS);
   }
 
   /** Resolves names through the JVM, because Netty's resolver reads the hosts file only once. */
- @Bean
- ClientResourcesBuilderCustomizer reconnectQuickly() {
-    return resources -> resources.addressResolverGroup(DefaultAddressResolverGroup.INSTANCE).reconnectDelay(Delay.constant(Duration.ofMillis(500)));
+  @Bean
+  ClientResourcesBuilderCustomizer reconnectQuickly() {
+    return resources ->
+        resources
+            .addressResolverGroup(DefaultAddressResolverGroup.INSTANCE)
+            .reconnectDelay(Delay.constant(Duration.ofMillis(500)));
   }
 }

@@ -1,59 +1,59 @@
 package io.ashlar.examples.shop.platform;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
-import static java.util.stream.Collectors.joining;import org.apache.tomcat.util.http.InvalidParameterException;
+import static java.util.stream.Collectors.joining;
 
-import java.util.ArrayList;
-import org.springframework.validation.BindException;
+import com.nimbusds.jose.KeySourceException;
 import io.ashlar.resilience.CallRejectedException;
-import org.springframework.web.bind.annotation.ControllerAdvice;
-import org.springframework.web.ErrorResponseException;
-import org.springframework.web.bind.annotation.ExceptionHandler;
-import org.springframework.web.method.annotation.HandlerMethodValidationException;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.rpc.RpcException;
+import io.lettuce.core.RedisException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.springframework.http.HttpStatus;
-import org.springframework.http.HttpStatusCode;
 import java.io.IOException;
-import tools.jackson.core.JacksonException;
-import com.nimbusds.jose.KeySourceException;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.http.MediaType;
-import org.springframework.context.MessageSourceResolvable;
-import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
-import org.springframework.web.bind.MissingRequestHeaderException;
-import org.jspecify.annotations.Nullable;
-import org.springframework.validation.method.ParameterValidationResult;
-import java.util.regex.Pattern;
-import org.springframework.http.ProblemDetail;
-import io.ashlar.resilience.limiter.RateLimitedException;
-import org.springframework.web.bind.annotation.RequestHeader;
-import org.springframework.http.ResponseEntity;
-import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
-import io.ashlar.rpc.RpcException;
+import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
-import org.springframework.web.context.request.ServletWebRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.io.UncheckedIOException;
-import org.springframework.web.context.request.WebRequest;
-import static java.util.Objects.requireNonNull;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.lettuce.core.RedisException;
-import org.springframework.validation.FieldError;
-import org.springframework.beans.TypeMismatchException;
+import org.apache.tomcat.util.http.InvalidParameterException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.MessageSourceResolvable;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.MediaType;
+import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
+import org.springframework.validation.BindException;
+import org.springframework.validation.FieldError;
+import org.springframework.validation.method.ParameterValidationResult;
+import org.springframework.web.ErrorResponseException;
+import org.springframework.web.bind.MissingRequestHeaderException;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.context.request.ServletWebRequest;
+import org.springframework.web.context.request.WebRequest;
+import org.springframework.web.method.annotation.HandlerMethodValidationException;
+import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
+import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /** Turns every failure into problem details (RFC 9457) for the API, or an error page otherwise. */
 @ControllerAdvice
 public class Problems extends ResponseEntityExceptionHandler {
   /** The request attribute that explains a failure on the error page. */
- static final String DETAIL = "shop.detail";
+  static final String DETAIL = "shop.detail";
 
- private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
   private static final String UNAVAILABLE = "A part of the shop is unavailable. Retry later.";
 
   /** Lost connections, deadlocks, exhausted resources and shutdowns. */
@@ -64,7 +64,8 @@ public class Problems extends ResponseEntityExceptionHandler {
 
   /** {@return an exception that becomes a response with this status} */
   public static ErrorResponseException of(HttpStatus status, String detail) {
-    return new ErrorResponseException(status, ProblemDetail.forStatusAndDetail(status, detail), null);
+    return new ErrorResponseException(
+        status, ProblemDetail.forStatusAndDetail(status, detail), null);
   }
 
   /** {@return an exception that becomes a 400 and names a field} */
@@ -87,18 +88,25 @@ public class Problems extends ResponseEntityExceptionHandler {
       HttpServletRequest request, HttpServletResponse response, HttpStatus status, String detail)
       throws IOException {
     if (isPage(request.getRequestURI())) {
- showPage(request, response, status, detail);
- } else {
- write(response, status, detail);
- }
- }
+      showPage(request, response, status, detail);
+    } else {
+      write(response, status, detail);
+    }
+  }
 
- private static void showPage(HttpServletRequest request, HttpServletResponse response, HttpStatusCode status, String detail) throws IOException {
- request.setAttribute(DETAIL, detail);
- response.sendError(status.value());
- }
+  private static void showPage(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      HttpStatusCode status,
+      String detail)
+      throws IOException {
+    request.setAttribute(DETAIL, detail);
+    response.sendError(status.value());
+  }
 
- static void write(HttpServletResponse response, HttpStatus status, String detail) throws IOException {
+  /** Writes problem details without an exception. The detail must be a constant. */
+  public static void write(HttpServletResponse response, HttpStatus status, String detail)
+      throws IOException {
     String json =
         "{\"title\":\"%s\",\"status\":%s,\"detail\":\"%s\"}"
             .formatted(status.getReasonPhrase(), status.value(), detail);
@@ -108,12 +116,14 @@ public class Problems extends ResponseEntityExceptionHandler {
   }
 
   /** Responds to malformed input, a rejection or an outage, and returns false otherwise. */
- static boolean sendIfExpected(
+  static boolean sendIfExpected(
       HttpServletRequest request, HttpServletResponse response, Throwable failure)
       throws IOException {
     CallRejectedException rejection = find(failure, CallRejectedException.class);
     // For example, a NUL character or invalid UTF-8 in a string.
-    boolean isMalformed = sqlState(failure).startsWith("22") || find(failure, InvalidParameterException.class) != null;
+    boolean isMalformed =
+        sqlState(failure).startsWith("22")
+            || find(failure, InvalidParameterException.class) != null;
     if (response.isCommitted() || (rejection == null && !isMalformed && !isOutage(failure))) {
       return false;
     }
@@ -155,15 +165,18 @@ public class Problems extends ResponseEntityExceptionHandler {
       WebRequest request) {
     ServletWebRequest servlet = (ServletWebRequest) request;
     List<Violation> violations = violations(failure);
- if (isPage(servlet.getRequest().getRequestURI())) {
- String detail = violations.isEmpty() && failure instanceof ErrorResponseException own ? requireNonNullElse(own.getBody().getDetail(), "") : describe(violations);
+    if (isPage(servlet.getRequest().getRequestURI())) {
+      String detail =
+          violations.isEmpty() && failure instanceof ErrorResponseException own
+              ? requireNonNullElse(own.getBody().getDetail(), "")
+              : describe(violations);
       try {
         showPage(servlet.getRequest(), requireNonNull(servlet.getResponse()), status, detail);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
       return null;
-}
+    }
     return super.handleExceptionInternal(
         failure, violations.isEmpty() ? body : problem(violations), headers, status, request);
   }
@@ -175,8 +188,10 @@ public class Problems extends ResponseEntityExceptionHandler {
     if (failure instanceof HandlerMethodValidationException invalid) {
       List<Violation> violations = new ArrayList<>();
       for (ParameterValidationResult result : invalid.getParameterValidationResults()) {
-        RequestHeader header = result.getMethodParameter().getParameterAnnotation(RequestHeader.class);
-        String name = header == null ? result.getMethodParameter().getParameterName() : header.value();
+        RequestHeader header =
+            result.getMethodParameter().getParameterAnnotation(RequestHeader.class);
+        String name =
+            header == null ? result.getMethodParameter().getParameterName() : header.value();
         result.getResolvableErrors().forEach(error -> violations.add(violation("" + name, error)));
       }
       return violations;
@@ -200,7 +215,8 @@ public class Problems extends ResponseEntityExceptionHandler {
   private static Violation violation(String parameter, MessageSourceResolvable error) {
     String message = String.valueOf(error.getDefaultMessage());
     return error instanceof FieldError field
-        ? new Violation(field.getField(), field.isBindingFailure() ? "has an invalid value" : message)
+        ? new Violation(
+            field.getField(), field.isBindingFailure() ? "has an invalid value" : message)
         : new Violation(parameter, message);
   }
 
@@ -212,7 +228,9 @@ public class Problems extends ResponseEntityExceptionHandler {
   }
 
   private static String describe(List<Violation> violations) {
-    return violations.stream().map(violation -> violation.field() + " " + violation.message()).collect(joining("; "));
+    return violations.stream()
+        .map(violation -> violation.field() + " " + violation.message())
+        .collect(joining("; "));
   }
 
   static boolean isPage(String path) {

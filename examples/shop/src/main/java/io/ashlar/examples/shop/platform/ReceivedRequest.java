@@ -1,11 +1,12 @@
 package io.ashlar.examples.shop.platform;
 
-import java.io.ByteArrayInputStream;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletRequestWrapper;
-import java.io.IOException;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+
 /** A request whose body has arrived, so that serving it does not wait for a slow client. */
 final class ReceivedRequest extends HttpServletRequestWrapper {
   /** More than any handler accepts. */

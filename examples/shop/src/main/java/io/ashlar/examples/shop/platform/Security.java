@@ -1,36 +1,46 @@
 package io.ashlar.examples.shop.platform;
 
+import static org.springframework.http.HttpMethod.GET;
+import static org.springframework.http.HttpMethod.POST;
+import static org.springframework.security.config.Customizer.withDefaults;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import org.springframework.security.authentication.InternalAuthenticationServiceException;
-import org.springframework.security.core.context.SecurityContextHolder;import org.springframework.security.access.AccessDeniedException;
-import org.springframework.security.core.AuthenticationException;
-
-import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
-import org.springframework.security.web.access.AccessDeniedHandler;
-import org.springframework.security.web.AuthenticationEntryPoint;
 import org.springframework.context.annotation.Bean;
-import org.springframework.security.oauth2.server.resource.web.BearerTokenAuthenticationEntryPoint;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.http.HttpMethod;
-import org.springframework.security.config.annotation.web.builders.HttpSecurity;
-import org.springframework.http.HttpStatus;
-import org.springframework.security.web.SecurityFilterChain;
-import org.springframework.security.config.http.SessionCreationPolicy;
-import org.springframework.security.core.session.SessionRegistry;
-import static org.springframework.security.config.Customizer.withDefaults;
 import org.springframework.core.annotation.Order;
-import static org.springframework.http.HttpMethod.GET;
-import static org.springframework.http.HttpMethod.POST;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpStatus;
+import org.springframework.security.access.AccessDeniedException;
+import org.springframework.security.authentication.InternalAuthenticationServiceException;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
+import org.springframework.security.config.http.SessionCreationPolicy;
+import org.springframework.security.core.AuthenticationException;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.oauth2.server.resource.web.BearerTokenAuthenticationEntryPoint;
+import org.springframework.security.web.AuthenticationEntryPoint;
+import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.access.AccessDeniedHandler;
 
 /** The access rules: tokens for the API, nothing for the shop window, sessions for the rest. */
 @Configuration(proxyBeanMethods = false)
 class Security {
   /** Paths that are the same for all visitors, or that check their callers themselves. */
   static final String[] PUBLIC = {
-    "/", "/products/**", "/sales/**", "/assets/**", "/error", "/webhooks/**", "/actuator/**",
-    "/openapi/**", "/swagger-ui/**", "/swagger-ui.html", "/favicon.ico"
+    "/",
+    "/products/**",
+    "/sales/**",
+    "/assets/**",
+    "/error",
+    "/webhooks/**",
+    "/actuator/**",
+    "/openapi/**",
+    "/swagger-ui/**",
+    "/swagger-ui.html",
+    "/favicon.ico"
   };
 
   private static final String CONTENT_POLICY =
@@ -52,19 +62,25 @@ class Security {
         .securityMatcher("/api/**")
         .authorizeHttpRequests(rules ->
             rules
-                .requestMatchers(GET, "/api/*/products/**", "/api/v1/sales/*").permitAll()
-                .requestMatchers(HttpMethod.HEAD, "/api/*/products/**").permitAll()
-                .requestMatchers("/api/*/products/**").hasAnyAuthority("ROLE_ADMIN", "SCOPE_catalog")
-                .requestMatchers(POST, "/api/v1/sales/*/orders").hasRole("CUSTOMER")
-                .requestMatchers("/api/v1/sales/**", "/api/v1/users/**").hasRole("ADMIN")
-                .anyRequest().hasRole("CUSTOMER"))
+                .requestMatchers(GET, "/api/*/products/**", "/api/v1/sales/*")
+                .permitAll()
+                .requestMatchers(HttpMethod.HEAD, "/api/*/products/**")
+                .permitAll()
+                .requestMatchers("/api/*/products/**")
+                .hasAnyAuthority("ROLE_ADMIN", "SCOPE_catalog")
+                .requestMatchers(POST, "/api/v1/sales/*/orders")
+                .hasRole("CUSTOMER")
+                .requestMatchers("/api/v1/sales/**", "/api/v1/users/**")
+                .hasRole("ADMIN")
+                .anyRequest()
+                .hasRole("CUSTOMER"))
         .oauth2ResourceServer(server ->
             server
                 .jwt(jwt -> jwt.jwtAuthenticationConverter(Tokens.authorities()))
                 .authenticationEntryPoint(unauthorized)
                 .accessDeniedHandler(forbidden))
-        .exceptionHandling(errors ->
-            errors.authenticationEntryPoint(unauthorized).accessDeniedHandler(forbidden))
+        .exceptionHandling(
+            errors -> errors.authenticationEntryPoint(unauthorized).accessDeniedHandler(forbidden))
         .build();
   }
 
@@ -92,18 +108,23 @@ class Security {
         .build();
   }
 
-  private static void onFailedLogin(HttpServletRequest request, HttpServletResponse response, AuthenticationException failure) throws IOException {
+  private static void onFailedLogin(
+      HttpServletRequest request, HttpServletResponse response, AuthenticationException failure)
+      throws IOException {
     if (failure instanceof InternalAuthenticationServiceException) {
       throw failure; // An outage is no wrong password.
     }
     response.sendRedirect("/login?error");
   }
 
-  private static void onInvalidForm(HttpServletRequest request, HttpServletResponse response, AccessDeniedException failure) throws IOException {
+  private static void onInvalidForm(
+      HttpServletRequest request, HttpServletResponse response, AccessDeniedException failure)
+      throws IOException {
     if (SecurityContextHolder.getContext().getAuthentication() == null) {
       response.sendRedirect("/login?expired");
     } else {
-      Problems.send(request, response, HttpStatus.FORBIDDEN, "This form has expired. Load its page again.");
+      Problems.send(
+          request, response, HttpStatus.FORBIDDEN, "This form has expired. Load its page again.");
     }
   }
 
@@ -113,7 +134,8 @@ class Security {
         .csrf(AbstractHttpConfigurer::disable)
         .logout(AbstractHttpConfigurer::disable)
         .requestCache(AbstractHttpConfigurer::disable)
-        .sessionManagement(sessions -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS));
+        .sessionManagement(
+            sessions -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS));
   }
 
   private static HttpSecurity withHeaders(HttpSecurity http) {
@@ -122,8 +144,8 @@ class Security {
             .frameOptions(frames -> frames.deny())
             // Browsers would insist on HTTPS for every port of localhost.
             .httpStrictTransportSecurity(hsts ->
-                hsts.requestMatcher(request ->
-                    request.isSecure() && !request.getServerName().equals("localhost")))
+                hsts.requestMatcher(
+                    request -> request.isSecure() && !request.getServerName().equals("localhost")))
             .contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_POLICY)));
   }
 }

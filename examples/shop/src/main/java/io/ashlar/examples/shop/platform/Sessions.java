@@ -1,28 +1,28 @@
 package io.ashlar.examples.shop.platform;
 
-import org.springframework.data.redis.serializer.JdkSerializationRedisSerializer;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.session.data.redis.RedisIndexedSessionRepository;
-import org.springframework.data.redis.serializer.RedisSerializer;
-import org.springframework.session.data.redis.RedisSessionMapper;
-import org.springframework.session.config.SessionRepositoryCustomizer;import org.springframework.data.redis.serializer.SerializationException;
-
-import org.springframework.util.AntPathMatcher;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.session.web.http.CookieHttpSessionIdResolver;
-import org.springframework.session.web.http.DefaultCookieSerializer;
-import org.springframework.session.FindByIndexNameSessionRepository;
-import jakarta.servlet.http.HttpServletRequest;
-import org.springframework.security.web.session.HttpSessionEventPublisher;
-import org.springframework.session.web.http.HttpSessionIdResolver;
-import java.util.List;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.data.redis.serializer.JdkSerializationRedisSerializer;
+import org.springframework.data.redis.serializer.RedisSerializer;
+import org.springframework.data.redis.serializer.SerializationException;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.core.session.SessionRegistryImpl;
-import org.springframework.session.security.SpringSessionBackedSessionRegistry;
-import java.util.stream.Stream;
+import org.springframework.security.web.session.HttpSessionEventPublisher;
+import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
+import org.springframework.session.config.SessionRepositoryCustomizer;
+import org.springframework.session.data.redis.RedisIndexedSessionRepository;
+import org.springframework.session.data.redis.RedisSessionMapper;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
+import org.springframework.session.web.http.CookieHttpSessionIdResolver;
+import org.springframework.session.web.http.DefaultCookieSerializer;
+import org.springframework.session.web.http.HttpSessionIdResolver;
+import org.springframework.util.AntPathMatcher;
 
 /** Sessions live in Redis, or in this process with the profile {@code sticky}. */
 @Configuration(proxyBeanMethods = false)
@@ -32,7 +32,9 @@ class Sessions {
   SessionRegistry sessionRegistry(
       ObjectProvider<FindByIndexNameSessionRepository<? extends Session>> redis) {
     FindByIndexNameSessionRepository<? extends Session> shared = redis.getIfAvailable();
-    return shared == null ? new SessionRegistryImpl() : new SpringSessionBackedSessionRegistry<>(shared);
+    return shared == null
+        ? new SessionRegistryImpl()
+        : new SpringSessionBackedSessionRegistry<>(shared);
   }
 
   /** Reads what another release has written as absent, so that its user simply logs in again. */

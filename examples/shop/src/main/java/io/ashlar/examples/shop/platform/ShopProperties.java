@@ -1,15 +1,16 @@
 package io.ashlar.examples.shop.platform;
 
-import java.time.temporal.ChronoUnit;
-import org.springframework.boot.convert.DurationUnit;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import java.time.Duration;
 import io.ashlar.resilience.keyed.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
-import org.springframework.web.client.RestClient;
-import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import java.net.URI;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.web.client.RestClient;
+
 /**
  * The properties of every process; {@code application.yaml} explains them.
  *
@@ -20,7 +21,7 @@ import java.net.URI;
 public record ShopProperties(URI url, @DurationUnit(ChronoUnit.SECONDS) Duration timeout) {
   /** The limits in front of all requests. */
   @ConfigurationProperties(prefix = "shop.limits", ignoreUnknownFields = false)
- record Limits(Quota address, Quota login, int concurrentRequests) {}
+  record Limits(Quota address, Quota login, int concurrentRequests) {}
 
   /** A token bucket. */
   public record Quota(long permits, @DurationUnit(ChronoUnit.SECONDS) Duration period, long burst) {

@@ -1,37 +1,32 @@
 package io.ashlar.examples.shop.platform;
 
-import org.springframework.web.servlet.view.AbstractCachingViewResolver;
-import org.springframework.context.annotation.Bean;
-import org.springframework.core.io.ClassPathResource;
-import io.lettuce.core.ClientOptions;
-import org.springframework.boot.data.redis.autoconfigure.ClientResourcesBuilderCustomizer;
-import org.springframework.context.annotation.Configuration;
-import java.time.Duration;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import java.util.HashMap;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.samskivert.mustache.Mustache;
+import com.samskivert.mustache.Template;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import org.springframework.boot.data.redis.autoconfigure.LettuceClientOptionsBuilderCustomizer;
-import io.ashlar.resilience.shedding.LoadShedder;
+import java.io.Reader;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import com.samskivert.mustache.Mustache;
 import org.jspecify.annotations.Nullable;
-import java.io.Reader;
-import com.samskivert.mustache.Template;
-import org.springframework.web.servlet.ViewResolver;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.lettuce.core.resource.Delay;
-import org.springframework.web.servlet.View;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.stereotype.Component;
+import org.springframework.web.servlet.View;
+import org.springframework.web.servlet.view.AbstractCachingViewResolver;
 
 /** Renders {@code templates/NAME.html}. Boot's own Mustache view compiles for each request. */
 @Component("viewResolver") // This name replaces Boot's content negotiation: a page is always HTML.
 @Order(0)
 class Templates extends AbstractCachingViewResolver {
   private final Mustache.Compiler compiler =
-      Mustache.compiler().escapeHTML(true).defaultValue("").emptyStringIsFalse(true).withLoader(Templates::template);
+      Mustache.compiler()
+          .escapeHTML(true)
+          .defaultValue("")
+          .emptyStringIsFalse(true)
+          .withLoader(Templates::template);
 
   @Override
   protected @Nullable View loadView(String name, Locale locale) {

@@ -1,28 +1,28 @@
 package io.ashlar.examples.shop.platform;
 
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.security.oauth2.server.resource.authentication.DelegatingJwtGrantedAuthoritiesConverter;
-import org.springframework.security.oauth2.core.DelegatingOAuth2TokenValidator;
-import java.time.Duration;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
-import org.springframework.security.oauth2.jwt.JwtAudienceValidator;
-import io.ashlar.rpc.auth.JwtAuthentication;
-import org.springframework.security.oauth2.server.resource.authentication.JwtAuthenticationConverter;
-import org.springframework.security.oauth2.jwt.JwtDecoder;
-import org.springframework.security.oauth2.server.resource.authentication.JwtGrantedAuthoritiesConverter;
-import org.springframework.security.oauth2.jwt.JwtIssuerValidator;
-import org.springframework.security.oauth2.jwt.JwtTimestampValidator;
-import java.net.MalformedURLException;
-import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
-import org.springframework.context.annotation.Profile;
-import io.ashlar.spring.rpc.RpcCustomizer;
-import io.ashlar.rpc.RpcServerBuilder;
-import java.net.URI;
-import org.springframework.beans.factory.annotation.Value;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
+import io.ashlar.rpc.RpcServerBuilder;
+import io.ashlar.rpc.auth.JwtAuthentication;
+import io.ashlar.spring.rpc.RpcCustomizer;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.time.Duration;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
+import org.springframework.security.oauth2.core.DelegatingOAuth2TokenValidator;
+import org.springframework.security.oauth2.jwt.JwtAudienceValidator;
+import org.springframework.security.oauth2.jwt.JwtDecoder;
+import org.springframework.security.oauth2.jwt.JwtIssuerValidator;
+import org.springframework.security.oauth2.jwt.JwtTimestampValidator;
+import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
+import org.springframework.security.oauth2.server.resource.authentication.DelegatingJwtGrantedAuthoritiesConverter;
+import org.springframework.security.oauth2.server.resource.authentication.JwtAuthenticationConverter;
+import org.springframework.security.oauth2.server.resource.authentication.JwtGrantedAuthoritiesConverter;
 
 /** Checks access tokens, for REST and for rpc, without a call to the part that has issued them. */
 @Configuration(proxyBeanMethods = false)
@@ -48,7 +48,8 @@ public class Tokens {
   /** A service downloads the public keys, and keeps them while their issuer is down. */
   @Bean
   @Profile("!accounts")
-  JWKSource<SecurityContext> publicKeys(@Value("${shop.accounts.url}") URI accounts, ShopProperties shop)
+  JWKSource<SecurityContext> publicKeys(
+      @Value("${shop.accounts.url}") URI accounts, ShopProperties shop)
       throws MalformedURLException {
     int millis = Math.toIntExact(shop.timeout().toMillis());
     return JWKSourceBuilder.create(

@@ -1,21 +1,22 @@
 package io.ashlar.examples.shop.standin;
 
-import com.nimbusds.jose.crypto.DirectEncrypter;
-import com.nimbusds.jwt.EncryptedJWT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.nimbusds.jose.EncryptionMethod;
-import java.security.GeneralSecurityException;
-import java.util.HexFormat;
-import java.time.Instant;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWEAlgorithm;
 import com.nimbusds.jose.JWEHeader;
+import com.nimbusds.jose.crypto.DirectEncrypter;
+import com.nimbusds.jwt.EncryptedJWT;
 import com.nimbusds.jwt.JWTClaimsSet;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.UUID;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import java.net.URI;
-import java.util.UUID;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.http.HttpRequest;
 
 /** A webhook as it crosses the network: encrypted, and then signed. */
 public record Delivery(long time, String nonce, String signature, String body) {
@@ -30,7 +31,8 @@ public record Delivery(long time, String nonce, String signature, String body) {
       String nonce = UUID.randomUUID().toString();
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(signingSecret.getBytes(UTF_8), "HmacSHA256"));
-      byte[] signature = mac.doFinal((time.getEpochSecond() + "." + nonce + "." + body).getBytes(UTF_8));
+      byte[] signature =
+          mac.doFinal((time.getEpochSecond() + "." + nonce + "." + body).getBytes(UTF_8));
       return new Delivery(time.getEpochSecond(), nonce, HexFormat.of().formatHex(signature), body);
     } catch (JOSEException | GeneralSecurityException e) {
       throw new IllegalStateException(e);

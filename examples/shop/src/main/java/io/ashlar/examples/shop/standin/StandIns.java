@@ -1,36 +1,37 @@
 package io.ashlar.examples.shop.standin;
-import java.math.BigDecimal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+import static java.util.stream.Collectors.joining;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.springframework.web.util.HtmlUtils;
-import java.net.http.HttpClient;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.time.Instant;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.net.URI;
-import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
-import java.net.http.HttpResponse;
+import org.springframework.web.util.HtmlUtils;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A payment provider and a mail server on one loopback port. Like Stripe or a mail API, both
@@ -51,12 +52,14 @@ public final class StandIns implements AutoCloseable {
     }
 
     static Reply page(String title, String html) {
-      String page = """
-      <!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-      <title>Stand-in</title><body style="font: 16px/1.6 system-ui; max-width: 40rem; margin: 2rem auto; padding: 1rem">
-      <meta name="color-scheme" content="light dark"><h1>%s</h1>%s
-      """.formatted(title, html);
- return new Reply(200, "text/html; charset=utf-8", page);
+      String page =
+          """
+          <!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+          <title>Stand-in</title><body style="font: 16px/1.6 system-ui; max-width: 40rem; margin: 2rem auto; padding: 1rem">
+          <meta name="color-scheme" content="light dark"><h1>%s</h1>%s
+          """
+              .formatted(title, html);
+      return new Reply(200, "text/html; charset=utf-8", page);
     }
   }
 
@@ -141,7 +144,10 @@ public final class StandIns implements AutoCloseable {
 
   private Reply route(HttpExchange exchange) throws IOException {
     String[] path = exchange.getRequestURI().getPath().split("/", 3);
-    String key = path.length > 2 ? path[2] : String.valueOf(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
+    String key =
+        path.length > 2
+            ? path[2]
+            : String.valueOf(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
     byte[] body = exchange.getRequestBody().readAllBytes();
     Charge known = charges.get(key);
     Reply missing = new Reply(404, "text/plain", "not found");
@@ -166,7 +172,11 @@ public final class StandIns implements AutoCloseable {
           default -> "DECLINED";
         };
     Charge first = new Charge(request.get("cents").asLong(), status);
-    Charge charge = charges.update(key, known -> status.equals("PENDING") ? requireNonNullElse(known, first) : once(known, first));
+    Charge charge =
+        charges.update(
+            key,
+            known ->
+                status.equals("PENDING") ? requireNonNullElse(known, first) : once(known, first));
     return Reply.json(Map.of("status", charge.status(), "url", url() + "/pay/" + key));
   }
 
@@ -189,7 +199,12 @@ public final class StandIns implements AutoCloseable {
 
   private Reply transfer(String key) throws IOException {
     Charge charge =
-        charges.update(key, known -> requireNonNull(known).status().equals("PENDING") ? new Charge(known.cents(), "PAID") : known);
+        charges.update(
+            key,
+            known ->
+                requireNonNull(known).status().equals("PENDING")
+                    ? new Charge(known.cents(), "PAID")
+                    : known);
     if (charge.status().equals("PAID")) {
       Delivery delivery = webhook(key, Instant.now());
       // One attempt is enough, because the shop also polls.
@@ -198,11 +213,16 @@ public final class StandIns implements AutoCloseable {
               .sendAsync(delivery.to(shop).build(), HttpResponse.BodyHandlers.discarding())
               .thenRun(() -> wiretap.put(key, delivery));
     }
-    return Reply.page("Payment " + charge.status().toLowerCase(Locale.ROOT), "<a href=\"%s/orders/%s\">Back to the shop</a>".formatted(shop, key));
+    return Reply.page(
+        "Payment " + charge.status().toLowerCase(Locale.ROOT),
+        "<a href=\"%s/orders/%s\">Back to the shop</a>".formatted(shop, key));
   }
 
   private static Reply paymentPage(Charge charge) {
-    String form = "<form method=\"post\"><button>Transfer $" + BigDecimal.valueOf(charge.cents(), 2) + "</button></form>";
+    String form =
+        "<form method=\"post\"><button>Transfer $"
+            + BigDecimal.valueOf(charge.cents(), 2)
+            + "</button></form>";
     return Reply.page("The payment provider", form);
   }
 
@@ -211,7 +231,10 @@ public final class StandIns implements AutoCloseable {
     Collections.reverse(all);
     return Reply.page(
         "The latest mails",
-        all.stream().limit(100).map(mail -> "<p>" + HtmlUtils.htmlEscape(mail.to() + ": " + mail.subject())).collect(joining()));
+        all.stream()
+            .limit(100)
+            .map(mail -> "<p>" + HtmlUtils.htmlEscape(mail.to() + ": " + mail.subject()))
+            .collect(joining()));
   }
 
   @Override

@@ -1,16 +1,17 @@
 package io.ashlar.examples.shop.attack;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.util.Map;
-import java.nio.file.Path;
-import java.io.PrintStream;
-import io.ashlar.examples.shop.RunningShop;
-import io.ashlar.examples.shop.ShopApplication;
-import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.examples.shop.RunningShop;
+import io.ashlar.examples.shop.ShopApplication;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class AttackScriptTest {
   /** The buckets of production, but without a refill, so that a slow machine can exhaust them. */
@@ -36,6 +37,11 @@ class AttackScriptTest {
 
   @Test
   void documentListsEveryAttack() {
-    assertThat(Path.of("docs/attacks.md")).content().contains(Attacks.ALL.stream().map(attack -> "| " + attack.name() + " | " + attack.defence() + " |").toList());
+    assertThat(Path.of("docs/attacks.md"))
+        .content()
+        .contains(
+            Attacks.ALL.stream()
+                .map(attack -> "| " + attack.name() + " | " + attack.defence() + " |")
+                .toList());
   }
 }
