@@ -23,7 +23,7 @@ public final class Ports {
    */
   public static int findFree(int count) {
     for (int attempt = 0; attempt < 1_000 && count < BLOCK; attempt++) {
-      int block = 10_000 + BLOCK * ThreadLocalRandom.current().nextInt(150);
+      int block = 10_000 + BLOCK * ThreadLocalRandom.current().nextInt(100);
       try {
         RESERVATIONS.add(new ServerSocket(block, 1, InetAddress.getLoopbackAddress()));
       } catch (IOException reserved) {

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 final class Ports {
   /** Below the ephemeral range, so no outgoing connection takes the port of a killed service. */
   private static final AtomicInteger NEXT =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(10_000, 14_000));
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(13_200, 13_900));
 
   private Ports() {}
 
