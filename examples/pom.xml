@@ -40,6 +40,12 @@
         <artifactId>s2-geometry</artifactId>
         <version>${s2-geometry.version}</version>
       </dependency>
+      <!-- Jetty brings two versions. -->
+      <dependency>
+        <groupId>jakarta.annotation</groupId>
+        <artifactId>jakarta.annotation-api</artifactId>
+        <version>2.1.1</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -27,6 +27,7 @@
     <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
 
     <spring-boot.version>4.2.0</spring-boot.version>
+    <scala.version>2.13.18</scala.version>
     <springdoc.version>3.2.0</springdoc.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <!-- The parent's versions precede an imported BOM, so these repeat Boot's. -->
@@ -56,6 +57,17 @@
         <version>${spring-boot.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- The broker brings two versions of Scala. -->
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>${scala.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
