@@ -21,8 +21,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Coverage is not measured in child processes, and the paths that a fault takes vary between runs. -->
-    <ashlar.coverage.line>0.75</ashlar.coverage.line>
-    <ashlar.coverage.branch>0.70</ashlar.coverage.branch>
+    <ashlar.coverage.line>0.85</ashlar.coverage.line>
+    <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
 
     <javalin.version>7.3.0</javalin.version>
     <s2-geometry.version>2.0.0</s2-geometry.version>

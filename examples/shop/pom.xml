@@ -23,7 +23,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- The services of the split shop are processes, where coverage is not measured. -->
-    <ashlar.coverage.line>0.85</ashlar.coverage.line>
+    <ashlar.coverage.line>0.90</ashlar.coverage.line>
     <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
 
     <spring-boot.version>4.2.0</spring-boot.version>
