@@ -43,6 +43,7 @@
     <module>distributed-kv/tool</module>
     <module>coordination</module>
     <module>capacity</module>
+    <module>spring-boot/observability</module>
     <module>spring-boot</module>
     <module>benchmarks</module>
     <module>examples/shop</module>

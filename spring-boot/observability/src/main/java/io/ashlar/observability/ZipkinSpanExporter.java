@@ -1,0 +1,165 @@
+package io.ashlar.observability;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.sdk.common.CompletableResultCode;
+import io.opentelemetry.sdk.trace.data.EventData;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import zipkin2.Endpoint;
+import zipkin2.Span;
+import zipkin2.codec.SpanBytesEncoder;
+import zipkin2.reporter.BytesMessageSender;
+import zipkin2.reporter.urlconnection.URLConnectionSender;
+
+/**
+ * Sends OpenTelemetry's spans in Zipkin's JSON format, which Jaeger accepts, too. Prefer OTLP if
+ * your server has it.
+ *
+ * <pre>{@code
+ * SpanExporter exporter = ZipkinSpanExporter.create(URI.create("http://zipkin:9411/api/v2/spans"));
+ * SdkTracerProvider.builder().addSpanProcessor(BatchSpanProcessor.builder(exporter).build());
+ * }</pre>
+ *
+ * <p>An export blocks, so use a {@code BatchSpanProcessor}. It is not retried: its spans are
+ * counted as lost, and the first failure in a row is logged. Attributes become tags, events become
+ * annotations, and links are omitted.
+ *
+ * <p>Thread-safe. Needs {@code io.opentelemetry:opentelemetry-sdk-trace}, {@code io.zipkin.zipkin2:zipkin} and {@code
+ * io.zipkin.reporter2:zipkin-sender-urlconnection}.
+ */
+public final class ZipkinSpanExporter implements SpanExporter {
+  private static final Logger LOG = LoggerFactory.getLogger(ZipkinSpanExporter.class);
+  private static final int TIMEOUT_MILLIS = 10_000;
+  private static final AttributeKey<String> SERVICE = AttributeKey.stringKey("service.name");
+  private static final AttributeKey<String> PEER = AttributeKey.stringKey("peer.service");
+
+  private final BytesMessageSender sender;
+  private final LongAdder lost = new LongAdder();
+  private final AtomicBoolean isFailing = new AtomicBoolean();
+
+  private ZipkinSpanExporter(BytesMessageSender sender) {
+    this.sender = sender;
+  }
+
+  /**
+   * Creates an exporter. The server need not be running yet.
+   *
+   * @param endpoint such as {@code http://localhost:9411/api/v2/spans}
+   * @return the exporter, with time-outs of 10 seconds
+   * @throws IllegalArgumentException if the endpoint is no HTTP URL with a path
+   */
+  public static ZipkinSpanExporter create(URI endpoint) {
+    if (!endpoint.toString().matches("https?://[^/]+/.+")) {
+      throw new IllegalArgumentException(
+          "endpoint=" + endpoint + ", must be a URL such as http://localhost:9411/api/v2/spans");
+    }
+    return new ZipkinSpanExporter(
+        URLConnectionSender.newBuilder()
+            .endpoint(endpoint.toString())
+            .connectTimeout(TIMEOUT_MILLIS)
+            .readTimeout(TIMEOUT_MILLIS)
+            .build());
+  }
+
+  @Override
+  public CompletableResultCode export(Collection<SpanData> spans) {
+    try {
+      List<byte[]> encoded =
+          spans.stream().map(span -> SpanBytesEncoder.JSON_V2.encode(convert(span))).toList();
+      sender.send(encoded);
+      if (isFailing.getAndSet(false)) {
+        LOG.atInfo().addKeyValue("lost", lost.sum()).log("Spans are exported again");
+      }
+      return CompletableResultCode.ofSuccess();
+    } catch (IOException | RuntimeException e) {
+      lost.add(spans.size());
+      if (!isFailing.getAndSet(true)) {
+        LOG.atWarn().addKeyValue("cause", e).log("Spans are lost until {} responds: {}", sender, e.toString());
+      }
+      return CompletableResultCode.ofFailure();
+    }
+  }
+
+  private static Span convert(SpanData data) {
+    Span.Builder span =
+        Span.newBuilder()
+            .traceId(data.getTraceId())
+            .id(data.getSpanId())
+            .parentId(data.getParentSpanContext().isValid() ? data.getParentSpanId() : null)
+            .name(data.getName())
+            .kind(kindOf(data))
+            .timestamp(NANOSECONDS.toMicros(data.getStartEpochNanos()))
+            // Zero would mean that the span has not ended.
+            .duration(Math.max(1, NANOSECONDS.toMicros(data.getEndEpochNanos() - data.getStartEpochNanos())))
+            .localEndpoint(endpoint(data.getResource().getAttribute(SERVICE)))
+            .remoteEndpoint(endpoint(data.getAttributes().get(PEER)));
+    data.getResource()
+        .getAttributes()
+        .forEach((key, value) -> {
+          if (!key.equals(SERVICE) && !key.getKey().startsWith("telemetry.")) {
+            span.putTag(key.getKey(), value.toString());
+          }
+        });
+    data.getAttributes().forEach((key, value) -> span.putTag(key.getKey(), value.toString()));
+    for (EventData event : data.getEvents()) {
+      String attributes = event.getAttributes().isEmpty() ? "" : " " + event.getAttributes();
+      span.addAnnotation(NANOSECONDS.toMicros(event.getEpochNanos()), Values.truncate(event.getName() + attributes));
+    }
+    if (data.getStatus().getStatusCode() == StatusCode.ERROR) {
+      String description = data.getStatus().getDescription();
+      span.putTag("error", description.isEmpty() ? "true" : Values.truncate(description));
+    }
+    return span.build();
+  }
+
+  private static Span.@Nullable Kind kindOf(SpanData data) {
+    return switch (data.getKind()) {
+      case SERVER -> Span.Kind.SERVER;
+      case CLIENT -> Span.Kind.CLIENT;
+      case PRODUCER -> Span.Kind.PRODUCER;
+      case CONSUMER -> Span.Kind.CONSUMER;
+      case INTERNAL -> null;
+    };
+  }
+
+  private static @Nullable Endpoint endpoint(@Nullable String service) {
+    return service == null ? null : Endpoint.newBuilder().serviceName(service).build();
+  }
+
+  /** {@return the number of spans whose export has failed} */
+  public long lostSpans() {
+    return lost.sum();
+  }
+
+  @Override
+  public CompletableResultCode flush() {
+    return CompletableResultCode.ofSuccess();
+  }
+
+  @Override
+  public CompletableResultCode shutdown() {
+    try {
+      sender.close();
+      return CompletableResultCode.ofSuccess();
+    } catch (IOException e) {
+      return CompletableResultCode.ofFailure();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "ZipkinSpanExporter[" + sender + "]";
+  }
+}

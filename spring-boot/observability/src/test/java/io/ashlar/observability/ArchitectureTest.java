@@ -1,0 +1,18 @@
+package io.ashlar.observability;
+
+import io.ashlar.conventions.MarkdownLinks;
+import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.conventions.ModuleArchitecture;
+import org.junit.jupiter.api.Test;
+
+class ArchitectureTest extends ModuleArchitecture {
+  ArchitectureTest() {
+    super("io.ashlar.observability", "ch.qos.logback..", "io.micrometer.core..", "io.opentelemetry..", "org.slf4j..", "zipkin2..");
+  }
+
+  @Test
+  void readmeIsTested() {
+    MarkdownSnippets.assertTested("README.md", "src/test/java");
+    MarkdownLinks.assertValid("README.md");
+  }
+}

@@ -1,0 +1,131 @@
+package io.ashlar.observability;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.event.KeyValuePair;
+import tools.jackson.databind.JsonNode;
+
+class JsonLineEncoderTest {
+  private final LoggerContext context = Logs.context();
+  private final JsonLineEncoder encoder = new JsonLineEncoder();
+
+  private JsonNode encode(String message, Throwable failure, KeyValuePair... pairs) {
+    LoggingEvent event = new LoggingEvent("", context.getLogger("a"), Level.INFO, message, failure, null);
+    List.of(pairs).forEach(event::addKeyValuePair);
+    String line = new String(encoder.encode(event), UTF_8);
+    assertThat(line.split("\\R", -1)).hasSize(2).endsWith("");
+    return Logs.JSON.readTree(line);
+  }
+
+  @Test
+  void messageCannotForgeALine() {
+    String message = "a\"}\n{\"level\":\"ERROR\"\r\t\\ \0 \u001b \u0085 " + (char) 0x2028 + (char) 0x2029 + " é😀";
+
+    assertThat(encode(message, null).get("message").asString()).isEqualTo(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "password=hunter2",
+        "Login[user=ann, newPassword=x,hunter2]",
+        "GET /login?client_secret=hunter2&next=home",
+        "{\"apiKey\" : \"a \\\" hunter2\"}",
+        "{\\\"password\\\":\\\"a hunter2\\\"}",
+        "{\"password\":\"unterminated hunter2",
+        "password: 'a hunter2'",
+        "X-Api-Key:[a, hunter2]",
+        "Authorization: Basic hunter2",
+        "Set-Cookie: a=b; SESSION=hunter2",
+        "sent Bearer hunter2hunter2",
+        "got eyJhbGciOiJSUzI1NiJ9.eyJzdWIifQ.hunter2",
+        "redis://:p@hunter2@cache:6379",
+        "jdbc:postgresql://db/shop?user=shop&password=hunter2",
+        "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG\nhunter2\n-----END PRIVATE KEY-----",
+        "IBAN=hunter2"
+      })
+  void masksASecretEverywhere(String text) {
+    encoder.addSecret("iban");
+    context.getMDCAdapter().put("request", text);
+
+    JsonNode line = encode(text, new IllegalStateException("outer", new Error(text)), new KeyValuePair("body", List.of(text)));
+
+    assertThat(line.toString()).doesNotContain("hunter2").contains("***");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"the password is wrong", "https://shop:8443/users/ann@shop.example", "user=ann took 5 tokens"})
+  void leavesOtherTextAlone(String text) {
+    assertThat(encode(text, null).get("message").asString()).isEqualTo(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"password", "password=\"\\\"", "eyJ", "eyJa.", "://a:", "bearer ", "token='"})
+  @Timeout(60)
+  void hostileTextIsTruncatedAndNeedsNoStack(String piece) {
+    assertThat(encode(piece.repeat(500_000), null).get("message").asString()).hasSizeLessThan(2 * Values.MAX_LENGTH);
+  }
+
+  @Test
+  void longStackTraceKeepsItsRootCause() {
+    Exception root = new Exception("root cause");
+
+    JsonNode line = encode("a", new Exception("x".repeat(100_000), root));
+
+    assertThat(line.get("exception").asString()).contains("characters omitted", "root cause");
+  }
+
+  @Test
+  void anyKeyAndValueGiveValidJson() {
+    Object broken =
+        new Object() {
+          @Override
+          public String toString() {
+            throw new StackOverflowError();
+          }
+        };
+    context.getMDCAdapter().put("user", "from the MDC");
+
+    JsonNode line =
+        encode(
+            null,
+            null,
+            new KeyValuePair("level", 3L),
+            new KeyValuePair("user", "ann"),
+            new KeyValuePair("", true),
+            new KeyValuePair(null, null),
+            new KeyValuePair("share", 0.5),
+            new KeyValuePair("small", (short) 1),
+            new KeyValuePair("rate", Double.NaN),
+            new KeyValuePair("broken", broken));
+
+    assertThat(line.toString())
+        .contains("\"level\":\"INFO\"", "\"level_\":3", "\"user\":\"ann\"", "\"_\":true", "\"null\":null")
+        .contains("\"share\":0.5", "\"small\":1", "\"rate\":\"NaN\"", "threw class java.lang.StackOverflowError");
+  }
+
+  @Test
+  void traceComesFromOpenTelemetryOrFromTraceparent() {
+    context.getMDCAdapter().put("traceparent", "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01");
+    assertThat(encode("a", null).get("trace_id").asString()).isEqualTo("a".repeat(32));
+
+    context.getMDCAdapter().put("trace_id", "c");
+    context.getMDCAdapter().put("span_id", "d");
+    assertThat(encode("a", null).toString()).endsWith("\"trace_id\":\"c\",\"span_id\":\"d\"}");
+  }
+
+  @Test
+  void rejectsABlankSecret() {
+    assertThatIllegalArgumentException().isThrownBy(() -> encoder.addSecret(" "));
+  }
+}

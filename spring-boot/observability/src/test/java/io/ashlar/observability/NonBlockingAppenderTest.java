@@ -1,0 +1,241 @@
+package io.ashlar.observability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.core.status.Status;
+import ch.qos.logback.core.util.Duration;
+import ch.qos.logback.core.util.FileSize;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.MarkerFactory;
+
+@Timeout(120)
+class NonBlockingAppenderTest {
+  private final LoggerContext context = Logs.context();
+  private final Logger log = context.getLogger("app");
+  private final NonBlockingAppender appender = new NonBlockingAppender();
+  private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+  private final Disk disk = new Disk();
+
+  /** Its writes hang until it is released. */
+  private static final class Disk extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    final CompletableFuture<Void> entered = new CompletableFuture<>();
+    final CompletableFuture<Void> released = new CompletableFuture<>();
+    final List<ILoggingEvent> written = new CopyOnWriteArrayList<>();
+
+    @Override
+    protected void append(ILoggingEvent event) {
+      entered.complete(null);
+      released.join();
+      if (event.getMessage().equals("fatal")) {
+        Thread.currentThread().interrupt();
+        throw new AssertionError("a broken appender");
+      }
+      written.add(event);
+    }
+
+    List<String> messages() {
+      return written.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+  }
+
+  private void start(Appender<ILoggingEvent> destination) {
+    destination.setContext(context);
+    destination.start();
+    appender.setContext(context);
+    appender.setName("JSON");
+    appender.setMaxQueueSize(FileSize.valueOf("16KB"));
+    appender.setStopTimeout(Duration.buildByMinutes(1));
+    appender.addAppender(destination);
+    appender.start();
+    log.addAppender(appender);
+    context.getLogger("other").addAppender(new Disk()); // The meters ignore it.
+    new LoggingMetrics(context).bindTo(registry);
+  }
+
+  private void startWithAHangingDisk() {
+    start(disk);
+    log.info("first");
+    disk.entered.join();
+  }
+
+  private void drain() {
+    disk.released.complete(null);
+    appender.stop();
+  }
+
+  private double lost(String level) {
+    return registry.get("ashlar.logging.lost").tag("level", level).functionCounter().count();
+  }
+
+  @AfterEach
+  void stop() {
+    drain();
+  }
+
+  @Test
+  void lostLinesAreCountedAndReportedAndErrorsSurvive() {
+    startWithAHangingDisk();
+    assertThat(lost("info")).isZero();
+
+    IntStream.range(0, 1_000).forEach(i -> log.info("request {}", i));
+    IntStream.range(0, 20).forEach(i -> log.error("failure {}", i));
+    assertThat(registry.get("ashlar.logging.queue").gauge().value()).isBetween(15_000.0, 16_384.0);
+    drain();
+
+    long lost = 1_000 - disk.messages().stream().filter(line -> line.startsWith("request")).count();
+    assertThat(lost).isGreaterThan(900);
+    assertThat(lost("info")).isEqualTo(lost);
+    assertThat(lost("error")).isZero();
+    assertThat(disk.messages())
+        .containsSequence(IntStream.range(0, 20).mapToObj(i -> "failure " + i).toList())
+        .last()
+        .asString()
+        .startsWith(lost + " log lines were lost");
+  }
+
+  @Test
+  void lowestLevelIsEvictedFirstAndErrorsAreBoundedToo() {
+    startWithAHangingDisk();
+
+    log.warn("w");
+    log.debug("d");
+    while (appender.lostLines() == 0) {
+      log.error("e");
+    }
+    assertThat(List.of(lost("debug"), lost("warn"))).containsExactly(1.0, 0.0);
+
+    IntStream.range(0, 3).forEach(i -> log.error("e"));
+    assertThat(List.of(lost("warn"), lost("error"))).containsExactly(1.0, 2.0);
+  }
+
+  @Test
+  void linesKeepTheirOrderAndTheValuesOfTheirTime() {
+    startWithAHangingDisk();
+    List<String> cart = new ArrayList<>(List.of("tea"));
+    context.getMDCAdapter().put("user", "ann");
+
+    log.atWarn().addKeyValue("cart", cart).addMarker(MarkerFactory.getMarker("AUDIT")).log("has {}", cart);
+    log.error("huge", new Exception("x".repeat(1_000_000)));
+    log.debug("last");
+    cart.clear();
+    context.getMDCAdapter().clear();
+    drain();
+
+    assertThat(disk.messages()).containsExactly("first", "has [tea]", "huge", "last");
+    ILoggingEvent line = disk.written.get(1);
+    assertThat(line.getKeyValuePairs().get(0).value).isEqualTo("[tea]");
+    assertThat(line.getMDCPropertyMap()).containsEntry("user", "ann");
+    assertThat(line.getThreadName()).isEqualTo(Thread.currentThread().getName());
+    assertThat(line.getMarkerList()).hasSize(1);
+    assertThat(disk.isStarted()).isFalse();
+  }
+
+  @Test
+  void everyLineOfManyThreadsIsWrittenOrCounted() {
+    start(disk);
+    disk.released.complete(null);
+
+    IntStream.range(0, 5_000).parallel().forEach(i -> log.atLevel(org.slf4j.event.Level.values()[i % 4]).log("line"));
+    drain();
+
+    assertThat(disk.messages().stream().filter("line"::equals).count() + appender.lostLines()).isEqualTo(5_000);
+  }
+
+  @Test
+  void linesOnAFullDiskAreCounted() {
+    assumeTrue(Files.exists(Path.of("/dev/full")), "needs /dev/full");
+    FileAppender<ILoggingEvent> file = new FileAppender<>();
+    file.setFile("/dev/full");
+    file.setEncoder(new JsonLineEncoder());
+    start(file);
+
+    IntStream.range(0, 10).forEach(i -> log.error("failure {}", i));
+    appender.stop();
+
+    assertThat(lost("error")).isEqualTo(10);
+  }
+
+  @Test
+  void linesForAFileThatCannotBeOpenedAreCounted() {
+    start(new FileAppender<>());
+
+    log.warn("a");
+    appender.stop();
+
+    assertThat(lost("warn")).isEqualTo(1);
+  }
+
+  @Test
+  void writerSurvivesAnErrorAndAnInterrupt() {
+    start(disk);
+    disk.released.complete(null);
+
+    log.info("fatal");
+    await().until(() -> appender.lostLines() == 1);
+    log.info("next");
+    drain();
+
+    assertThat(disk.written).extracting(ILoggingEvent::getLevel).containsExactly(Level.INFO, Level.WARN);
+  }
+
+  @Test
+  void stopIsBoundedAndKeepsTheInterruptFlag() {
+    startWithAHangingDisk();
+    appender.setStopTimeout(Duration.buildByMilliseconds(0));
+    log.info("second");
+
+    Thread.currentThread().interrupt();
+    appender.stop();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(appender.lostLines()).isEqualTo(1);
+  }
+
+  @Test
+  void mistakesAreNamed() {
+    appender.setContext(context);
+    appender.start();
+    appender.addAppender(disk);
+    appender.setMaxQueueSize(FileSize.valueOf("256"));
+    appender.start();
+
+    assertThat(appender.isStarted()).isFalse();
+    assertThat(context.getStatusManager().getCopyOfStatusList())
+        .extracting(Status::getMessage)
+        .anyMatch(message -> message.contains("exactly one appender-ref"))
+        .anyMatch(message -> message.contains("256 bytes"));
+  }
+
+  @Test
+  void attachesAndDetachesAsLogbackExpects() {
+    disk.setName("disk");
+    appender.addAppender(disk);
+
+    assertThat(appender.getAppender("disk")).isSameAs(disk);
+    assertThat(appender.isAttached(disk)).isTrue();
+    assertThat(appender.detachAppender("other")).isFalse();
+    assertThat(appender.detachAppender(disk)).isTrue();
+    appender.detachAndStopAllAppenders();
+    new LoggingMetrics().bindTo(registry);
+    assertThat(lost("error")).isZero();
+  }
+}
