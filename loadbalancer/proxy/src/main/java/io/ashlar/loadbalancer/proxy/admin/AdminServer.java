@@ -130,8 +130,10 @@ public final class AdminServer implements AutoCloseable {
     return switch (path) {
       case "/" -> new Response(200, "text/html; charset=utf-8", page());
       case "/status" -> new Response(200, "application/json", new StatusReport(context).toJson());
-      case "/metrics" ->
-          new Response(200, "text/plain; version=0.0.4", new MetricsText(engine).render());
+      case "/metrics" -> {
+        MetricsText.Format format = MetricsText.Format.accepted(String.valueOf(exchange.getRequestHeaders().getFirst("Accept")));
+        yield new Response(200, format.contentType, new MetricsText(engine, format).render());
+      }
       case "/health" -> new Response(200, TEXT, "ok\n");
       case "/ready" ->
           isReady(parameter(exchange, "cluster"))

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer.proxy.admin;
 
+import java.math.BigDecimal;
 import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.proxy.cluster.Cluster;
@@ -12,14 +13,31 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** All metrics in the text format of Prometheus. */
+/** All metrics in the text format of Prometheus, or in OpenMetrics, which adds exemplars. */
 final class MetricsText {
+  enum Format {
+    PROMETHEUS("text/plain; version=0.0.4"),
+    OPEN_METRICS("application/openmetrics-text; version=1.0.0; charset=utf-8");
+
+    final String contentType;
+
+    Format(String contentType) {
+      this.contentType = contentType;
+    }
+
+    static Format accepted(String header) {
+      return header.contains("application/openmetrics-text") ? OPEN_METRICS : PROMETHEUS;
+    }
+  }
+
+  private final Format format;
   private final Collection<Cluster> clusters;
   private final ProxyContext context;
   private final Engine engine;
   private final StringBuilder out = new StringBuilder();
 
-  MetricsText(Engine engine) {
+  MetricsText(Engine engine, Format format) {
+    this.format = format;
     this.context = engine.context();
     this.clusters = context.router().clusters().values();
     this.engine = engine;
@@ -82,7 +100,7 @@ final class MetricsText {
         "ashlar_proxy_reloads_total",
         Map.of("result", "rejected"),
         (double) context.reloads().rejected());
-    return out.toString();
+    return out.append(format == Format.OPEN_METRICS ? "# EOF\n" : "").toString();
   }
 
   private void requests(String cluster, RequestStats stats) {
@@ -97,13 +115,15 @@ final class MetricsText {
   private void histogram(Cluster cluster) {
     String name = "ashlar_proxy_request_duration_seconds";
     long count = 0;
-    for (int bucket = 0; bucket < RequestStats.buckets(); bucket++) {
+    for (int bucket = 0; bucket <= RequestStats.buckets(); bucket++) {
       count += cluster.stats().count(bucket);
-      String bound = String.valueOf(RequestStats.boundSeconds(bucket));
+      String bound = bucket == RequestStats.buckets() ? "+Inf" : String.valueOf(RequestStats.boundSeconds(bucket));
       sample(name + "_bucket", Map.of("cluster", cluster.name(), "le", bound), (double) count);
+      RequestStats.Exemplar exemplar = cluster.stats().exemplar(bucket);
+      if (exemplar != null && format == Format.OPEN_METRICS) {
+        out.insert(out.length() - 1, " # {trace_id=\"" + exemplar.traceId() + "\"} " + exemplar.seconds() + " " + BigDecimal.valueOf(exemplar.epochMillis(), 3));
+      }
     }
-    count += cluster.stats().count(RequestStats.buckets());
-    sample(name + "_bucket", Map.of("cluster", cluster.name(), "le", "+Inf"), (double) count);
     sample(name + "_sum", Map.of("cluster", cluster.name()), cluster.stats().seconds());
     sample(name + "_count", Map.of("cluster", cluster.name()), (double) count);
   }
@@ -132,7 +152,8 @@ final class MetricsText {
     sample(name, Map.of(), value);
   }
 
-  private void head(String name, String type, String help) {
+  private void head(String sample, String type, String help) {
+    String name = format == Format.OPEN_METRICS ? sample.replaceFirst("_total$", "") : sample;
     out.append("# HELP ").append(name).append(' ').append(help).append('\n');
     out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
   }

@@ -12,6 +12,7 @@ import java.time.Instant;
  * @param protocol for example {@code HTTP/2}
  * @param request the request's head
  * @param requestId the value of {@code X-Request-Id}
+ * @param traceparent the trace that the client has sent or the proxy has created; may be empty
  * @param cluster the cluster's name; empty if there was none
  * @param endpoint the id of the last server that was tried; empty if there was none
  * @param status the status of the response, or of the cause if it has cut the response short
@@ -26,6 +27,7 @@ public record AccessEntry(
     String protocol,
     RequestHead request,
     String requestId,
+    String traceparent,
     String cluster,
     String endpoint,
     int status,
@@ -40,6 +42,7 @@ public record AccessEntry(
         client,
         "",
         RequestHead.unparsed(new byte[0]),
+        "",
         "",
         "",
         "",
@@ -75,9 +78,8 @@ public record AccessEntry(
             .string("host", request.authority())
             .string("userAgent", userAgent == null ? "" : userAgent)
             .string("requestId", requestId);
-    String trace = request.headers().get(HeaderName.TRACEPARENT);
-    if (trace != null) {
-      json.string("traceparent", trace);
+    if (!traceparent.isEmpty()) {
+      json.string("traceparent", traceparent);
     }
     if (cause != Cause.NONE) {
       json.string("cause", cause.label());

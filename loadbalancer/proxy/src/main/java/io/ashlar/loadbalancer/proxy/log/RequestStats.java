@@ -1,11 +1,16 @@
 package io.ashlar.loadbalancer.proxy.log;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts requests by status and duration. Thread-safe. */
 public final class RequestStats {
+  /** A request whose trace shows an example of its duration. */
+  public record Exemplar(String traceId, double seconds, long epochMillis) {}
+
   /** Upper bounds of the histogram's buckets in microseconds. */
   private static final long[] BOUNDS = {
     250,
@@ -32,6 +37,7 @@ public final class RequestStats {
   /** By bucket; the last one has no bound. */
   private final LongAdder[] durations = adders(BOUNDS.length + 1);
 
+  private final AtomicReferenceArray<@Nullable Exemplar> exemplars = new AtomicReferenceArray<>(BOUNDS.length + 1);
   private final LongAdder nanos = new LongAdder();
   private final LongAdder retries = new LongAdder();
 
@@ -41,11 +47,21 @@ public final class RequestStats {
     return adders;
   }
 
-  public void finished(int status, long durationNanos) {
+  /** Counts a request. If its trace is sampled, it becomes the exemplar of its bucket. */
+  public void finished(int status, long durationNanos, @Nullable String sampledTraceId) {
     statuses[Math.min(5, status / 100)].increment();
-    int bucket = Arrays.binarySearch(BOUNDS, TimeUnit.NANOSECONDS.toMicros(durationNanos));
-    durations[bucket < 0 ? -bucket - 1 : bucket].increment();
+    int found = Arrays.binarySearch(BOUNDS, TimeUnit.NANOSECONDS.toMicros(durationNanos));
+    int bucket = found < 0 ? -found - 1 : found;
+    durations[bucket].increment();
     nanos.add(durationNanos);
+    if (sampledTraceId != null) {
+      exemplars.setRelease(bucket, new Exemplar(sampledTraceId, TimeUnit.NANOSECONDS.toMicros(durationNanos) / 1e6, System.currentTimeMillis()));
+    }
+  }
+
+  /** Returns the latest traced request of a bucket, or null. */
+  public @Nullable Exemplar exemplar(int bucket) {
+    return exemplars.get(bucket);
   }
 
   public void retried() {

@@ -454,7 +454,7 @@ final class Exchange implements Requester, Runnable {
       }
     }
     long nanos = loop.context().nanoTime() - startNanos;
-    (tries == null ? recorder.local() : tries.cluster().stats()).finished(finalStatus, nanos);
+    (tries == null ? recorder.local() : tries.cluster().stats()).finished(finalStatus, nanos, context.sampledTraceId());
     if (recorder.needsEntry(cause)) {
       recorder.record(
           new AccessEntry(
@@ -462,6 +462,7 @@ final class Exchange implements Requester, Runnable {
               client.protocol(),
               request(),
               context.requestId(),
+              context.traceparent(),
               tries == null ? "" : tries.cluster().name(),
               tries == null ? "" : tries.serverId(),
               finalStatus,

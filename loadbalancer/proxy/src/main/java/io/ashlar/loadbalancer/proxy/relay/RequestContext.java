@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestContext implements Template.Values {
   private static final int MAX_ID_LENGTH = 128;
+
+  /** The index of the digit of a {@code traceparent} whose lowest bit means "sampled". */
+  private static final int LAST_FLAG = 54;
+
   private static final Pattern TRACEPARENT =
       Pattern.compile(
           "(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-.*)?");
@@ -42,6 +46,9 @@ final class RequestContext implements Template.Values {
   private final long idHigh = ThreadLocalRandom.current().nextLong();
 
   private final long idLow = ThreadLocalRandom.current().nextLong();
+
+  /** The client's {@code traceparent} once it is checked; empty if it has no valid one. */
+  private @Nullable String sentTrace;
 
   RequestContext(RequestHead request, Sender peer, Settings settings, @Nullable Route route) {
     this.request = request;
@@ -93,8 +100,7 @@ final class RequestContext implements Template.Values {
     Headers headers = request.headers();
     HeaderEdits edits = route == null ? HeaderEdits.NONE : route.requestHeaders();
     String strippedPrefix = route != null && route.stripPrefix() ? route.prefix() : null;
-    boolean startsTrace =
-        settings.traceSampling() >= 0 && !hasValidTrace() && !edits.drops("traceparent");
+    boolean startsTrace = startsTrace();
     Set<String> hopByHop = hopByHop(headers);
     for (int index = 0; index < headers.size(); index++) {
       HeaderName name = headers.kind(index);
@@ -120,14 +126,7 @@ final class RequestContext implements Template.Values {
       (sent == null ? out.hex(idHigh).hex(idLow) : out.text(sent)).text("\r\n");
     }
     if (startsTrace) {
-      // Derived from the id, so that all attempts agree.
-      boolean isSampled = (idLow >>> 11) * 0x1p-53 < settings.traceSampling();
-      out.text("traceparent: 00-")
-          .hex(idHigh)
-          .hex(idLow)
-          .text("-")
-          .hex(idHigh | 1)
-          .text(isSampled ? "-01\r\n" : "-00\r\n");
+      out.field("traceparent", newTrace());
     }
     previous(out.text("Via: "), HeaderName.VIA, true)
         .text(version)
@@ -137,9 +136,40 @@ final class RequestContext implements Template.Values {
     edits.write(out, this);
   }
 
-  private boolean hasValidTrace() {
-    String trace = request.headers().get(HeaderName.TRACEPARENT);
-    return trace != null && TRACEPARENT.matcher(trace).matches();
+  /** Returns the {@code traceparent} of the request, which the proxy may have created, or "". */
+  String traceparent() {
+    return startsTrace() ? newTrace() : sentTrace();
+  }
+
+  /** Returns the id of the request's trace if that is sampled, otherwise null. */
+  @Nullable String sampledTraceId() {
+    String trace = traceparent();
+    return !trace.isEmpty() && Character.digit(trace.charAt(LAST_FLAG), 16) % 2 == 1
+        ? trace.substring(3, 35)
+        : null;
+  }
+
+  private boolean startsTrace() {
+    return settings.traceSampling() >= 0
+        && sentTrace().isEmpty()
+        && (route == null || !route.requestHeaders().drops("traceparent"));
+  }
+
+  /** Derives the trace from the request's id, so that all attempts agree. */
+  private String newTrace() {
+    boolean isSampled = (idLow >>> 11) * 0x1p-53 < settings.traceSampling();
+    HexFormat hex = HexFormat.of();
+    return "00-" + hex.toHexDigits(idHigh) + hex.toHexDigits(idLow) + "-" + hex.toHexDigits(idHigh | 1) + (isSampled ? "-01" : "-00");
+  }
+
+  private String sentTrace() {
+    String trace = sentTrace;
+    if (trace == null) {
+      String sent = request.headers().get(HeaderName.TRACEPARENT);
+      trace = sent != null && TRACEPARENT.matcher(sent).matches() ? sent : "";
+      sentTrace = trace;
+    }
+    return trace;
   }
 
   /** Writes from where and for which host the request was sent. */

@@ -43,6 +43,7 @@ class AccessLogTest {
         "HTTP/1.1",
         RequestHead.unparsed(("GET " + target).getBytes(UTF_8)),
         "id",
+        "",
         "shop",
         "a",
         200,
