@@ -1,5 +1,8 @@
 package io.ashlar.kv;
 
+import java.util.stream.DoubleStream;
+import java.time.Duration;
+import io.micrometer.core.instrument.Timer;
 import io.ashlar.kv.coordinator.KvStats;
 import io.ashlar.kv.coordinator.OperationKind;
 import io.ashlar.kv.node.KvRuntime;
@@ -25,11 +28,14 @@ import java.util.function.ToDoubleFunction;
  * <p>The names begin with {@code ashlar.kv.}, and {@code docs/metrics.md} lists them. All have the
  * tags {@code name} and {@code cluster}. They are removed when the node or the client is closed.
  *
- * <p>All meters read at the time of the scrape what is counted anyway. Needs {@code
+ * <p>The durations are histograms, whose exemplars come from the spans of blocking calls. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
  */
 public final class KvMetrics implements MeterBinder {
-  private static final double SECOND = 1e9;
+  private static final Duration[] BUCKETS =
+      DoubleStream.of(0.25, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)
+          .mapToObj(millis -> Duration.ofNanos((long) (millis * 1e6)))
+          .toArray(Duration[]::new);
   private static final String PREFIX = "ashlar.kv.";
 
   private final KvRuntime runtime;
@@ -149,23 +155,11 @@ public final class KvMetrics implements MeterBinder {
           .description("Calls that have ended")
           .register(registry);
     }
-    FunctionTimer.builder(
-            PREFIX + "duration",
-            stats,
-            s -> s.total(kind),
-            s -> s.totalNanos(kind),
-            TimeUnit.NANOSECONDS)
-        .tags(tags)
-        .description("Calls that have ended")
-        .register(registry);
-    for (int i = 0; i < KvStats.BUCKETS; i++) {
-      int bucket = i;
-      long end = KvStats.endOf(bucket);
-      String seconds = end == Long.MAX_VALUE ? "+Inf" : String.valueOf(end / SECOND);
-      FunctionCounter.builder(PREFIX + "duration.bucket", stats, s -> s.countUpTo(kind, bucket))
-          .tags(tags.and("le", seconds))
-          .description("Calls that took less than le seconds")
-          .register(registry);
-    }
+    Timer duration = Timer.builder(PREFIX + "duration").tags(tags).description("Calls that have ended").serviceLevelObjectives(BUCKETS).register(registry);
+    stats.addTimer((ended, nanos) -> {
+      if (ended == kind) {
+        duration.record(nanos, TimeUnit.NANOSECONDS);
+      }
+    });
   }
 }

@@ -317,6 +317,10 @@ class EverydayTroubleTest {
                   .functionCounter()
                   .count())
           .isOne();
+      capitals(second).getAsync("France").join();
+      for (String call : List.of("write", "read")) {
+        assertThat(registry.get("ashlar.kv.duration").tags("name", "ada", "call", call).timer().count()).isOne();
+      }
       assertThat(registry.get("ashlar.kv.readable").gauge().value()).isOne();
       assertThat(registry.getMeters())
           .allSatisfy(meter ->

@@ -1,5 +1,6 @@
 package io.ashlar.rpc;
 
+import org.jspecify.annotations.Nullable;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -12,20 +13,30 @@ import java.util.function.Supplier;
 final class MeterSet {
   private final MeterRegistry registry;
   private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+  private boolean isRemoved;
 
   MeterSet(MeterRegistry registry) {
     this.registry = registry;
   }
 
-  /** Registers a meter in place of its predecessor, which Micrometer would otherwise keep. */
-  synchronized void add(String name, Tags tags, Supplier<Meter> registration) {
+  /**
+   * Registers a meter in place of its predecessor, which Micrometer would otherwise keep. Returns
+   * null if the meters were already removed.
+   */
+  synchronized <M extends Meter> @Nullable M add(String name, Tags tags, Supplier<M> registration) {
+    if (isRemoved) {
+      return null;
+    }
     registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
-    own.add(registration.get());
+    M meter = registration.get();
+    own.add(meter);
+    return meter;
   }
 
   /** Removes the meters, except those that a successor has replaced. */
   synchronized void remove() {
     registry.getMeters().stream().filter(own::contains).forEach(registry::remove);
     own.clear();
+    isRemoved = true;
   }
 }

@@ -1,5 +1,11 @@
 package io.ashlar.rpc;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.DoubleStream;
+import java.time.Duration;
+import io.micrometer.core.instrument.Timer;
 import io.ashlar.rpc.call.CallStats;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -26,19 +32,26 @@ import org.jspecify.annotations.Nullable;
  *   ashlar.rpc.server.}</caption>
  *   <tr><th>name</th><th>tags</th><th>what it is</th></tr>
  *   <tr><td>{@code calls}</td><td>{@code method}, {@code code}</td><td>calls that have ended; the code
- *   is {@code ok} or a {@link StatusCode} in lower case</td></tr>
- *   <tr><td>{@code duration}</td><td>{@code method}</td><td>number and total duration</td></tr>
- *   <tr><td>{@code duration.bucket}</td><td>{@code method}, {@code le}</td><td>calls that took less
- *   than {@code le} seconds, for quantiles</td></tr>
+ *   is {@code ok} or a {@link StatusCode} in lower case, which appears with its first call</td></tr>
+ *   <tr><td>{@code errors}</td><td>{@code method}</td><td>calls that failed through no fault of the
+ *   caller: unknown, deadline exceeded, resource exhausted, unimplemented, internal, unavailable and
+ *   data loss. It exists from the start, so an alert sees the first error</td></tr>
+ *   <tr><td>{@code duration}</td><td>{@code method}</td><td>a histogram from 0.25 ms to 10 s, with
+ *   exemplars if {@link RpcTracing} is used. A {@code MeterFilter} can change its buckets</td></tr>
  * </table>
  *
  * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a retried call
- * counts twice. All meters read at the time of the scrape what is counted anyway. Closing the
+ * counts twice. Closing the
  * client or server removes them, and a successor with the same name replaces them. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
  */
 public final class RpcMetrics implements MeterBinder {
-  private static final double SECOND = 1e9;
+  private static final Duration[] BUCKETS =
+      DoubleStream.of(0.25, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)
+          .mapToObj(millis -> Duration.ofNanos((long) (millis * 1e6)))
+          .toArray(Duration[]::new);
+  private static final List<StatusCode> ERRORS =
+      List.of(StatusCode.UNKNOWN, StatusCode.DEADLINE_EXCEEDED, StatusCode.RESOURCE_EXHAUSTED, StatusCode.UNIMPLEMENTED, StatusCode.INTERNAL, StatusCode.UNAVAILABLE, StatusCode.DATA_LOSS);
   private static final String ENDED = "Calls that have ended";
 
   private final @Nullable RpcClient client;
@@ -105,32 +118,28 @@ public final class RpcMetrics implements MeterBinder {
     void add(String method, CallStats stats) {
       Tags tags = common.and("method", method);
       count("calls", tags.and("code", "ok"), ENDED, stats, s -> s.count(null));
+      count("errors", tags, "Calls that failed through no fault of the caller", stats, s -> (double) ERRORS.stream().mapToLong(s::count).sum());
+      Timer.Builder histogram = Timer.builder(prefix + "duration").tags(tags).description(ENDED).serviceLevelObjectives(BUCKETS);
+      Timer duration = meters.add(prefix + "duration", tags, () -> histogram.register(registry));
+      if (duration == null) {
+        return;
+      }
+      Set<StatusCode> shown = ConcurrentHashMap.newKeySet();
+      stats.addListener((code, nanos) -> {
+        duration.record(nanos, TimeUnit.NANOSECONDS);
+        if (code != null && !shown.contains(code) && shown.add(code)) {
+          show(code, tags, stats);
+        }
+      });
       for (StatusCode code : StatusCode.values()) {
-        String name = code.name().toLowerCase(Locale.ROOT);
-        count("calls", tags.and("code", name), ENDED, stats, s -> s.count(code));
+        if (stats.count(code) > 0 && shown.add(code)) {
+          show(code, tags, stats);
+        }
       }
-      FunctionTimer.Builder<CallStats> duration =
-          FunctionTimer.builder(
-              prefix + "duration",
-              stats,
-              CallStats::total,
-              CallStats::totalNanos,
-              TimeUnit.NANOSECONDS);
-      meters.add(
-          prefix + "duration",
-          tags,
-          () -> duration.tags(tags).description(ENDED).register(registry));
-      for (int i = 0; i < CallStats.BUCKETS; i++) {
-        int bucket = i;
-        long end = CallStats.endOf(bucket);
-        String seconds = end == Long.MAX_VALUE ? "+Inf" : String.valueOf(end / SECOND);
-        count(
-            "duration.bucket",
-            tags.and("le", seconds),
-            "Calls that took less than le seconds",
-            stats,
-            s -> s.countUpTo(bucket));
-      }
+    }
+
+    private void show(StatusCode code, Tags tags, CallStats stats) {
+      count("calls", tags.and("code", code.name().toLowerCase(Locale.ROOT)), ENDED, stats, s -> s.count(code));
     }
 
     private void count(

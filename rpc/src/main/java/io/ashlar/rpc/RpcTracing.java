@@ -1,5 +1,6 @@
 package io.ashlar.rpc;
 
+import io.ashlar.rpc.call.Traced;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -61,6 +62,18 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
             .start();
     call.attributes().putIfAbsent(this, current != null ? current : attempt);
     call.onEnd(failure -> stop(attempt, failure));
+    offerExemplar(call, attempt);
+  }
+
+  @SuppressWarnings("try") // the scope is only closed
+  private static void offerExemplar(Object call, Observation observation) {
+    if (call instanceof Traced traced && !observation.isNoop()) {
+      traced.setSpan(task -> {
+        try (Observation.Scope ignored = observation.openScope()) {
+          task.run();
+        }
+      });
+    }
   }
 
   /** Baggage that cannot be metadata must not fail the call. */
@@ -82,6 +95,7 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
     context.setCarrier(call);
     Observation served = create("ashlar.rpc.server", call.method(), context).start();
     call.onEnd(failure -> stop(served, failure));
+    offerExemplar(call, served);
     try (Observation.Scope ignored = served.openScope()) {
       return next.call();
     }

@@ -1,5 +1,15 @@
 package io.ashlar.rpc;
 
+import static org.awaitility.Awaitility.await;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.core.instrument.distribution.pause.PauseDetector;
+import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
+import io.micrometer.core.instrument.cumulative.CumulativeTimer;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Timer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +38,9 @@ class RpcMetricsTest {
               if (how.equals("fail")) {
                 throw new RpcException(StatusCode.NOT_FOUND, how);
               }
+              if (how.equals("break")) {
+                throw new RpcException(StatusCode.DATA_LOSS, how);
+              }
               return how;
             })
         .drainTime(Duration.ofHours(1))
@@ -52,29 +65,65 @@ class RpcMetricsTest {
             .isEqualTo(2);
         assertThat(registry.get(side + "calls").tag("code", "not_found").functionCounter().count())
             .isEqualTo(1);
-        assertThat(registry.get(side + "duration").functionTimer().count()).isEqualTo(3);
-        assertThat(registry.get(side + "duration").functionTimer().totalTime(TimeUnit.NANOSECONDS))
-            .isPositive();
-        assertThat(
-                registry.get(side + "duration.bucket").tag("le", "+Inf").functionCounter().count())
-            .isEqualTo(3);
+        Timer duration = registry.get(side + "duration").timer();
+        assertThat(duration.count()).isEqualTo(3);
+        assertThat(duration.totalTime(TimeUnit.NANOSECONDS)).isPositive();
+        assertThat(duration.takeSnapshot().histogramCounts()).hasSize(13);
+        assertThat(registry.get(side + "errors").functionCounter().count()).isZero();
       }
       assertThat(registry.get("ashlar.rpc.client.calls").tag("name", "work").meters()).isNotEmpty();
     }
   }
 
+  /** Prometheus sees no increase in a counter that is born at 1. */
   @Test
-  void bucketsDivideCallsByTheirDuration() {
-    CallStats stats = new CallStats();
-    for (long nanos : new long[] {-1, 0, 16_383, 16_384, 1_000_000, Long.MAX_VALUE}) {
-      stats.add(null, nanos);
-    }
+  void errorsExistAtZeroWhileCodesAppearWhenTheyOccur() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (RpcServer server = server();
+        RpcClient client = RpcClient.builder().timeout(Duration.ofMinutes(1)).address("localhost", server.port()).build()) {
+      Work work = client.service(Work.class);
+      assertThatThrownBy(() -> work.run("fail")).isInstanceOf(RpcException.class);
+      new RpcMetrics(client).bindTo(registry);
+      FunctionCounter errors = registry.get("ashlar.rpc.client.errors").functionCounter();
+      assertThat(errors.count()).isZero();
 
-    assertThat(stats.countUpTo(0)).isEqualTo(3);
-    assertThat(stats.countUpTo(1)).isEqualTo(4);
-    assertThat(CallStats.endOf(0)).isEqualTo(16_384);
-    assertThat(stats.countUpTo(CallStats.BUCKETS - 2)).isEqualTo(5);
-    assertThat(stats.countUpTo(CallStats.BUCKETS - 1)).isEqualTo(6);
+      assertThatThrownBy(() -> work.run("break")).isInstanceOf(RpcException.class);
+
+      assertThat(errors.count()).isEqualTo(1);
+      assertThat(registry.get("ashlar.rpc.client.calls").meters())
+          .map(meter -> meter.getId().getTag("code"))
+          .containsExactlyInAnyOrder("ok", "not_found", "data_loss");
+    }
+  }
+
+  @Test
+  void durationIsRecordedInTheSpanOfItsCallAndCannotFailIt() {
+    ObservationRegistry observations = ObservationRegistry.create();
+    observations.observationConfig().observationHandler(context -> true);
+    List<String> current = new CopyOnWriteArrayList<>();
+    SimpleMeterRegistry registry =
+        new SimpleMeterRegistry() {
+          @Override
+          protected Timer newTimer(Meter.Id id, DistributionStatisticConfig config, PauseDetector pauses) {
+            return new CumulativeTimer(id, clock, config, pauses, TimeUnit.SECONDS) {
+              @Override
+              protected void recordNonNegative(long amount, TimeUnit unit) {
+                current.add(observations.getCurrentObservation().getContext().getName());
+                throw new IllegalStateException("a broken registry");
+              }
+            };
+          }
+        };
+    RpcTracing tracing = new RpcTracing(observations);
+    try (RpcServer server = RpcServer.builder().interceptor(tracing).service(Work.class, how -> how).build();
+        RpcClient client = RpcClient.builder().interceptor(tracing).timeout(Duration.ofMinutes(1)).address("localhost", server.port()).build()) {
+      new RpcMetrics(client).bindTo(registry);
+      new RpcMetrics(server).bindTo(registry);
+
+      assertThat(client.service(Work.class).run("a")).isEqualTo("a");
+
+      await().untilAsserted(() -> assertThat(current).containsExactlyInAnyOrder("ashlar.rpc.server", "ashlar.rpc.client"));
+    }
   }
 
   /** The server waits for its clients to leave, and so must the probe. */

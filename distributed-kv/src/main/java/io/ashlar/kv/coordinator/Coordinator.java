@@ -194,7 +194,10 @@ public final class Coordinator {
 
   void ended(Operation<?> operation, @Nullable Throwable failure) {
     release((int) (operation.number & SLOT_MASK));
-    stats.add(operation.kind(), failure, now - operation.startNanos);
+    stats.add(operation.kind(), failure);
+    if (!operation.isTimedByCaller) {
+      stats.time(operation.kind(), now - operation.startNanos);
+    }
     environment.deliver(operation);
   }
 

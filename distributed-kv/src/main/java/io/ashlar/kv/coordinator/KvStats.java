@@ -1,5 +1,8 @@
 package io.ashlar.kv.coordinator;
 
+import java.util.function.ObjLongConsumer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
@@ -9,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many calls of each kind have ended with which outcome, and how long they took. Written by the
+ * How many calls of each kind have ended with which outcome. Written by the
  * node's thread, and read by any.
  */
 public final class KvStats {
@@ -43,15 +46,9 @@ public final class KvStats {
     }
   }
 
-  /** The first bucket ends at 2^14 ns, 16 microseconds, and each one is twice as wide. */
-  private static final int FIRST_BITS = 14;
+  private static final int SIZE = Outcome.values().length;
 
-  public static final int BUCKETS = 23;
-
-  private static final int OUTCOMES = Outcome.values().length;
-  private static final int NANOS = OUTCOMES + BUCKETS;
-  private static final int SIZE = NANOS + 1;
-
+  private final List<ObjLongConsumer<OperationKind>> timers = new CopyOnWriteArrayList<>();
   private final AtomicLongArray counts = new AtomicLongArray(SIZE * OperationKind.values().length);
 
   /** The calls of each kind that were rejected before they reached the node's thread. */
@@ -73,44 +70,29 @@ public final class KvStats {
     rejected.incrementAndGet(kind.index);
   }
 
-  void add(OperationKind kind, @Nullable Throwable failure, long nanos) {
-    int first = kind.index * SIZE;
-    int bits = Long.SIZE - Long.numberOfLeadingZeros(Math.max(nanos, 0));
-    int bucket = Math.min(Math.max(bits - FIRST_BITS, 0), BUCKETS - 1);
-    increase(first + Outcome.of(failure).index, 1);
-    increase(first + OUTCOMES + bucket, 1);
-    increase(first + NANOS, Math.max(nanos, 0));
+  void add(OperationKind kind, @Nullable Throwable failure) {
+    int index = kind.index * SIZE + Outcome.of(failure).index;
+    counts.setRelease(index, counts.getPlain(index) + 1);
   }
 
-  private void increase(int index, long by) {
-    counts.setRelease(index, counts.getPlain(index) + by);
+  /** Adds a listener for the nanoseconds of each call. */
+  public void addTimer(ObjLongConsumer<OperationKind> timer) {
+    timers.add(timer);
+  }
+
+  public boolean hasTimers() {
+    return !timers.isEmpty();
+  }
+
+  /** Passes the duration of a call to the timers. May be called by any thread. */
+  public void time(OperationKind kind, long nanos) {
+    for (int i = 0; i < timers.size(); i++) {
+      timers.get(i).accept(kind, Math.max(nanos, 0));
+    }
   }
 
   public long count(OperationKind kind, Outcome outcome) {
     long ended = counts.get(kind.index * SIZE + outcome.index);
     return outcome == Outcome.OVERLOADED ? ended + rejected.get(kind.index) : ended;
-  }
-
-  /** Returns how many calls have a duration. */
-  public long total(OperationKind kind) {
-    return countUpTo(kind, BUCKETS - 1);
-  }
-
-  public long totalNanos(OperationKind kind) {
-    return counts.get(kind.index * SIZE + NANOS);
-  }
-
-  /** Returns how many calls took less than the end of a bucket. */
-  public long countUpTo(OperationKind kind, int bucket) {
-    long sum = 0;
-    for (int i = 0; i <= bucket; i++) {
-      sum += counts.get(kind.index * SIZE + OUTCOMES + i);
-    }
-    return sum;
-  }
-
-  /** Returns the end of a bucket in nanoseconds; the last one has none. */
-  public static long endOf(int bucket) {
-    return bucket == BUCKETS - 1 ? Long.MAX_VALUE : 1L << (FIRST_BITS + bucket);
   }
 }

@@ -23,6 +23,9 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
    */
   public boolean isAwaited;
 
+  /** Whether the caller records the duration, so that its span can become an exemplar. */
+  public boolean isTimedByCaller;
+
   final Coordinator coordinator;
 
   long startNanos;

@@ -145,6 +145,7 @@ public final class KvRuntime {
       if (rejection instanceof OverloadedException) {
         engine.coordinator.stats.addRejected(operation.kind());
       }
+      operation.isTimedByCaller = false; // A rejection has no duration.
       operation.future.completeExceptionally(rejection);
     }
     return left;
@@ -154,7 +155,15 @@ public final class KvRuntime {
   public <T extends @Nullable Object> T call(Operation<T> operation) {
     requireMayBlock();
     operation.isAwaited = true;
-    return await(operation.future, submit(operation), operation.kind() == OperationKind.WRITE);
+    operation.isTimedByCaller = engine.coordinator.stats.hasTimers();
+    long start = operation.isTimedByCaller ? settings.nanos() : 0;
+    try {
+      return await(operation.future, submit(operation), operation.kind() == OperationKind.WRITE);
+    } finally {
+      if (operation.isTimedByCaller) {
+        engine.coordinator.stats.time(operation.kind(), settings.nanos() - start);
+      }
+    }
   }
 
   /** Begins a call for which the caller will {@link #await(Operation)}, without callbacks. */

@@ -310,11 +310,15 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     }
   }
 
+  private void count(@Nullable StatusCode code, long now) {
+    method.stats().add(code, now - startNanos, intercepted == null ? null : intercepted.span());
+  }
+
   final void onResult(Decoder<Object> results, ByteInput result, long now) {
     if (tryEnd()) {
       decoder = results;
       closeLease(Outcome.SUCCESS);
-      method.stats().add(null, now - startNanos);
+      count(null, now);
       succeed(result);
     }
   }
@@ -326,7 +330,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
           failure.code() == StatusCode.UNKNOWN
               ? Outcome.NONE
               : StatusCodes.outcomeOf(failure.code()));
-      method.stats().add(failure.code(), now - startNanos);
+      count(failure.code(), now);
       fail(failure);
     }
   }
@@ -340,7 +344,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     if (tryEnd()) {
       long now = router.now();
       closeLease(StatusCodes.outcomeOf(failure.code()));
-      method.stats().add(failure.code(), now - startNanos);
+      count(failure.code(), now);
       Carrier present = connection;
       boolean isUnsent = present == null || held;
       if (present != null) {

@@ -1,5 +1,7 @@
 package io.ashlar.rpc.client;
 
+import java.util.concurrent.Executor;
+import io.ashlar.rpc.call.Traced;
 import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.OutgoingCall;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An attempt on its way through the interceptors of a client. */
-final class InterceptedCall implements OutgoingCall {
+final class InterceptedCall implements OutgoingCall, Traced {
   private static final Logger LOG = LoggerFactory.getLogger(InterceptedCall.class);
 
   private final ClientCall call;
@@ -28,6 +30,8 @@ final class InterceptedCall implements OutgoingCall {
   private List<Consumer<? super @Nullable Throwable>> listeners = List.of();
   private Metadata metadata;
   private volatile Metadata responseMetadata = Metadata.empty();
+
+  private @Nullable Executor span;
 
   /** Guarded by this object. */
   private @Nullable Map<Object, Object> attributes;
@@ -50,6 +54,15 @@ final class InterceptedCall implements OutgoingCall {
       end(e, Metadata.empty());
       throw e;
     }
+  }
+
+  @Override
+  public void setSpan(Executor span) {
+    this.span = span;
+  }
+
+  @Nullable Executor span() {
+    return span;
   }
 
   @Override

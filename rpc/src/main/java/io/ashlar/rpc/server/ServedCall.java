@@ -1,5 +1,6 @@
 package io.ashlar.rpc.server;
 
+import io.ashlar.rpc.call.Traced;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * throw: without a response, the caller would wait until its deadline, and the call would count
  * against the limit of the connection indefinitely.
  */
-public class ServedCall extends CallScope implements Runnable, Call<@Nullable Object, Exception> {
+public class ServedCall extends CallScope implements Runnable, Traced, Call<@Nullable Object, Exception> {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
   private static final int ALWAYS_LOGGED = 16;
   private static final ByteOutput NOTHING = new ByteOutput(0);
@@ -115,6 +116,7 @@ public class ServedCall extends CallScope implements Runnable, Call<@Nullable Ob
   private volatile @Nullable CompletableFuture<@Nullable Failure> outcome;
 
   // Written before the call ends.
+  private @Nullable Executor span;
   private ByteOutput response = NOTHING;
   private @Nullable Failure failure;
 
@@ -133,6 +135,11 @@ public class ServedCall extends CallScope implements Runnable, Call<@Nullable Ob
     this.metadata = metadata;
     this.startNanos = startNanos;
     this.deadlineNanos = deadlineNanos;
+  }
+
+  @Override
+  public final void setSpan(Executor span) {
+    this.span = span;
   }
 
   /** Returns whether the call has streams, and so no deadline once its handler has begun. */
@@ -409,7 +416,7 @@ public class ServedCall extends CallScope implements Runnable, Call<@Nullable Ob
     }
     ended = true;
     long nanos = now() - startNanos;
-    target.method.stats().add(reason == null ? null : reason.code(), nanos);
+    target.method.stats().add(reason == null ? null : reason.code(), nanos, span);
     handlers.endLoad(loadBefore, nanos);
     releasePermit();
     releaseRequest();

@@ -1,0 +1,12 @@
+package io.ashlar.rpc.call;
+
+import java.util.concurrent.Executor;
+
+/**
+ * A call that may have a span. A histogram takes its exemplar from the current span, but a call
+ * ends in any thread.
+ */
+public interface Traced {
+  /** Sets an executor that runs a task immediately, with the call's span as the current one. */
+  void setSpan(Executor span);
+}
