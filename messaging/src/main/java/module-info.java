@@ -14,6 +14,7 @@ module io.ashlar.messaging {
   requires static kafka.clients;
   requires static lettuce.core;
   requires static micrometer.core;
+  requires static micrometer.observation;
   requires static org.jspecify;
   requires static tools.jackson.databind;
 

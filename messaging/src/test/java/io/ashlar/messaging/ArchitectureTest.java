@@ -18,6 +18,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "com.fasterxml.jackson..",
         "io.lettuce.core..",
         "io.micrometer.core..",
+        "io.micrometer.observation..",
         "org.apache.kafka..",
         "tools.jackson..");
   }

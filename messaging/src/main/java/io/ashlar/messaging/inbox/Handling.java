@@ -1,5 +1,8 @@
 package io.ashlar.messaging.inbox;
 
+import java.util.Locale;
+import io.ashlar.messaging.engine.TraceParent;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Failures;
@@ -20,6 +23,8 @@ final class Handling<T> {
 
   private final Group group;
   private final Serializer serializer;
+  private final Tracing tracing;
+  private final String system;
   private final RetryPolicy retries;
   private final Consumer<? super DeadLetter> onDeadLetter;
   private final boolean skipsTombstones;
@@ -44,6 +49,8 @@ final class Handling<T> {
     this.onRetry = onRetry;
     this.group = group;
     this.serializer = options.serializer;
+    this.tracing = options.tracing;
+    this.system = options.bus.getClass().getSimpleName().replaceFirst("Bus$", "").toLowerCase(Locale.ROOT);
     this.retries = options.retries;
     this.onDeadLetter = options.onDeadLetter;
     this.skipsTombstones = options.skipsTombstones;
@@ -63,6 +70,26 @@ final class Handling<T> {
     if (skipsTombstones && payload.length == 0) {
       return;
     }
+    Tracing.Span span = tracing.process(system, group.topic(), incoming.id, envelope.headers());
+    try {
+      MDC.put(Envelope.ID, incoming.id);
+      MDC.put(Envelope.TRACEPARENT, traceOf(incoming));
+      handle(loan, incoming, payload, attempt);
+    } catch (Throwable e) {
+      span.end(e);
+      MDC.clear();
+      throw e;
+    }
+    span.end(null);
+    MDC.clear();
+  }
+
+  private static String traceOf(Incoming incoming) {
+    return incoming.envelope.headers().getOrDefault(Envelope.TRACEPARENT, "");
+  }
+
+  private void handle(Loan loan, Incoming incoming, byte[] payload, int attempt) throws Exception {
+    Envelope envelope = incoming.envelope;
     Message<T> message =
         new Message<>(
             incoming.id,
@@ -74,12 +101,9 @@ final class Handling<T> {
             attempt,
             group + "/" + incoming.id);
     long start = System.nanoTime();
-    MDC.put(Envelope.ID, incoming.id);
-    MDC.put(Envelope.TRACEPARENT, envelope.headers().getOrDefault(Envelope.TRACEPARENT, ""));
     try {
       loan.call(() -> "message " + incoming.id, lent -> handler.handle(lent, message));
     } finally {
-      MDC.clear();
       handlerNanos.add(System.nanoTime() - start);
     }
   }
@@ -97,6 +121,10 @@ final class Handling<T> {
   /** Reports a failure that the database has recorded. */
   void failed(Failure failure) {
     failures.increment();
+    TraceParent.logIn(traceOf(failure.message()), () -> report(failure));
+  }
+
+  private void report(Failure failure) {
     Incoming message = failure.message();
     String description = Failures.describe(failure.cause());
     if (failure.delayMillis() != RetryPolicy.NEVER) {

@@ -1,5 +1,6 @@
 package io.ashlar.messaging.inbox;
 
+import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
@@ -25,6 +26,7 @@ public final class InboxBuilder {
   final String topic;
   final String group;
   Serializer serializer = Serializer.json();
+  Tracing tracing = Tracing.none();
   RetryPolicy retries = RetryPolicy.DEFAULT;
   Consumer<? super DeadLetter> onDeadLetter = letter -> {};
   String idHeader = Envelope.ID;
@@ -51,6 +53,17 @@ public final class InboxBuilder {
    */
   public InboxBuilder serializer(Serializer serializer) {
     this.serializer = requireNonNull(serializer, "serializer");
+    return this;
+  }
+
+  /**
+   * Creates a span for each attempt of the handler, in the trace of its message.
+   *
+   * @param tracing such as a {@code MessagingTracing}; none by default
+   * @return this builder
+   */
+  public InboxBuilder tracing(Tracing tracing) {
+    this.tracing = requireNonNull(tracing, "tracing");
     return this;
   }
 

@@ -1,5 +1,7 @@
 package io.ashlar.messaging.outbox;
 
+import io.ashlar.messaging.engine.TraceParent;
+import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
@@ -61,6 +63,7 @@ public final class Outbox implements AutoCloseable {
   private final String name;
   private final Database database;
   private final Serializer serializer;
+  private final Tracing tracing;
   private final InstantSource clock;
   private final Routes routes;
   private final OutboxTables tables;
@@ -71,6 +74,7 @@ public final class Outbox implements AutoCloseable {
     name = options.name;
     database = options.database;
     serializer = options.serializer;
+    tracing = options.tracing;
     clock = options.clock;
     routes = new Routes(options.sender);
     tables = new OutboxTables(database);
@@ -110,7 +114,7 @@ public final class Outbox implements AutoCloseable {
   /**
    * Writes a message in the caller's transaction. It is sent after that has committed.
    *
-   * <p>Unless the headers contain a {@code traceparent}, it is taken from SLF4J's MDC, where an
+   * <p>Unless the headers contain a {@code traceparent}, it comes from the {@linkplain OutboxBuilder#tracing tracing}, or from SLF4J's MDC, where an
    * inbox, Micrometer Tracing and OpenTelemetry put the current trace. Otherwise a new trace
    * begins.
    *
@@ -135,12 +139,25 @@ public final class Outbox implements AutoCloseable {
     Checks.open(isClosed, this);
     Checks.name("topic", topic);
     requireNonNull(key, "key");
-    UUID id = MessageIds.next(clock.instant());
     Map<String, String> all = new HashMap<>(headers);
+    Tracing.Span span = tracing.send("outbox", topic, all);
+    UUID id;
+    try {
+      id = write(connection, topic, key, payload, all);
+    } catch (Throwable e) {
+      span.end(e);
+      throw e;
+    }
+    span.end(null);
+    return id;
+  }
+
+  private UUID write(Connection connection, String topic, String key, Object payload, Map<String, String> all) {
+    UUID id = MessageIds.next(clock.instant());
     all.remove(Sequence.HEADER);
     all.put(Envelope.ID, id.toString());
     all.put(Envelope.PRODUCED_AT, MessageIds.time(id).toString());
-    all.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.current(id));
+    all.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.currentOrNew(id));
     Envelope envelope = new Envelope(key, all, serializer.serialize(payload));
     routes.checkSize(topic, envelope.sizeBytes() + SEQUENCE_BYTES + topic.length());
 

@@ -1,5 +1,6 @@
 package io.ashlar.messaging.outbox;
 
+import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.MessagingException;
@@ -17,6 +18,7 @@ public final class OutboxBuilder {
   final Sender sender;
   String name = "outbox";
   Serializer serializer = Serializer.json();
+  Tracing tracing = Tracing.none();
   InstantSource clock = InstantSource.system();
   Duration pollInterval = Duration.ofMillis(100);
   Duration lease = Duration.ofSeconds(5);
@@ -48,6 +50,17 @@ public final class OutboxBuilder {
    */
   public OutboxBuilder serializer(Serializer serializer) {
     this.serializer = requireNonNull(serializer, "serializer");
+    return this;
+  }
+
+  /**
+   * Creates a span for each message that is written, and puts its context into the headers.
+   *
+   * @param tracing such as a {@code MessagingTracing}; none by default
+   * @return this builder
+   */
+  public OutboxBuilder tracing(Tracing tracing) {
+    this.tracing = requireNonNull(tracing, "tracing");
     return this;
   }
 

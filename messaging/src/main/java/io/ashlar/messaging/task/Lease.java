@@ -20,6 +20,9 @@ final class Lease {
   final Duration timeout;
   final Instant scheduledAt;
 
+  /** Empty if the task belongs to no trace. */
+  final String traceparent;
+
   /** When to return the task to the queue if no worker has started it. */
   private final Deadline startBy;
 
@@ -37,6 +40,7 @@ final class Lease {
     long timeoutMillis = reply.number();
     timeout = timeoutMillis == 0 ? defaultTimeout : Duration.ofMillis(timeoutMillis);
     scheduledAt = Instant.ofEpochMilli(reply.number());
+    traceparent = reply.string();
     startBy = Waits.after(maxWait);
   }
 

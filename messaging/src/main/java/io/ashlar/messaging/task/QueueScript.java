@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 
 /** Calls the operations of {@code queue.lua} on the keys of one queue. Thread-safe. */
 final class QueueScript {
+  /** The name in spans. */
+  static final String SYSTEM = "redis";
+
   private static final String TEXT = Resources.read(QueueScript.class, "queue.lua");
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 

@@ -1,5 +1,8 @@
 package io.ashlar.messaging.task;
 
+import java.util.HashMap;
+import io.ashlar.messaging.engine.TraceParent;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.format.MessageIds;
@@ -42,9 +45,19 @@ final class Submitter implements Sender {
     return id != null ? id : MessageIds.next(clock.instant()).toString();
   }
 
-  Submission submit(byte[] payload, TaskOptions options) {
+  Submission submit(byte[] payload, TaskOptions options, Tracing tracing) {
     String id = idOf(options);
-    boolean isNew = script.run("submit", arguments(id, payload, options)).number() > 0;
+    Map<String, String> headers = new HashMap<>(options.values());
+    Tracing.Span span = tracing.send(QueueScript.SYSTEM, name, headers);
+    boolean isNew;
+    try {
+      TraceParent.current().ifPresent(trace -> headers.putIfAbsent(Envelope.TRACEPARENT, trace));
+      isNew = script.run("submit", arguments(id, payload, new TaskOptions(headers))).number() > 0;
+    } catch (Throwable e) {
+      span.end(e);
+      throw e;
+    }
+    span.end(null);
     onSubmitted.run();
     return new Submission(id, isNew);
   }
@@ -77,7 +90,7 @@ final class Submitter implements Sender {
         values.getOrDefault(TaskOptions.TIMEOUT, "0"),
         keep.toMillis(),
         values.getOrDefault(TaskOptions.AT, ""),
-        values.getOrDefault(TaskOptions.DELAY, "0"));
+        values.getOrDefault(TaskOptions.DELAY, "0"), values.getOrDefault(Envelope.TRACEPARENT, ""));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ashlar.messaging.task;
 
+import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
@@ -50,6 +51,7 @@ public final class TaskQueue<T> implements AutoCloseable {
   private final CloseActions closeActions = new CloseActions();
   private final String name;
   private final Serializer serializer;
+  private final Tracing tracing;
   private final Class<T> type;
   private final @Nullable Outbox outbox;
   private final QueueScript script;
@@ -62,6 +64,7 @@ public final class TaskQueue<T> implements AutoCloseable {
     this.script = script;
     name = options.name;
     serializer = options.serializer;
+    tracing = options.tracing;
     type = options.type;
     outbox = options.outbox;
     workers = new Workers<>(options, script, handler);
@@ -145,7 +148,7 @@ public final class TaskQueue<T> implements AutoCloseable {
    */
   public Submission submit(T payload, TaskOptions options) {
     Checks.open(isClosed(), this);
-    return submitter.submit(serialize(payload), options);
+    return submitter.submit(serialize(payload), options, tracing);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.messaging.task;
 
+import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.MessagingException;
@@ -29,6 +30,7 @@ public final class TaskQueueBuilder<T> {
   final String name;
   final Class<T> type;
   Serializer serializer = Serializer.json();
+  Tracing tracing = Tracing.none();
   RetryPolicy retries = RetryPolicy.DEFAULT;
   Consumer<? super DeadTask> onDeadLetter = task -> {};
   @Nullable Outbox outbox;
@@ -55,6 +57,17 @@ public final class TaskQueueBuilder<T> {
    */
   public TaskQueueBuilder<T> serializer(Serializer serializer) {
     this.serializer = requireNonNull(serializer, "serializer");
+    return this;
+  }
+
+  /**
+   * Creates a span for each submission and each attempt, in the trace of the submitter.
+   *
+   * @param tracing such as a {@code MessagingTracing}; none by default
+   * @return this builder
+   */
+  public TaskQueueBuilder<T> tracing(Tracing tracing) {
+    this.tracing = requireNonNull(tracing, "tracing");
     return this;
   }
 

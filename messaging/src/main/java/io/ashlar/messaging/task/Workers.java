@@ -1,5 +1,8 @@
 package io.ashlar.messaging.task;
 
+import io.ashlar.messaging.engine.TraceParent;
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.Tracing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -57,6 +60,8 @@ final class Workers<T> {
   private final @Nullable TaskHandler<T> handler;
   private final Class<T> type;
   private final Serializer serializer;
+  private final Tracing tracing;
+  private final String queue;
   private final RetryPolicy retries;
   private final Consumer<? super DeadTask> onDeadLetter;
   private final InstantSource clock;
@@ -119,6 +124,8 @@ final class Workers<T> {
     name = "queue " + options.name;
     type = options.type;
     serializer = options.serializer;
+    tracing = options.tracing;
+    queue = options.name;
     retries = options.retries;
     onDeadLetter = options.onDeadLetter;
     clock = options.clock;
@@ -187,9 +194,16 @@ final class Workers<T> {
   /** Returns what the handler has thrown. */
   private Optional<Throwable> handle(Lease task) {
     try {
-      T payload = serializer.deserialize(task.payload, type);
-      requireNonNull(handler)
-          .handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
+      Tracing.Span span = tracing.process(QueueScript.SYSTEM, queue, task.id, task.traceparent.isEmpty() ? Map.of() : Map.of(Envelope.TRACEPARENT, task.traceparent));
+      try {
+        MDC.put(Envelope.TRACEPARENT, task.traceparent);
+        T payload = serializer.deserialize(task.payload, type);
+        requireNonNull(handler).handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
+      } catch (Throwable e) {
+        span.end(e);
+        throw e;
+      }
+      span.end(null);
       return Optional.empty();
     } catch (Throwable e) {
       return Optional.of(e);
@@ -315,8 +329,15 @@ final class Workers<T> {
       }
       if (report.action() == Action.DONE) {
         completed.increment();
-      } else if (report.action() == Action.RETRY) {
+      } else if (report.action() != Action.RELEASE) {
         failures.increment();
+        TraceParent.logIn(task.traceparent, () -> recordedFailure(report));
+      }
+    }
+
+    private void recordedFailure(Report report) {
+      Lease task = report.lease();
+      if (report.action() == Action.RETRY) {
         LOG.warn(
             "{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
             name,
@@ -324,8 +345,7 @@ final class Workers<T> {
             task.id,
             report.delayMillis(),
             report.description());
-      } else if (report.action() == Action.DEAD) {
-        failures.increment();
+      } else {
         String payload = new String(task.payload, UTF_8);
         died(
             new DeadTask(task.id, payload, task.attempt, report.description(), clock.instant()),

@@ -48,11 +48,11 @@ end
 
 local function submit()
   local id, payload, priority, timeout, keep = argument(), argument(), argument(), argument(), argument()
-  local at, delay = tonumber(argument()), tonumber(argument())
+  local at, delay, trace = tonumber(argument()), tonumber(argument()), argument()
   if redis.call('EXISTS', task(id), done(id)) > 0 then return 0 end
   local due = (at or now) + delay
   redis.call('HSET', task(id), 'payload', payload, 'priority', priority, 'timeout', timeout,
-    'keep', keep, 'due', due, 'attempts', 0)
+    'keep', keep, 'due', due, 'attempts', 0, 'trace', trace)
   schedule(id, due)
   return 1
 end
@@ -110,12 +110,12 @@ local function claim(count, lease)
   local bytes = 0
   for _, id in ipairs(redis.call('ZRANGE', ready, 0, count - 1)) do
     redis.call('ZREM', ready, id)
-    local fields = redis.call('HMGET', task(id), 'payload', 'attempts', 'timeout', 'due')
+    local fields = redis.call('HMGET', task(id), 'payload', 'attempts', 'timeout', 'due', 'trace')
     if fields[1] then
       token = token + 1
       redis.call('HSET', task(id), 'token', string.format('%.0f', token), 'attempts', fields[2] + 1)
       redis.call('ZADD', running, now + lease, id)
-      emit('claimed', id, token, fields[1], fields[2] + 1, fields[3], fields[4])
+      emit('claimed', id, token, fields[1], fields[2] + 1, fields[3], fields[4], fields[5])
       bytes = bytes + #fields[1] + 1
       if bytes > MAX_CLAIMED_BYTES then break end
     else

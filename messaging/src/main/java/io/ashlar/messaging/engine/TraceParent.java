@@ -1,4 +1,4 @@
-package io.ashlar.messaging.outbox;
+package io.ashlar.messaging.engine;
 
 import io.ashlar.messaging.Envelope;
 import java.util.HexFormat;
@@ -8,18 +8,32 @@ import java.util.regex.Pattern;
 import org.slf4j.MDC;
 
 /** The W3C trace context of the current thread, as tracers publish it in SLF4J's MDC. */
-final class TraceParent {
+public final class TraceParent {
   private static final Pattern VALID =
       Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}");
 
   private TraceParent() {}
 
-  /** Returns the current context, or that of a new trace named after the message. */
-  static String current(UUID id) {
+  /** Returns the current context. */
+  public static Optional<String> current() {
     return ofSpan("traceId", "spanId") // Micrometer Tracing
         .or(() -> ofSpan("trace_id", "span_id")) // OpenTelemetry
-        .or(() ->
-            Optional.ofNullable(MDC.get(Envelope.TRACEPARENT)).filter(VALID.asMatchPredicate()))
+        .or(() -> Optional.ofNullable(MDC.get(Envelope.TRACEPARENT)).filter(VALID.asMatchPredicate()));
+  }
+
+  /** Runs code that logs about a message or a task, so that its lines belong to that trace. */
+  public static void logIn(String traceparent, Runnable logging) {
+    MDC.put(Envelope.TRACEPARENT, traceparent);
+    try {
+      logging.run();
+    } finally {
+      MDC.remove(Envelope.TRACEPARENT);
+    }
+  }
+
+  /** Returns the current context, or that of a new trace named after the message. */
+  public static String currentOrNew(UUID id) {
+    return current()
         .orElseGet(() -> {
           String low = HexFormat.of().toHexDigits(id.getLeastSignificantBits());
           return "00-"

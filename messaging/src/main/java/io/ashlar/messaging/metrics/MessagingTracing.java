@@ -1,0 +1,72 @@
+package io.ashlar.messaging.metrics;
+
+import io.ashlar.messaging.Tracing;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Traces messages and tasks through Micrometer's Observation API, and so with OpenTelemetry.
+ *
+ * <pre>{@code
+ * Tracing tracing = new MessagingTracing(observationRegistry);
+ * Outbox.builder(dataSource, bus).tracing(tracing);
+ * Inbox.builder(dataSource, bus, "orders", "billing").tracing(tracing);
+ * }</pre>
+ *
+ * <p>The observation {@code ashlar.messaging.send} is a child of the sender's current one. Each
+ * attempt of a handler is an {@code ashlar.messaging.process}, and a child of that. The pause
+ * between the two is the time in the outbox and the broker. A task keeps only the header {@code
+ * traceparent}.
+ *
+ * <p>Thread-safe. Needs {@code io.micrometer:micrometer-observation}.
+ */
+public final class MessagingTracing implements Tracing {
+  private final ObservationRegistry registry;
+
+  /**
+   * Creates the tracing.
+   *
+   * @param registry has the handlers that create and propagate spans
+   */
+  public MessagingTracing(ObservationRegistry registry) {
+    this.registry = Objects.requireNonNull(registry, "registry");
+  }
+
+  @Override
+  public Span send(String system, String destination, Map<String, String> headers) {
+    SenderContext<Map<String, String>> context = new SenderContext<>((unused, key, value) -> headers.putIfAbsent(key, value), Kind.PRODUCER);
+    context.setCarrier(headers);
+    return start(create("send", system, destination, context));
+  }
+
+  @Override
+  public Span process(String system, String destination, String id, Map<String, String> headers) {
+    ReceiverContext<Map<String, String>> context = new ReceiverContext<>((unused, key) -> headers.get(key), Kind.CONSUMER);
+    context.setCarrier(headers);
+    context.setRemoteServiceName(system);
+    return start(create("process", system, destination, context).highCardinalityKeyValue("messaging.message.id", id));
+  }
+
+  private Observation create(String operation, String system, String destination, Observation.Context context) {
+    return Observation.createNotStarted("ashlar.messaging." + operation, () -> context, registry)
+        .contextualName(operation + " " + destination)
+        .lowCardinalityKeyValue("messaging.system", system)
+        .lowCardinalityKeyValue("messaging.destination.name", destination);
+  }
+
+  private static Span start(Observation observation) {
+    Observation.Scope scope = observation.start().openScope();
+    return failure -> {
+      scope.close();
+      if (failure != null) {
+        observation.error(failure);
+      }
+      observation.stop();
+    };
+  }
+}
