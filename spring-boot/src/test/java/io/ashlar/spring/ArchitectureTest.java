@@ -10,6 +10,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.spring",
         "io.ashlar..",
         "io.micrometer.core..",
+        "io.micrometer.observation",
         "jakarta.servlet..",
         "javax.sql",
         "org.aopalliance..",

@@ -1,5 +1,8 @@
 package io.ashlar.spring;
 
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.observation.ObservationRegistry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -132,6 +135,29 @@ class RpcTest {
                   assertThat(clients.healthDetails()).containsKey("remote");
                   assertThatThrownBy(() -> clients.get("other"))
                       .hasMessageContaining("the clients are [remote]");
+                }));
+  }
+
+  @Test
+  void callsAreObservedOnBothSidesAndLostLogLinesAreMeasured() {
+    List<String> started = new CopyOnWriteArrayList<>();
+    ObservationRegistry observations = ObservationRegistry.create();
+    observations.observationConfig().observationHandler(context -> started.add(context.getName()));
+    server(Free.class)
+        .withBean(ObservationRegistry.class, () -> observations)
+        .run(server ->
+            clientOf(server)
+                .withBean(ObservationRegistry.class, () -> observations)
+                .run(client -> {
+                  MeterRegistry registry = new SimpleMeterRegistry();
+                  registry.config().meterFilter(client.getBean(MeterFilter.class));
+                  observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(registry));
+                  client.getBean("ashlarLoggingMetrics", MeterBinder.class).bindTo(registry);
+
+                  client.getBean(Prices.class).of("tea");
+
+                  assertThat(started).containsExactly("ashlar.rpc.client", "ashlar.rpc.server");
+                  assertThat(registry.getMeters()).map(meter -> meter.getId().getName()).containsOnly("ashlar.logging.lost", "ashlar.logging.queue");
                 }));
   }
 

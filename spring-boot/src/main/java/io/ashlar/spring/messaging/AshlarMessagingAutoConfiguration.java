@@ -1,5 +1,6 @@
 package io.ashlar.spring.messaging;
 
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.kafka.KafkaBus;
@@ -74,12 +75,13 @@ class AshlarMessagingAutoConfiguration {
         MessagingProperties properties,
         DataSource dataSource,
         Bus bus,
-        ObjectProvider<Serializer> serializer) {
+        ObjectProvider<Serializer> serializer, ObjectProvider<Tracing> tracing) {
       if (properties.installSchema()) {
         Schema.install(dataSource);
       }
       OutboxBuilder builder = Outbox.builder(dataSource, bus);
       serializer.ifAvailable(builder::serializer);
+      tracing.ifAvailable(builder::tracing);
       Section section = SECTION.child("outbox");
       section.set("poll-interval", properties.outbox().pollInterval(), builder::pollInterval);
       section.set("retention", properties.outbox().retention(), builder::retention);
@@ -103,12 +105,14 @@ class AshlarMessagingAutoConfiguration {
         PlatformTransactionManager transactions,
         Bus bus,
         ObjectProvider<Serializer> serializer,
+        ObjectProvider<Tracing> tracing,
         ConfigurableListableBeanFactory beans) {
       return new Inboxes(
           properties.inboxes(),
           new SpringTransactions(dataSource, transactions),
           bus,
           serializer.getIfAvailable(Serializer::json),
+          tracing.getIfAvailable(Tracing::none),
           beans);
     }
 

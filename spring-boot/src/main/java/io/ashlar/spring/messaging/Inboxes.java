@@ -1,5 +1,6 @@
 package io.ashlar.spring.messaging;
 
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.inbox.Inbox;
@@ -30,6 +31,7 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
   private final DataSource dataSource;
   private final Bus bus;
   private final Serializer serializer;
+  private final Tracing tracing;
   private final ConfigurableListableBeanFactory beans;
 
   // Changed while holding this object's monitor.
@@ -42,11 +44,13 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
       DataSource dataSource,
       Bus bus,
       Serializer serializer,
+      Tracing tracing,
       ConfigurableListableBeanFactory beans) {
     this.groups = groups;
     this.dataSource = dataSource;
     this.bus = bus;
     this.serializer = serializer;
+    this.tracing = tracing;
     this.beans = beans;
   }
 
@@ -116,7 +120,7 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
 
   private InboxBuilder builder(ListenerMethod listener) {
     InboxBuilder builder =
-        Inbox.builder(dataSource, bus, listener.topic(), listener.group()).serializer(serializer);
+        Inbox.builder(dataSource, bus, listener.topic(), listener.group()).serializer(serializer).tracing(tracing);
     // The inbox cannot see the SQL of a listener, so a batch would share its settings and entities.
     builder.maxBatch(1);
     MessagingProperties.Group group = groups.get(listener.group());
