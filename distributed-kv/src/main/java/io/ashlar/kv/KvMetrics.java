@@ -1,22 +1,21 @@
 package io.ashlar.kv;
 
-import java.util.stream.DoubleStream;
-import java.time.Duration;
-import io.micrometer.core.instrument.Timer;
 import io.ashlar.kv.coordinator.KvStats;
 import io.ashlar.kv.coordinator.OperationKind;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.network.Cluster;
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.search.Search;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 
 /**
  * Rate, errors and duration of a node's calls, and its state, as Micrometer meters.
@@ -28,8 +27,8 @@ import java.util.function.ToDoubleFunction;
  * <p>The names begin with {@code ashlar.kv.}, and {@code docs/metrics.md} lists them. All have the
  * tags {@code name} and {@code cluster}. They are removed when the node or the client is closed.
  *
- * <p>The durations are histograms, whose exemplars come from the spans of blocking calls. Needs {@code
- * io.micrometer:micrometer-core}, which is an optional dependency.
+ * <p>The durations are histograms, whose exemplars come from the spans of blocking calls. Needs
+ * {@code io.micrometer:micrometer-core}, which is an optional dependency.
  */
 public final class KvMetrics implements MeterBinder {
   private static final Duration[] BUCKETS =
@@ -155,7 +154,12 @@ public final class KvMetrics implements MeterBinder {
           .description("Calls that have ended")
           .register(registry);
     }
-    Timer duration = Timer.builder(PREFIX + "duration").tags(tags).description("Calls that have ended").serviceLevelObjectives(BUCKETS).register(registry);
+    Timer duration =
+        Timer.builder(PREFIX + "duration")
+            .tags(tags)
+            .description("Calls that have ended")
+            .serviceLevelObjectives(BUCKETS)
+            .register(registry);
     stats.addTimer((ended, nanos) -> {
       if (ended == kind) {
         duration.record(nanos, TimeUnit.NANOSECONDS);

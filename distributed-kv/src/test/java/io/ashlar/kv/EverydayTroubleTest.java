@@ -319,7 +319,13 @@ class EverydayTroubleTest {
           .isOne();
       capitals(second).getAsync("France").join();
       for (String call : List.of("write", "read")) {
-        assertThat(registry.get("ashlar.kv.duration").tags("name", "ada", "call", call).timer().count()).isOne();
+        assertThat(
+                registry
+                    .get("ashlar.kv.duration")
+                    .tags("name", "ada", "call", call)
+                    .timer()
+                    .count())
+            .isOne();
       }
       assertThat(registry.get("ashlar.kv.readable").gauge().value()).isOne();
       assertThat(registry.getMeters())

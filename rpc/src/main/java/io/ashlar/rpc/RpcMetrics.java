@@ -1,22 +1,21 @@
 package io.ashlar.rpc;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.DoubleStream;
-import java.time.Duration;
-import io.micrometer.core.instrument.Timer;
 import io.ashlar.rpc.call.CallStats;
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +40,8 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a retried call
- * counts twice. Closing the
- * client or server removes them, and a successor with the same name replaces them. Needs {@code
- * io.micrometer:micrometer-core}, which is an optional dependency.
+ * counts twice. Closing the client or server removes them, and a successor with the same name
+ * replaces them. Needs {@code io.micrometer:micrometer-core}, which is an optional dependency.
  */
 public final class RpcMetrics implements MeterBinder {
   private static final Duration[] BUCKETS =
@@ -51,7 +49,14 @@ public final class RpcMetrics implements MeterBinder {
           .mapToObj(millis -> Duration.ofNanos((long) (millis * 1e6)))
           .toArray(Duration[]::new);
   private static final List<StatusCode> ERRORS =
-      List.of(StatusCode.UNKNOWN, StatusCode.DEADLINE_EXCEEDED, StatusCode.RESOURCE_EXHAUSTED, StatusCode.UNIMPLEMENTED, StatusCode.INTERNAL, StatusCode.UNAVAILABLE, StatusCode.DATA_LOSS);
+      List.of(
+          StatusCode.UNKNOWN,
+          StatusCode.DEADLINE_EXCEEDED,
+          StatusCode.RESOURCE_EXHAUSTED,
+          StatusCode.UNIMPLEMENTED,
+          StatusCode.INTERNAL,
+          StatusCode.UNAVAILABLE,
+          StatusCode.DATA_LOSS);
   private static final String ENDED = "Calls that have ended";
 
   private final @Nullable RpcClient client;
@@ -118,8 +123,17 @@ public final class RpcMetrics implements MeterBinder {
     void add(String method, CallStats stats) {
       Tags tags = common.and("method", method);
       count("calls", tags.and("code", "ok"), ENDED, stats, s -> s.count(null));
-      count("errors", tags, "Calls that failed through no fault of the caller", stats, s -> (double) ERRORS.stream().mapToLong(s::count).sum());
-      Timer.Builder histogram = Timer.builder(prefix + "duration").tags(tags).description(ENDED).serviceLevelObjectives(BUCKETS);
+      count(
+          "errors",
+          tags,
+          "Calls that failed through no fault of the caller",
+          stats,
+          s -> (double) ERRORS.stream().mapToLong(s::count).sum());
+      Timer.Builder histogram =
+          Timer.builder(prefix + "duration")
+              .tags(tags)
+              .description(ENDED)
+              .serviceLevelObjectives(BUCKETS);
       Timer duration = meters.add(prefix + "duration", tags, () -> histogram.register(registry));
       if (duration == null) {
         return;
@@ -139,7 +153,12 @@ public final class RpcMetrics implements MeterBinder {
     }
 
     private void show(StatusCode code, Tags tags, CallStats stats) {
-      count("calls", tags.and("code", code.name().toLowerCase(Locale.ROOT)), ENDED, stats, s -> s.count(code));
+      count(
+          "calls",
+          tags.and("code", code.name().toLowerCase(Locale.ROOT)),
+          ENDED,
+          stats,
+          s -> s.count(code));
     }
 
     private void count(

@@ -1,25 +1,24 @@
 package io.ashlar.rpc;
 
-import static org.awaitility.Awaitility.await;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
-import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.core.instrument.distribution.pause.PauseDetector;
-import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
-import io.micrometer.core.instrument.cumulative.CumulativeTimer;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.Timer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.TcpTransport;
-import io.ashlar.rpc.call.CallStats;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.cumulative.CumulativeTimer;
+import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
+import io.micrometer.core.instrument.distribution.pause.PauseDetector;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -80,7 +79,11 @@ class RpcMetricsTest {
   void errorsExistAtZeroWhileCodesAppearWhenTheyOccur() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     try (RpcServer server = server();
-        RpcClient client = RpcClient.builder().timeout(Duration.ofMinutes(1)).address("localhost", server.port()).build()) {
+        RpcClient client =
+            RpcClient.builder()
+                .timeout(Duration.ofMinutes(1))
+                .address("localhost", server.port())
+                .build()) {
       Work work = client.service(Work.class);
       assertThatThrownBy(() -> work.run("fail")).isInstanceOf(RpcException.class);
       new RpcMetrics(client).bindTo(registry);
@@ -104,7 +107,8 @@ class RpcMetricsTest {
     SimpleMeterRegistry registry =
         new SimpleMeterRegistry() {
           @Override
-          protected Timer newTimer(Meter.Id id, DistributionStatisticConfig config, PauseDetector pauses) {
+          protected Timer newTimer(
+              Meter.Id id, DistributionStatisticConfig config, PauseDetector pauses) {
             return new CumulativeTimer(id, clock, config, pauses, TimeUnit.SECONDS) {
               @Override
               protected void recordNonNegative(long amount, TimeUnit unit) {
@@ -115,14 +119,23 @@ class RpcMetricsTest {
           }
         };
     RpcTracing tracing = new RpcTracing(observations);
-    try (RpcServer server = RpcServer.builder().interceptor(tracing).service(Work.class, how -> how).build();
-        RpcClient client = RpcClient.builder().interceptor(tracing).timeout(Duration.ofMinutes(1)).address("localhost", server.port()).build()) {
+    try (RpcServer server =
+            RpcServer.builder().interceptor(tracing).service(Work.class, how -> how).build();
+        RpcClient client =
+            RpcClient.builder()
+                .interceptor(tracing)
+                .timeout(Duration.ofMinutes(1))
+                .address("localhost", server.port())
+                .build()) {
       new RpcMetrics(client).bindTo(registry);
       new RpcMetrics(server).bindTo(registry);
 
       assertThat(client.service(Work.class).run("a")).isEqualTo("a");
 
-      await().untilAsserted(() -> assertThat(current).containsExactlyInAnyOrder("ashlar.rpc.server", "ashlar.rpc.client"));
+      await()
+          .untilAsserted(() ->
+              assertThat(current)
+                  .containsExactlyInAnyOrder("ashlar.rpc.server", "ashlar.rpc.client"));
     }
   }
 

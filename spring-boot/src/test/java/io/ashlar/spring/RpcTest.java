@@ -1,8 +1,5 @@
 package io.ashlar.spring;
 
-import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
-import io.micrometer.core.instrument.config.MeterFilter;
-import io.micrometer.observation.ObservationRegistry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +9,10 @@ import io.ashlar.spring.rpc.RpcClients;
 import io.ashlar.spring.rpc.RpcCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.io.Serializable;
 import java.net.ServerSocket;
@@ -151,13 +151,17 @@ class RpcTest {
                 .run(client -> {
                   MeterRegistry registry = new SimpleMeterRegistry();
                   registry.config().meterFilter(client.getBean(MeterFilter.class));
-                  observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(registry));
+                  observations
+                      .observationConfig()
+                      .observationHandler(new DefaultMeterObservationHandler(registry));
                   client.getBean("ashlarLoggingMetrics", MeterBinder.class).bindTo(registry);
 
                   client.getBean(Prices.class).of("tea");
 
                   assertThat(started).containsExactly("ashlar.rpc.client", "ashlar.rpc.server");
-                  assertThat(registry.getMeters()).map(meter -> meter.getId().getName()).containsOnly("ashlar.logging.lost", "ashlar.logging.queue");
+                  assertThat(registry.getMeters())
+                      .map(meter -> meter.getId().getName())
+                      .containsOnly("ashlar.logging.lost", "ashlar.logging.queue");
                 }));
   }
 

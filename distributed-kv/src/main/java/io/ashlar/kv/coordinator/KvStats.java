@@ -1,19 +1,19 @@
 package io.ashlar.kv.coordinator;
 
-import java.util.function.ObjLongConsumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.UnknownWriteOutcomeException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many calls of each kind have ended with which outcome. Written by the
- * node's thread, and read by any.
+ * How many calls of each kind have ended with which outcome. Written by the node's thread, and read
+ * by any.
  */
 public final class KvStats {
   /** The outcomes, as metrics show them. */

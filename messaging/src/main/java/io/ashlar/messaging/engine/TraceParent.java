@@ -18,7 +18,8 @@ public final class TraceParent {
   public static Optional<String> current() {
     return ofSpan("traceId", "spanId") // Micrometer Tracing
         .or(() -> ofSpan("trace_id", "span_id")) // OpenTelemetry
-        .or(() -> Optional.ofNullable(MDC.get(Envelope.TRACEPARENT)).filter(VALID.asMatchPredicate()));
+        .or(() ->
+            Optional.ofNullable(MDC.get(Envelope.TRACEPARENT)).filter(VALID.asMatchPredicate()));
   }
 
   /** Runs code that logs about a message or a task, so that its lines belong to that trace. */

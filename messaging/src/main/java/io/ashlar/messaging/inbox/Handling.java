@@ -1,16 +1,16 @@
 package io.ashlar.messaging.inbox;
 
-import java.util.Locale;
-import io.ashlar.messaging.engine.TraceParent;
-import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loan;
 import io.ashlar.messaging.engine.RetryPolicy;
+import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.engine.Watchdog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -50,7 +50,8 @@ final class Handling<T> {
     this.group = group;
     this.serializer = options.serializer;
     this.tracing = options.tracing;
-    this.system = options.bus.getClass().getSimpleName().replaceFirst("Bus$", "").toLowerCase(Locale.ROOT);
+    this.system =
+        options.bus.getClass().getSimpleName().replaceFirst("Bus$", "").toLowerCase(Locale.ROOT);
     this.retries = options.retries;
     this.onDeadLetter = options.onDeadLetter;
     this.skipsTombstones = options.skipsTombstones;

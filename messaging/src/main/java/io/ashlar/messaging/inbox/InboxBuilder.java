@@ -1,12 +1,12 @@
 package io.ashlar.messaging.inbox;
 
-import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.RetryPolicy;

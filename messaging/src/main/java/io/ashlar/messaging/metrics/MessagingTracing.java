@@ -39,20 +39,25 @@ public final class MessagingTracing implements Tracing {
 
   @Override
   public Span send(String system, String destination, Map<String, String> headers) {
-    SenderContext<Map<String, String>> context = new SenderContext<>((unused, key, value) -> headers.putIfAbsent(key, value), Kind.PRODUCER);
+    SenderContext<Map<String, String>> context =
+        new SenderContext<>((unused, key, value) -> headers.putIfAbsent(key, value), Kind.PRODUCER);
     context.setCarrier(headers);
     return start(create("send", system, destination, context));
   }
 
   @Override
   public Span process(String system, String destination, String id, Map<String, String> headers) {
-    ReceiverContext<Map<String, String>> context = new ReceiverContext<>((unused, key) -> headers.get(key), Kind.CONSUMER);
+    ReceiverContext<Map<String, String>> context =
+        new ReceiverContext<>((unused, key) -> headers.get(key), Kind.CONSUMER);
     context.setCarrier(headers);
     context.setRemoteServiceName(system);
-    return start(create("process", system, destination, context).highCardinalityKeyValue("messaging.message.id", id));
+    return start(
+        create("process", system, destination, context)
+            .highCardinalityKeyValue("messaging.message.id", id));
   }
 
-  private Observation create(String operation, String system, String destination, Observation.Context context) {
+  private Observation create(
+      String operation, String system, String destination, Observation.Context context) {
     return Observation.createNotStarted("ashlar.messaging." + operation, () -> context, registry)
         .contextualName(operation + " " + destination)
         .lowCardinalityKeyValue("messaging.system", system)

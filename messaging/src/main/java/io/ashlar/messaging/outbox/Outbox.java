@@ -1,7 +1,5 @@
 package io.ashlar.messaging.outbox;
 
-import io.ashlar.messaging.engine.TraceParent;
-import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
@@ -12,11 +10,13 @@ import io.ashlar.messaging.MessageTrace;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Sql;
+import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.engine.Traces;
 import io.ashlar.messaging.format.Buckets;
 import io.ashlar.messaging.format.EnvelopeFormat;
@@ -114,9 +114,9 @@ public final class Outbox implements AutoCloseable {
   /**
    * Writes a message in the caller's transaction. It is sent after that has committed.
    *
-   * <p>Unless the headers contain a {@code traceparent}, it comes from the {@linkplain OutboxBuilder#tracing tracing}, or from SLF4J's MDC, where an
-   * inbox, Micrometer Tracing and OpenTelemetry put the current trace. Otherwise a new trace
-   * begins.
+   * <p>Unless the headers contain a {@code traceparent}, it comes from the {@linkplain
+   * OutboxBuilder#tracing tracing}, or from SLF4J's MDC, where an inbox, Micrometer Tracing and
+   * OpenTelemetry put the current trace. Otherwise a new trace begins.
    *
    * @param connection the caller's transaction, in the database of this outbox
    * @param topic up to 249 letters, digits, dots, underscores and hyphens
@@ -152,7 +152,8 @@ public final class Outbox implements AutoCloseable {
     return id;
   }
 
-  private UUID write(Connection connection, String topic, String key, Object payload, Map<String, String> all) {
+  private UUID write(
+      Connection connection, String topic, String key, Object payload, Map<String, String> all) {
     UUID id = MessageIds.next(clock.instant());
     all.remove(Sequence.HEADER);
     all.put(Envelope.ID, id.toString());

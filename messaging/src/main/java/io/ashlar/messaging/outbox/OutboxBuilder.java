@@ -1,11 +1,11 @@
 package io.ashlar.messaging.outbox;
 
-import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Database;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.ashlar.messaging.task;
 
-import java.util.HashMap;
-import io.ashlar.messaging.engine.TraceParent;
-import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Sender;
+import io.ashlar.messaging.Tracing;
+import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.format.MessageIds;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -90,7 +90,8 @@ final class Submitter implements Sender {
         values.getOrDefault(TaskOptions.TIMEOUT, "0"),
         keep.toMillis(),
         values.getOrDefault(TaskOptions.AT, ""),
-        values.getOrDefault(TaskOptions.DELAY, "0"), values.getOrDefault(Envelope.TRACEPARENT, ""));
+        values.getOrDefault(TaskOptions.DELAY, "0"),
+        values.getOrDefault(Envelope.TRACEPARENT, ""));
   }
 
   @Override

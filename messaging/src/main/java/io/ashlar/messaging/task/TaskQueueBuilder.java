@@ -1,10 +1,10 @@
 package io.ashlar.messaging.task;
 
-import io.ashlar.messaging.Tracing;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.outbox.Outbox;

@@ -1,15 +1,15 @@
 package io.ashlar.messaging.task;
 
-import io.ashlar.messaging.engine.TraceParent;
-import io.ashlar.messaging.Envelope;
-import io.ashlar.messaging.Tracing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.RetryPolicy;
+import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
@@ -194,11 +194,19 @@ final class Workers<T> {
   /** Returns what the handler has thrown. */
   private Optional<Throwable> handle(Lease task) {
     try {
-      Tracing.Span span = tracing.process(QueueScript.SYSTEM, queue, task.id, task.traceparent.isEmpty() ? Map.of() : Map.of(Envelope.TRACEPARENT, task.traceparent));
+      Tracing.Span span =
+          tracing.process(
+              QueueScript.SYSTEM,
+              queue,
+              task.id,
+              task.traceparent.isEmpty()
+                  ? Map.of()
+                  : Map.of(Envelope.TRACEPARENT, task.traceparent));
       try {
         MDC.put(Envelope.TRACEPARENT, task.traceparent);
         T payload = serializer.deserialize(task.payload, type);
-        requireNonNull(handler).handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
+        requireNonNull(handler)
+            .handle(new Task<>(task.id, payload, task.attempt, task.token, task.scheduledAt));
       } catch (Throwable e) {
         span.end(e);
         throw e;

@@ -41,7 +41,10 @@ class MessagingTracingTest {
 
     @Override
     public void onStart(Observation.Context context) {
-      String parent = context.getParentObservation() == null ? "" : context.getParentObservation().getContextView().get(String.class);
+      String parent =
+          context.getParentObservation() == null
+              ? ""
+              : context.getParentObservation().getContextView().get(String.class);
       if (context instanceof ReceiverContext<?> receiver) {
         parent = extract(receiver);
       }
@@ -72,32 +75,52 @@ class MessagingTracingTest {
   @Test
   void oneTraceRunsThroughOutboxInboxAndTask() throws SQLException {
     registry.observationConfig().observationHandler(new Paths());
-    Outbox outbox = test.own(Outbox.builder(test.database(), test.bus()).lease(Duration.ofHours(1)).tracing(tracing).build());
+    Outbox outbox =
+        test.own(
+            Outbox.builder(test.database(), test.bus())
+                .lease(Duration.ofHours(1))
+                .tracing(tracing)
+                .build());
     TaskQueue<String> mails =
         test.own(
-            TaskQueue.builder(redis(), "mails", String.class).outbox(outbox).tracing(tracing).maxAttempts(2)
+            TaskQueue.builder(redis(), "mails", String.class)
+                .outbox(outbox)
+                .tracing(tracing)
+                .maxAttempts(2)
                 .build(task -> {
                   if (task.attempt() == 1) {
                     throw new IllegalStateException("the mail server is down");
                   }
                 }));
-    test.own(test.inbox().tracing(tracing).build(String.class, (connection, message) -> mails.submit(connection, "mail", TaskOptions.ofDefaults())));
+    test.own(
+        test.inbox()
+            .tracing(tracing)
+            .build(
+                String.class,
+                (connection, message) ->
+                    mails.submit(connection, "mail", TaskOptions.ofDefaults())));
 
     test.send(outbox, "a1");
     mails.submit("direct");
     try (Connection autoCommit = test.database().getConnection()) {
-      assertThatIllegalStateException().isThrownBy(() -> outbox.send(autoCommit, "wrong", "a", "a"));
+      assertThatIllegalStateException()
+          .isThrownBy(() -> outbox.send(autoCommit, "wrong", "a", "a"));
     }
 
     String task = "/send orders/process orders/send ashlar.tasks.mails/process mails";
-    eventually(() -> assertThat(ended).contains(task + " failed", task, "/send mails/process mails", "/send wrong failed"));
+    eventually(() ->
+        assertThat(ended)
+            .contains(task + " failed", task, "/send mails/process mails", "/send wrong failed"));
     assertThat(registry.getCurrentObservation()).isNull();
   }
 
   @Test
   void taskWithoutTracingKeepsTheTraceOfTheMdc() {
     String trace = "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-00";
-    TaskQueue<String> mails = test.own(TaskQueue.builder(redis(), "mails", String.class).build(task -> ended.add(MDC.get("traceparent"))));
+    TaskQueue<String> mails =
+        test.own(
+            TaskQueue.builder(redis(), "mails", String.class)
+                .build(task -> ended.add(MDC.get("traceparent"))));
 
     MDC.put("traceparent", trace);
     try {

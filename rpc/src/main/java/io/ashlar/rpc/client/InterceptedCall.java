@@ -1,10 +1,9 @@
 package io.ashlar.rpc.client;
 
-import java.util.concurrent.Executor;
-import io.ashlar.rpc.call.Traced;
 import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.OutgoingCall;
+import io.ashlar.rpc.call.Traced;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,5 @@
 package io.ashlar.rpc.server;
 
-import io.ashlar.rpc.call.Traced;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
@@ -19,6 +18,7 @@ import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
+import io.ashlar.rpc.call.Traced;
 import io.ashlar.rpc.call.Unfinished;
 import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  * throw: without a response, the caller would wait until its deadline, and the call would count
  * against the limit of the connection indefinitely.
  */
-public class ServedCall extends CallScope implements Runnable, Traced, Call<@Nullable Object, Exception> {
+public class ServedCall extends CallScope
+    implements Runnable, Traced, Call<@Nullable Object, Exception> {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
   private static final int ALWAYS_LOGGED = 16;
   private static final ByteOutput NOTHING = new ByteOutput(0);

@@ -33,7 +33,9 @@ final class LineQueue {
     // An error with a huge exception must fit, too.
     long size = Math.min(line.bytes(), maxBytes / 4);
     entries.forEach((severity, queue) -> {
-      while (bytes + size > maxBytes && severity.compareTo(line.severity()) < 0 && !queue.isEmpty()) {
+      while (bytes + size > maxBytes
+          && severity.compareTo(line.severity()) < 0
+          && !queue.isEmpty()) {
         bytes -= queue.remove().bytes;
         onLoss.accept(severity);
       }
@@ -55,7 +57,8 @@ final class LineQueue {
     }
     Deque<Entry> oldest = null;
     for (Deque<Entry> queue : entries.values()) {
-      if (!queue.isEmpty() && (oldest == null || queue.element().number < oldest.element().number)) {
+      if (!queue.isEmpty()
+          && (oldest == null || queue.element().number < oldest.element().number)) {
         oldest = queue;
       }
     }

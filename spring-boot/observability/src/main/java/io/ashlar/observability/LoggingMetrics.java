@@ -59,7 +59,9 @@ public final class LoggingMetrics implements MeterBinder {
           .register(registry);
     }
     Gauge.builder(
-            "ashlar.logging.queue", context, loggers -> sum(loggers, NonBlockingAppender::queuedBytes))
+            "ashlar.logging.queue",
+            context,
+            loggers -> sum(loggers, NonBlockingAppender::queuedBytes))
         .baseUnit("bytes")
         .description("Memory of the log lines that wait to be written")
         .register(registry);

@@ -80,7 +80,9 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
       addError("maxQueueSize of " + getName() + " is " + maxBytes + " bytes, must be >= 4KB");
     } else {
       LineQueue lines = new LineQueue(maxBytes, this::countLoss);
-      Thread thread = new Thread(null, () -> write(lines, attached.get(0)), "ashlar-log-" + getName(), 0, false);
+      Thread thread =
+          new Thread(
+              null, () -> write(lines, attached.get(0)), "ashlar-log-" + getName(), 0, false);
       thread.setDaemon(true);
       queue = lines;
       writer = thread;
@@ -162,7 +164,8 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
     if (thread.isAlive()) {
       queue.clear();
       // The log is stuck, and the meters are about to disappear.
-      System.err.println(getName() + " is stopped while it writes; " + lostLines() + " log lines were lost");
+      System.err.println(
+          getName() + " is stopped while it writes; " + lostLines() + " log lines were lost");
     }
   }
 

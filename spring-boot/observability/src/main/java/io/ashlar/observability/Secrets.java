@@ -49,7 +49,8 @@ final class Secrets {
             .collect(Collectors.joining("|", "(?:", ")"));
     name = Pattern.compile(names, CASE_INSENSITIVE);
     // A quoted value ends at a quote without a backslash, and any other at a space or an ampersand.
-    String value = "(?:\\\\\".*?(?:\\\\\"|$)|\".*?(?:(?<!\\\\)\"|$)|'[^']*+'?|\\[[^\\]]*+]?|[^\\s&]++)";
+    String value =
+        "(?:\\\\\".*?(?:\\\\\"|$)|\".*?(?:(?<!\\\\)\"|$)|'[^']*+'?|\\[[^\\]]*+]?|[^\\s&]++)";
     Pattern assignment =
         Pattern.compile(
             "(" + names + "[\\w-]{0,20}+\\\\?[\"']? ?[=:] ?)" + value,

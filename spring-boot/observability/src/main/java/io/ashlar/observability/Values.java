@@ -35,6 +35,10 @@ final class Values {
     // The tail begins with a whole line, so that no secret is separated from its name.
     int tail = text.indexOf('\n', text.length() - half);
     int end = tail < 0 ? text.length() : tail;
-    return text.substring(0, half) + " [" + (end - half) + " characters omitted]" + text.substring(end);
+    return text.substring(0, half)
+        + " ["
+        + (end - half)
+        + " characters omitted]"
+        + text.substring(end);
   }
 }

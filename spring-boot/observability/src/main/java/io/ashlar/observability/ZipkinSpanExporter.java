@@ -36,8 +36,8 @@ import zipkin2.reporter.urlconnection.URLConnectionSender;
  * counted as lost, and the first failure in a row is logged. Attributes become tags, events become
  * annotations, and links are omitted.
  *
- * <p>Thread-safe. Needs {@code io.opentelemetry:opentelemetry-sdk-trace}, {@code io.zipkin.zipkin2:zipkin} and {@code
- * io.zipkin.reporter2:zipkin-sender-urlconnection}.
+ * <p>Thread-safe. Needs {@code io.opentelemetry:opentelemetry-sdk-trace}, {@code
+ * io.zipkin.zipkin2:zipkin} and {@code io.zipkin.reporter2:zipkin-sender-urlconnection}.
  */
 public final class ZipkinSpanExporter implements SpanExporter {
   private static final Logger LOG = LoggerFactory.getLogger(ZipkinSpanExporter.class);
@@ -86,7 +86,9 @@ public final class ZipkinSpanExporter implements SpanExporter {
     } catch (IOException | RuntimeException e) {
       lost.add(spans.size());
       if (!isFailing.getAndSet(true)) {
-        LOG.atWarn().addKeyValue("cause", e).log("Spans are lost until {} responds: {}", sender, e.toString());
+        LOG.atWarn()
+            .addKeyValue("cause", e)
+            .log("Spans are lost until {} responds: {}", sender, e.toString());
       }
       return CompletableResultCode.ofFailure();
     }
@@ -102,7 +104,9 @@ public final class ZipkinSpanExporter implements SpanExporter {
             .kind(kindOf(data))
             .timestamp(NANOSECONDS.toMicros(data.getStartEpochNanos()))
             // Zero would mean that the span has not ended.
-            .duration(Math.max(1, NANOSECONDS.toMicros(data.getEndEpochNanos() - data.getStartEpochNanos())))
+            .duration(
+                Math.max(
+                    1, NANOSECONDS.toMicros(data.getEndEpochNanos() - data.getStartEpochNanos())))
             .localEndpoint(endpoint(data.getResource().getAttribute(SERVICE)))
             .remoteEndpoint(endpoint(data.getAttributes().get(PEER)));
     data.getResource()
@@ -115,7 +119,9 @@ public final class ZipkinSpanExporter implements SpanExporter {
     data.getAttributes().forEach((key, value) -> span.putTag(key.getKey(), value.toString()));
     for (EventData event : data.getEvents()) {
       String attributes = event.getAttributes().isEmpty() ? "" : " " + event.getAttributes();
-      span.addAnnotation(NANOSECONDS.toMicros(event.getEpochNanos()), Values.truncate(event.getName() + attributes));
+      span.addAnnotation(
+          NANOSECONDS.toMicros(event.getEpochNanos()),
+          Values.truncate(event.getName() + attributes));
     }
     if (data.getStatus().getStatusCode() == StatusCode.ERROR) {
       String description = data.getStatus().getDescription();

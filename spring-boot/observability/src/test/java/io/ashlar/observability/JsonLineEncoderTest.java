@@ -20,7 +20,8 @@ class JsonLineEncoderTest {
   private final JsonLineEncoder encoder = new JsonLineEncoder();
 
   private JsonNode encode(String message, Throwable failure, KeyValuePair... pairs) {
-    LoggingEvent event = new LoggingEvent("", context.getLogger("a"), Level.INFO, message, failure, null);
+    LoggingEvent event =
+        new LoggingEvent("", context.getLogger("a"), Level.INFO, message, failure, null);
     List.of(pairs).forEach(event::addKeyValuePair);
     String line = new String(encoder.encode(event), UTF_8);
     assertThat(line.split("\\R", -1)).hasSize(2).endsWith("");
@@ -29,7 +30,11 @@ class JsonLineEncoderTest {
 
   @Test
   void messageCannotForgeALine() {
-    String message = "a\"}\n{\"level\":\"ERROR\"\r\t\\ \0 \u001b \u0085 " + (char) 0x2028 + (char) 0x2029 + " é😀";
+    String message =
+        "a\"}\n{\"level\":\"ERROR\"\r\t\\ \0 \u001b \u0085 "
+            + (char) 0x2028
+            + (char) 0x2029
+            + " é😀";
 
     assertThat(encode(message, null).get("message").asString()).isEqualTo(message);
   }
@@ -58,22 +63,33 @@ class JsonLineEncoderTest {
     encoder.addSecret("iban");
     context.getMDCAdapter().put("request", text);
 
-    JsonNode line = encode(text, new IllegalStateException("outer", new Error(text)), new KeyValuePair("body", List.of(text)));
+    JsonNode line =
+        encode(
+            text,
+            new IllegalStateException("outer", new Error(text)),
+            new KeyValuePair("body", List.of(text)));
 
     assertThat(line.toString()).doesNotContain("hunter2").contains("***");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"the password is wrong", "https://shop:8443/users/ann@shop.example", "user=ann took 5 tokens"})
+  @ValueSource(
+      strings = {
+        "the password is wrong",
+        "https://shop:8443/users/ann@shop.example",
+        "user=ann took 5 tokens"
+      })
   void leavesOtherTextAlone(String text) {
     assertThat(encode(text, null).get("message").asString()).isEqualTo(text);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"password", "password=\"\\\"", "eyJ", "eyJa.", "://a:", "bearer ", "token='"})
+  @ValueSource(
+      strings = {"password", "password=\"\\\"", "eyJ", "eyJa.", "://a:", "bearer ", "token='"})
   @Timeout(60)
   void hostileTextIsTruncatedAndNeedsNoStack(String piece) {
-    assertThat(encode(piece.repeat(500_000), null).get("message").asString()).hasSizeLessThan(2 * Values.MAX_LENGTH);
+    assertThat(encode(piece.repeat(500_000), null).get("message").asString())
+        .hasSizeLessThan(2 * Values.MAX_LENGTH);
   }
 
   @Test
@@ -110,13 +126,20 @@ class JsonLineEncoderTest {
             new KeyValuePair("broken", broken));
 
     assertThat(line.toString())
-        .contains("\"level\":\"INFO\"", "\"level_\":3", "\"user\":\"ann\"", "\"_\":true", "\"null\":null")
-        .contains("\"share\":0.5", "\"small\":1", "\"rate\":\"NaN\"", "threw class java.lang.StackOverflowError");
+        .contains(
+            "\"level\":\"INFO\"", "\"level_\":3", "\"user\":\"ann\"", "\"_\":true", "\"null\":null")
+        .contains(
+            "\"share\":0.5",
+            "\"small\":1",
+            "\"rate\":\"NaN\"",
+            "threw class java.lang.StackOverflowError");
   }
 
   @Test
   void traceComesFromOpenTelemetryOrFromTraceparent() {
-    context.getMDCAdapter().put("traceparent", "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01");
+    context
+        .getMDCAdapter()
+        .put("traceparent", "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01");
     assertThat(encode("a", null).get("trace_id").asString()).isEqualTo("a".repeat(32));
 
     context.getMDCAdapter().put("trace_id", "c");

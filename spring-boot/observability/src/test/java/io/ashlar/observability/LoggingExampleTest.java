@@ -74,10 +74,12 @@ class LoggingExampleTest {
 
   @Test
   void consoleConfigurationStartsWithoutWarnings() throws JoranException, IOException {
-    LoggerContext context = Logs.configure(Logs.context(), CONFIGURATION.replace("json-file", "json-console"));
+    LoggerContext context =
+        Logs.configure(Logs.context(), CONFIGURATION.replace("json-file", "json-console"));
 
     assertThat(context.getLogger("ROOT").getAppender("JSON").isStarted()).isTrue();
-    assertThat(context.getStatusManager().getCopyOfStatusList()).allMatch(status -> status.getLevel() == Status.INFO);
+    assertThat(context.getStatusManager().getCopyOfStatusList())
+        .allMatch(status -> status.getLevel() == Status.INFO);
     assertThat(Files.readString(Path.of("README.md"))).contains(CONFIGURATION);
     context.stop();
   }

@@ -16,7 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A Logback of its own for each test. */
 final class Logs {
-  static final JsonMapper JSON = JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+  static final JsonMapper JSON =
+      JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private Logs() {}
 

@@ -133,7 +133,10 @@ class NonBlockingAppenderTest {
     List<String> cart = new ArrayList<>(List.of("tea"));
     context.getMDCAdapter().put("user", "ann");
 
-    log.atWarn().addKeyValue("cart", cart).addMarker(MarkerFactory.getMarker("AUDIT")).log("has {}", cart);
+    log.atWarn()
+        .addKeyValue("cart", cart)
+        .addMarker(MarkerFactory.getMarker("AUDIT"))
+        .log("has {}", cart);
     log.error("huge", new Exception("x".repeat(1_000_000)));
     log.debug("last");
     cart.clear();
@@ -154,10 +157,13 @@ class NonBlockingAppenderTest {
     start(disk);
     disk.released.complete(null);
 
-    IntStream.range(0, 5_000).parallel().forEach(i -> log.atLevel(org.slf4j.event.Level.values()[i % 4]).log("line"));
+    IntStream.range(0, 5_000)
+        .parallel()
+        .forEach(i -> log.atLevel(org.slf4j.event.Level.values()[i % 4]).log("line"));
     drain();
 
-    assertThat(disk.messages().stream().filter("line"::equals).count() + appender.lostLines()).isEqualTo(5_000);
+    assertThat(disk.messages().stream().filter("line"::equals).count() + appender.lostLines())
+        .isEqualTo(5_000);
   }
 
   @Test
@@ -194,7 +200,9 @@ class NonBlockingAppenderTest {
     log.info("next");
     drain();
 
-    assertThat(disk.written).extracting(ILoggingEvent::getLevel).containsExactly(Level.INFO, Level.WARN);
+    assertThat(disk.written)
+        .extracting(ILoggingEvent::getLevel)
+        .containsExactly(Level.INFO, Level.WARN);
   }
 
   @Test

@@ -30,7 +30,8 @@ import tools.jackson.databind.JsonNode;
 /** The wire format. The shop's {@code ObservedShopTest} sends it to Zipkin and Jaeger. */
 class ZipkinSpanExporterTest {
   private final List<JsonNode> received = new CopyOnWriteArrayList<>();
-  private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final ZipkinSpanExporter exporter;
   private final SdkTracerProvider provider;
   private final Tracer tracer;
@@ -41,13 +42,17 @@ class ZipkinSpanExporterTest {
         "/api/v2/spans",
         exchange -> {
           try (exchange) {
-            Logs.JSON.readTree(new GZIPInputStream(exchange.getRequestBody()).readAllBytes()).forEach(received::add);
+            Logs.JSON
+                .readTree(new GZIPInputStream(exchange.getRequestBody()).readAllBytes())
+                .forEach(received::add);
             exchange.sendResponseHeaders(status, -1);
           }
         });
     server.start();
-    URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/api/v2/spans");
-    Resource resource = Resource.getDefault().toBuilder().put("service.name", "orders").put("zone", "a").build();
+    URI endpoint =
+        URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/api/v2/spans");
+    Resource resource =
+        Resource.getDefault().toBuilder().put("service.name", "orders").put("zone", "a").build();
     exporter = ZipkinSpanExporter.create(endpoint);
     provider =
         SdkTracerProvider.builder()
@@ -79,7 +84,8 @@ class ZipkinSpanExporterTest {
         .setAttribute("attempt", 2)
         .startSpan()
         .addEvent("sent", Instant.ofEpochSecond(7))
-        .addEvent("retry", Attributes.of(AttributeKey.longKey("after"), 5L), Instant.ofEpochSecond(8))
+        .addEvent(
+            "retry", Attributes.of(AttributeKey.longKey("after"), 5L), Instant.ofEpochSecond(8))
         .setStatus(StatusCode.ERROR, "unavailable")
         .end(Instant.ofEpochSecond(9));
     flush();
@@ -88,8 +94,11 @@ class ZipkinSpanExporterTest {
     assertThat(span.get("traceId").asString()).isEqualTo(parent.getSpanContext().getTraceId());
     assertThat(span.get("parentId").asString()).isEqualTo(parent.getSpanContext().getSpanId());
     assertThat(span.toString())
-        .contains("\"kind\":\"CLIENT\"", "\"timestamp\":7000000,\"duration\":2000000", "retry {after=5}")
-        .contains("\"localEndpoint\":{\"serviceName\":\"orders\"}", "\"remoteEndpoint\":{\"serviceName\":\"payments\"}")
+        .contains(
+            "\"kind\":\"CLIENT\"", "\"timestamp\":7000000,\"duration\":2000000", "retry {after=5}")
+        .contains(
+            "\"localEndpoint\":{\"serviceName\":\"orders\"}",
+            "\"remoteEndpoint\":{\"serviceName\":\"payments\"}")
         .contains("\"attempt\":\"2\"", "\"error\":\"unavailable\"", "\"zone\":\"a\"")
         .doesNotContain("telemetry");
   }
@@ -101,8 +110,12 @@ class ZipkinSpanExporterTest {
     }
     flush();
 
-    assertThat(received).map(span -> span.path("kind").asString("")).containsExactly("", "SERVER", "CLIENT", "PRODUCER", "CONSUMER");
-    assertThat(received).allMatch(span -> !span.has("parentId") && span.at("/tags/error").asString().equals("true"));
+    assertThat(received)
+        .map(span -> span.path("kind").asString(""))
+        .containsExactly("", "SERVER", "CLIENT", "PRODUCER", "CONSUMER");
+    assertThat(received)
+        .allMatch(
+            span -> !span.has("parentId") && span.at("/tags/error").asString().equals("true"));
   }
 
   @Test

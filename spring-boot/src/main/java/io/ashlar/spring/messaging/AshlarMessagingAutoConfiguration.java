@@ -1,8 +1,8 @@
 package io.ashlar.spring.messaging;
 
-import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.kafka.KafkaBus;
 import io.ashlar.messaging.kafka.KafkaBusBuilder;
 import io.ashlar.messaging.log.LogBus;
@@ -75,7 +75,8 @@ class AshlarMessagingAutoConfiguration {
         MessagingProperties properties,
         DataSource dataSource,
         Bus bus,
-        ObjectProvider<Serializer> serializer, ObjectProvider<Tracing> tracing) {
+        ObjectProvider<Serializer> serializer,
+        ObjectProvider<Tracing> tracing) {
       if (properties.installSchema()) {
         Schema.install(dataSource);
       }

@@ -1,8 +1,8 @@
 package io.ashlar.spring.messaging;
 
-import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Serializer;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.InboxBuilder;
 import io.ashlar.spring.HealthCheck;
@@ -120,7 +120,9 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
 
   private InboxBuilder builder(ListenerMethod listener) {
     InboxBuilder builder =
-        Inbox.builder(dataSource, bus, listener.topic(), listener.group()).serializer(serializer).tracing(tracing);
+        Inbox.builder(dataSource, bus, listener.topic(), listener.group())
+            .serializer(serializer)
+            .tracing(tracing);
     // The inbox cannot see the SQL of a listener, so a batch would share its settings and entities.
     builder.maxBatch(1);
     MessagingProperties.Group group = groups.get(listener.group());

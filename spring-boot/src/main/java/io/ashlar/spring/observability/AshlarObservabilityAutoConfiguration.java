@@ -41,9 +41,16 @@ class AshlarObservabilityAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(value = {RpcTracing.class, MeterFilter.class}, name = TRACER)
+  @ConditionalOnClass(
+      value = {RpcTracing.class, MeterFilter.class},
+      name = TRACER)
   static class Calls {
-    private static final Set<String> DUPLICATES = Set.of("ashlar.rpc.client", "ashlar.rpc.client.active", "ashlar.rpc.server", "ashlar.rpc.server.active");
+    private static final Set<String> DUPLICATES =
+        Set.of(
+            "ashlar.rpc.client",
+            "ashlar.rpc.client.active",
+            "ashlar.rpc.server",
+            "ashlar.rpc.server.active");
 
     /** First, so that a span also has the failures of other interceptors. */
     @Bean

@@ -234,14 +234,21 @@ class SiteFeaturesTest {
     Path log = folder.resolve("access.log");
     String trace;
     try (Origin origin = Origin.named("a");
-        ReverseProxy proxy = Proxies.with("traceSampling: 1\naccessLog: " + log + "\n", "", origin)) {
+        ReverseProxy proxy =
+            Proxies.with("traceSampling: 1\naccessLog: " + log + "\n", "", origin)) {
       Proxies.get(proxy, "/");
       trace = origin.lastRequest().replaceFirst("(?s).*traceparent: (\\S+).*", "$1");
       Proxies.get(proxy, "/", "traceparent: 00-" + "1".repeat(32) + "-" + "2".repeat(16) + "-00");
       Proxies.awaitAdmin(proxy, "/metrics", "seconds_count{cluster=\"shop\"} 2");
 
-      assertThat(Proxies.request(proxy.adminAddress().orElseThrow(), "GET /metrics", "Accept: application/openmetrics-text"))
-          .contains("# TYPE ashlar_proxy_requests counter", " # {trace_id=\"" + trace.substring(3, 35) + "\"} ")
+      assertThat(
+              Proxies.request(
+                  proxy.adminAddress().orElseThrow(),
+                  "GET /metrics",
+                  "Accept: application/openmetrics-text"))
+          .contains(
+              "# TYPE ashlar_proxy_requests counter",
+              " # {trace_id=\"" + trace.substring(3, 35) + "\"} ")
           .doesNotContain("1".repeat(32))
           .endsWith("# EOF\n");
       assertThat(Proxies.admin(proxy, "/metrics")).doesNotContain("trace_id");

@@ -131,7 +131,9 @@ public final class AdminServer implements AutoCloseable {
       case "/" -> new Response(200, "text/html; charset=utf-8", page());
       case "/status" -> new Response(200, "application/json", new StatusReport(context).toJson());
       case "/metrics" -> {
-        MetricsText.Format format = MetricsText.Format.accepted(String.valueOf(exchange.getRequestHeaders().getFirst("Accept")));
+        MetricsText.Format format =
+            MetricsText.Format.accepted(
+                String.valueOf(exchange.getRequestHeaders().getFirst("Accept")));
         yield new Response(200, format.contentType, new MetricsText(engine, format).render());
       }
       case "/health" -> new Response(200, TEXT, "ok\n");

@@ -1,6 +1,5 @@
 package io.ashlar.loadbalancer.proxy.admin;
 
-import java.math.BigDecimal;
 import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.proxy.cluster.Cluster;
@@ -9,6 +8,7 @@ import io.ashlar.loadbalancer.proxy.log.Json;
 import io.ashlar.loadbalancer.proxy.log.RequestStats;
 import io.ashlar.loadbalancer.proxy.relay.Engine;
 import io.ashlar.loadbalancer.proxy.relay.ProxyContext;
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
@@ -117,11 +117,21 @@ final class MetricsText {
     long count = 0;
     for (int bucket = 0; bucket <= RequestStats.buckets(); bucket++) {
       count += cluster.stats().count(bucket);
-      String bound = bucket == RequestStats.buckets() ? "+Inf" : String.valueOf(RequestStats.boundSeconds(bucket));
+      String bound =
+          bucket == RequestStats.buckets()
+              ? "+Inf"
+              : String.valueOf(RequestStats.boundSeconds(bucket));
       sample(name + "_bucket", Map.of("cluster", cluster.name(), "le", bound), (double) count);
       RequestStats.Exemplar exemplar = cluster.stats().exemplar(bucket);
       if (exemplar != null && format == Format.OPEN_METRICS) {
-        out.insert(out.length() - 1, " # {trace_id=\"" + exemplar.traceId() + "\"} " + exemplar.seconds() + " " + BigDecimal.valueOf(exemplar.epochMillis(), 3));
+        out.insert(
+            out.length() - 1,
+            " # {trace_id=\""
+                + exemplar.traceId()
+                + "\"} "
+                + exemplar.seconds()
+                + " "
+                + BigDecimal.valueOf(exemplar.epochMillis(), 3));
       }
     }
     sample(name + "_sum", Map.of("cluster", cluster.name()), cluster.stats().seconds());

@@ -1,10 +1,10 @@
 package io.ashlar.loadbalancer.proxy.log;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** Counts requests by status and duration. Thread-safe. */
 public final class RequestStats {
@@ -37,7 +37,8 @@ public final class RequestStats {
   /** By bucket; the last one has no bound. */
   private final LongAdder[] durations = adders(BOUNDS.length + 1);
 
-  private final AtomicReferenceArray<@Nullable Exemplar> exemplars = new AtomicReferenceArray<>(BOUNDS.length + 1);
+  private final AtomicReferenceArray<@Nullable Exemplar> exemplars =
+      new AtomicReferenceArray<>(BOUNDS.length + 1);
   private final LongAdder nanos = new LongAdder();
   private final LongAdder retries = new LongAdder();
 
@@ -55,7 +56,12 @@ public final class RequestStats {
     durations[bucket].increment();
     nanos.add(durationNanos);
     if (sampledTraceId != null) {
-      exemplars.setRelease(bucket, new Exemplar(sampledTraceId, TimeUnit.NANOSECONDS.toMicros(durationNanos) / 1e6, System.currentTimeMillis()));
+      exemplars.setRelease(
+          bucket,
+          new Exemplar(
+              sampledTraceId,
+              TimeUnit.NANOSECONDS.toMicros(durationNanos) / 1e6,
+              System.currentTimeMillis()));
     }
   }
 

@@ -454,7 +454,8 @@ final class Exchange implements Requester, Runnable {
       }
     }
     long nanos = loop.context().nanoTime() - startNanos;
-    (tries == null ? recorder.local() : tries.cluster().stats()).finished(finalStatus, nanos, context.sampledTraceId());
+    (tries == null ? recorder.local() : tries.cluster().stats())
+        .finished(finalStatus, nanos, context.sampledTraceId());
     if (recorder.needsEntry(cause)) {
       recorder.record(
           new AccessEntry(

@@ -159,7 +159,12 @@ final class RequestContext implements Template.Values {
   private String newTrace() {
     boolean isSampled = (idLow >>> 11) * 0x1p-53 < settings.traceSampling();
     HexFormat hex = HexFormat.of();
-    return "00-" + hex.toHexDigits(idHigh) + hex.toHexDigits(idLow) + "-" + hex.toHexDigits(idHigh | 1) + (isSampled ? "-01" : "-00");
+    return "00-"
+        + hex.toHexDigits(idHigh)
+        + hex.toHexDigits(idLow)
+        + "-"
+        + hex.toHexDigits(idHigh | 1)
+        + (isSampled ? "-01" : "-00");
   }
 
   private String sentTrace() {
