@@ -11,7 +11,7 @@ class ArchitectureTest extends ModuleArchitecture {
     super(
         "io.ashlar.messaging",
         "javax.sql",
-        "org.slf4j",
+        "org.slf4j..",
         "io.ashlar.resilience..",
         "io.ashlar.storage.log",
         "com.cronutils..",

@@ -242,7 +242,10 @@ final class InProcessConnection implements Connection {
     try {
       callback.run();
     } catch (RuntimeException e) {
-      LOG.error("the handler of the connection with {} failed", remoteAddress, e);
+      LOG.atError()
+          .addKeyValue("peer", remoteAddress)
+          .setCause(e)
+          .log("the handler of the connection with {} failed", remoteAddress);
       reset(new IOException("the handler failed", e));
     }
   }

@@ -371,7 +371,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private void rejected(Throwable reason) {
     if (reason instanceof ClosedChannelException) {
       // Health checks connect and leave, every second.
-      LOG.debug("{} left before the connection was secure", remoteAddress);
+      LOG.atDebug()
+          .addKeyValue("peer", remoteAddress)
+          .log("{} left before the connection was secure", remoteAddress);
       failed(new IOException(remoteAddress + " ended the connection before it was secure", reason));
     } else {
       Throwable cause =
@@ -380,7 +382,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
               : explained(reason);
       String kind = reason instanceof NotSslRecordException ? "" : reason.toString();
       if (tls == null || tls.shouldLog(remoteAddress.getHostString() + kind)) {
-        LOG.warn("no secure connection with {}: {}", remoteAddress, cause.toString());
+        LOG.atWarn()
+            .addKeyValue("peer", remoteAddress)
+            .addKeyValue("cause", cause.toString())
+            .log("no secure connection with {}: {}", remoteAddress, cause.toString());
       }
       failed(cause);
     }
@@ -498,7 +503,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       cause = asIoException(reason);
       abort(ctx);
     } else {
-      LOG.error("the handler of the connection with {} failed", remoteAddress, failure);
+      LOG.atError()
+          .addKeyValue("peer", remoteAddress)
+          .setCause(failure)
+          .log("the handler of the connection with {} failed", remoteAddress);
       cause = asIoException(failure);
       reset();
     }

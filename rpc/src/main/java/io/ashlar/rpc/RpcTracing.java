@@ -81,7 +81,10 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
     try {
       call.setMetadata(call.metadata().with(key.toLowerCase(Locale.ROOT), value));
     } catch (IllegalArgumentException e) {
-      LOG.warn("{} is not propagated: {}", key, e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("key", key)
+          .addKeyValue("cause", e.getMessage())
+          .log("{} is not propagated: {}", key, e.getMessage());
     }
   }
 

@@ -144,7 +144,10 @@ final class Cluster {
             .get(0);
     if (seen.version() > used.version()) {
       learn(ShardMap.read(connection));
-      LOG.debug("{} uses version {} of the shard map", name, map().version());
+      LOG.atDebug()
+          .addKeyValue("name", name)
+          .addKeyValue("version", map().version())
+          .log("{} uses version {} of the shard map", name, map().version());
       return false;
     }
     if (seen.version() < used.version()

@@ -168,7 +168,10 @@ public final class Rebalancer {
         left.andNot(group);
         String info = requireNonNull(connectionInfo.apply(source), "connectionInfo of " + source);
         MoveReport moved = bucketMove(catalog).run(group, source, target, info);
-        LOG.info("Moved from {} to {}: {}", source, target, moved);
+        LOG.atInfo()
+            .addKeyValue("source", source)
+            .addKeyValue("target", target)
+            .log("Moved from {} to {}: {}", source, target, moved);
         report = report.plus(moved);
       }
     }

@@ -7,7 +7,7 @@ class ArchitectureTest extends ModuleArchitecture {
     super(
         "io.ashlar.sharding",
         "javax.sql",
-        "org.slf4j",
+        "org.slf4j..",
         "io.ashlar.loadbalancer..",
         "io.ashlar.resilience..",
         "io.micrometer.core..",

@@ -147,7 +147,10 @@ public final class Refreshes<K, V extends @Nullable Object> {
       submission.run();
     } catch (Throwable e) {
       flights.fail(claimed(refreshes), e); // the next request tries again
-      LOG.warn("cache={}, the executor does not run a refresh", name, e);
+      LOG.atWarn()
+          .addKeyValue("cache", name)
+          .setCause(e)
+          .log("cache={}, the executor does not run a refresh", name);
     }
   }
 
@@ -196,6 +199,9 @@ public final class Refreshes<K, V extends @Nullable Object> {
   }
 
   private void warn(Object key, @Nullable Throwable failure) {
-    LOG.warn("cache={}, key={}, a refresh failed, the old value stays", name, key, failure);
+    LOG.atWarn()
+        .addKeyValue("cache", name)
+        .setCause(failure)
+        .log("cache={}, key={}, a refresh failed, the old value stays", name, key);
   }
 }

@@ -211,7 +211,10 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
       boolean isFirst = !old.isResting(now);
       old.restUntil(now + restNanos);
       if (isFirst) { // not for each caller that has waited for the same load
-        LOG.warn("cache={}, a load failed, the old value is served", name, e);
+        LOG.atWarn()
+            .addKeyValue("cache", name)
+            .setCause(e)
+            .log("cache={}, a load failed, the old value is served", name);
       }
       staleOnError.increment();
       return old.value;
@@ -237,7 +240,10 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     } catch (RuntimeException | Error e) { // an Error if no thread can be created
       old.restUntil(now + restNanos);
       old.release(now);
-      LOG.warn("cache={}, the executor does not run a load", name, e);
+      LOG.atWarn()
+          .addKeyValue("cache", name)
+          .setCause(e)
+          .log("cache={}, the executor does not run a load", name);
     }
   }
 
@@ -253,7 +259,10 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
       share(key, k -> renewAndKeep(k, old));
     } catch (Throwable e) { // an Error, too, would get lost in the executor
       old.restUntil(ticker.getAsLong() + restNanos);
-      LOG.warn("cache={}, a load in the background failed, the old value stays", name, e);
+      LOG.atWarn()
+          .addKeyValue("cache", name)
+          .setCause(e)
+          .log("cache={}, a load in the background failed, the old value stays", name);
     } finally {
       old.release(ticker.getAsLong());
     }

@@ -96,10 +96,12 @@ final class ExpiryTimer {
     } catch (RejectedExecutionException e) {
       // The time stays on the stack, so after the scheduler has shut down, this is logged only once
       // for each earlier end.
-      LOG.warn(
-          "cache={}, the scheduler rejected a task, so expired entries are not removed",
-          cacheName,
-          e);
+      LOG.atWarn()
+          .addKeyValue("cache", cacheName)
+          .setCause(e)
+          .log(
+              "cache={}, the scheduler rejected a task, so expired entries are not removed",
+              cacheName);
     }
   }
 
@@ -113,7 +115,10 @@ final class ExpiryTimer {
     } catch (RuntimeException e) {
       // Thrown by the ticker, since exceptions of listeners are caught. The next write schedules
       // another task.
-      LOG.warn("cache={}, the ticker failed, so expired entries are not removed", name, e);
+      LOG.atWarn()
+          .addKeyValue("cache", name)
+          .setCause(e)
+          .log("cache={}, the ticker failed, so expired entries are not removed", name);
     }
   }
 

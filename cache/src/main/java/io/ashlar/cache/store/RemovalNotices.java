@@ -178,8 +178,11 @@ public final class RemovalNotices<K, V> {
       } catch (Throwable failure) {
         // Catches everything, because the caller's operation has succeeded and other notices are
         // queued behind this one.
-        LOG.warn(
-            "cache={}, the removal listener failed, cause={}", cacheName, notice.cause, failure);
+        LOG.atWarn()
+            .addKeyValue("cache", cacheName)
+            .addKeyValue("cause", notice.cause)
+            .setCause(failure)
+            .log("cache={}, the removal listener failed, cause={}", cacheName, notice.cause);
       } finally {
         pending.decrementAndGet();
       }

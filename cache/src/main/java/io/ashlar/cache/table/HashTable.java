@@ -215,11 +215,14 @@ public final class HashTable<K, V> {
       present.gather(hash);
     } else if (others >= SLOW_CHAIN && !warned) {
       warned = true;
-      LOG.warn(
-          "{} keys of {} share one hashCode, so each request for one compares it with all of them;"
-              + " mix hashCode better or implement Comparable",
-          others,
-          key.getClass());
+      LOG.atWarn()
+          .addKeyValue("keys", others)
+          .addKeyValue("type", key.getClass())
+          .log(
+              "{} keys of {} share one hashCode, so each request for one compares it with all of them;"
+                  + " mix hashCode better or implement Comparable",
+              others,
+              key.getClass());
     }
     return present == null ? null : present.find(key, hash);
   }

@@ -114,7 +114,11 @@ final class RedisLink {
           }
           fail(failure);
           if (!closed) {
-            LOG.debug("no connection to {}, next attempt in {} ms", uri, pauseMillis, failure);
+            LOG.atDebug()
+                .addKeyValue("uri", uri)
+                .addKeyValue("delay_ms", pauseMillis)
+                .setCause(failure)
+                .log("no connection to {}, next attempt in {} ms", uri, pauseMillis);
             long nextPause = Math.min(heartbeatMillis, 2 * pauseMillis);
             scheduler.schedule(() -> connect(nextPause), pauseMillis, TimeUnit.MILLISECONDS);
           }

@@ -305,7 +305,10 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
       scheduled = true;
       scheduledFor = due;
     } catch (RejectedExecutionException e) {
-      LOG.error("cache={}, the scheduler is shut down, only close() writes now", cache.name(), e);
+      LOG.atError()
+          .addKeyValue("cache", cache.name())
+          .setCause(e)
+          .log("cache={}, the scheduler is shut down, only close() writes now", cache.name());
     }
   }
 
@@ -413,13 +416,20 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
         return;
       }
     } catch (Throwable e) { // an Error, too, must not leave the key taken indefinitely
-      LOG.warn("cache={}, a written value cannot be cached", cache.name(), e);
+      LOG.atWarn()
+          .addKeyValue("cache", cache.name())
+          .setCause(e)
+          .log("cache={}, a written value cannot be cached", cache.name());
     }
     cache.invalidate(change.key());
   }
 
   private void failed(List<Dirty<K, V>> batch, Throwable failure) {
-    LOG.warn("cache={}, {} changes were not written", cache.name(), batch.size(), failure);
+    LOG.atWarn()
+        .addKeyValue("cache", cache.name())
+        .addKeyValue("count", batch.size())
+        .setCause(failure)
+        .log("cache={}, {} changes were not written", cache.name(), batch.size());
     long now = ticker.getAsLong();
     List<Dirty<K, V>> lastAttempts = new ArrayList<>();
     lock.lock();
@@ -462,7 +472,10 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     try {
       deadLetters.handle(change, failure);
     } catch (Throwable e) { // an Error, too, must not prevent the end of close
-      LOG.error("cache={}, the dead-letter handler failed, a change is lost", cache.name(), e);
+      LOG.atError()
+          .addKeyValue("cache", cache.name())
+          .setCause(e)
+          .log("cache={}, the dead-letter handler failed, a change is lost", cache.name());
     } finally {
       lock.lock();
       try {

@@ -157,7 +157,11 @@ final class Acquisition {
     try {
       grant.release();
     } catch (RuntimeException e) {
-      LOG.warn("{}: the release of the lock {} is not acknowledged: {}", scope, name, e.toString());
+      LOG.atWarn()
+          .addKeyValue("name", scope)
+          .addKeyValue("lock", name)
+          .addKeyValue("cause", e.toString())
+          .log("{}: the release of the lock {} is not acknowledged: {}", scope, name, e.toString());
       scope.workers().run(() -> retryRelease(scope, grant));
     } finally {
       if (wasInterrupted) {

@@ -78,11 +78,15 @@ public final class LeasedIds implements IdGenerator {
         try {
           snowflake.close();
         } catch (RuntimeException e) {
-          LOG.warn(
-              "{}: the worker number of {} was not freed and will expire: {}",
-              scope,
-              name,
-              e.toString());
+          LOG.atWarn()
+              .addKeyValue("name", scope)
+              .addKeyValue("generator", name)
+              .addKeyValue("cause", e.toString())
+              .log(
+                  "{}: the worker number of {} was not freed and will expire: {}",
+                  scope,
+                  name,
+                  e.toString());
         }
       });
       scope.remove(this);

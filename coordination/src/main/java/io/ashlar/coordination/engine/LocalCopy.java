@@ -70,7 +70,11 @@ final class LocalCopy {
     } catch (NoSuchFileException e) {
       return null;
     } catch (IOException | IllegalArgumentException e) {
-      LOG.warn("the local copy {} of {} is ignored: {}", file, key, e.toString());
+      LOG.atWarn()
+          .addKeyValue("file", file)
+          .addKeyValue("key", key)
+          .addKeyValue("cause", e.toString())
+          .log("the local copy {} of {} is ignored: {}", file, key, e.toString());
       return null;
     }
   }

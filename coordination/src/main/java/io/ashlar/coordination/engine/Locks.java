@@ -170,11 +170,14 @@ public class Locks implements LockProvider {
         return;
       } else if (isLost) {
         scope.locksLost.increment();
-        LOG.warn(
-            "{}: the lock {} is lost: {}",
-            scope,
-            name,
-            scope.isClosing() ? "it was still held at closing" : "its lease has ended");
+        LOG.atWarn()
+            .addKeyValue("name", scope)
+            .addKeyValue("lock", name)
+            .log(
+                "{}: the lock {} is lost: {}",
+                scope,
+                name,
+                scope.isClosing() ? "it was still held at closing" : "its lease has ended");
       }
       scope.locksHeld.decrement();
       holds.remove(name, this);

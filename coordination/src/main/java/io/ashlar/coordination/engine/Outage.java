@@ -23,7 +23,11 @@ final class Outage {
   synchronized void record(Throwable failure) {
     if (!isClosed) {
       if (last == null || last.getClass() != failure.getClass()) {
-        LOG.warn("{}: {} has failed and is retried: {}", scope, activity, failure.toString());
+        LOG.atWarn()
+            .addKeyValue("name", scope)
+            .addKeyValue("activity", activity)
+            .addKeyValue("cause", failure.toString())
+            .log("{}: {} has failed and is retried: {}", scope, activity, failure.toString());
       }
       last = failure;
       scope.failures.increment();
@@ -33,7 +37,10 @@ final class Outage {
 
   synchronized void end() {
     if (last != null && scope.outages.remove(this)) {
-      LOG.info("{}: {} has recovered", scope, activity);
+      LOG.atInfo()
+          .addKeyValue("name", scope)
+          .addKeyValue("activity", activity)
+          .log("{}: {} has recovered", scope, activity);
     }
     last = null;
   }

@@ -71,7 +71,10 @@ final class WatchedConfig implements ConfigStore {
     if (follower.awaitState(Duration.ZERO)) {
       return;
     } else if (applied.latest() != null) {
-      LOG.warn("{}: {} starts from its local copy", scope, versions.key());
+      LOG.atWarn()
+          .addKeyValue("name", scope)
+          .addKeyValue("key", versions.key())
+          .log("{}: {} starts from its local copy", scope, versions.key());
       return;
     } else if (follower.failure() instanceof IllegalStateException permanent) {
       throw new IllegalStateException(permanent.getMessage(), permanent);
@@ -136,12 +139,16 @@ final class WatchedConfig implements ConfigStore {
       ConfigSnapshot snapshot = versions.decode(entry);
       violation = versions.violation(snapshot);
       if (violation == null) {
-        LOG.info(
-            "{}: version {} of {} has the keys {}",
-            scope,
-            snapshot.version(),
-            versions.key(),
-            snapshot.values().keySet());
+        LOG.atInfo()
+            .addKeyValue("name", scope)
+            .addKeyValue("version", snapshot.version())
+            .addKeyValue("key", versions.key())
+            .log(
+                "{}: version {} of {} has the keys {}",
+                scope,
+                snapshot.version(),
+                versions.key(),
+                snapshot.values().keySet());
         applied.publish(snapshot);
         rejections.publish(null);
         return;
@@ -159,8 +166,11 @@ final class WatchedConfig implements ConfigStore {
   }
 
   private void reject(InvalidConfigException violation) {
-    LOG.warn(
-        "{}: version {} stays, because {}", scope, current().version(), violation.getMessage());
+    LOG.atWarn()
+        .addKeyValue("name", scope)
+        .addKeyValue("version", current().version())
+        .log(
+            "{}: version {} stays, because {}", scope, current().version(), violation.getMessage());
     scope.configsRejected.increment();
     rejections.publish(violation);
   }

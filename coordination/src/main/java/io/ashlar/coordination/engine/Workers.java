@@ -117,7 +117,9 @@ final class Workers {
         } catch (InterruptedException e) {
           wasInterrupted = true;
         } catch (ExecutionException | TimeoutException e) {
-          LOG.warn("closing did not finish within {}; leases will expire instead", maxWait);
+          LOG.atWarn()
+              .addKeyValue("max_wait", maxWait)
+              .log("closing did not finish within {}; leases will expire instead", maxWait);
         }
       }
     }

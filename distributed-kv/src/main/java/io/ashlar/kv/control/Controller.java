@@ -85,10 +85,13 @@ public final class Controller {
     if (!isLeaderless(topology)) {
       lastIntactNanos = now;
     } else if (now - lastIntactNanos > patienceNanos) {
-      LOG.warn(
-          "the metadata group elects no leader although all nodes are connected. {} founds it again from version {} of the topology",
-          links.self().name,
-          topology.version());
+      LOG.atWarn()
+          .addKeyValue("name", links.self().name)
+          .addKeyValue("version", topology.version())
+          .log(
+              "the metadata group elects no leader although all nodes are connected. {} founds it again from version {} of the topology",
+              links.self().name,
+              topology.version());
       lastIntactNanos = now;
       patienceNanos *= 2; // Very slow disks need time to elect a leader, too.
       environment.adopt(Draft.nextGeneration(topology));

@@ -105,10 +105,12 @@ public final class Group {
         open(topology);
       }
     } catch (RuntimeException e) {
-      LOG.error(
-          "{} cannot start its member of the metadata group, and tries again",
-          peers.cluster().self(),
-          e);
+      LOG.atError()
+          .addKeyValue("name", peers.cluster().self())
+          .setCause(e)
+          .log(
+              "{} cannot start its member of the metadata group, and tries again",
+              peers.cluster().self());
     } finally {
       lock.unlock();
       isReopening.set(false);

@@ -236,7 +236,10 @@ final class DiskLane implements Outbox {
     try {
       event.run();
     } catch (RuntimeException e) {
-      LOG.error("{} has dropped a batch of messages, and continues", name, e);
+      LOG.atError()
+          .addKeyValue("name", name)
+          .setCause(e)
+          .log("{} has dropped a batch of messages, and continues", name);
     }
   }
 
@@ -252,7 +255,10 @@ final class DiskLane implements Outbox {
       writeFailure = null;
     } catch (RuntimeException e) {
       if (writeFailure == null) {
-        LOG.error("{} cannot write to its disk, and rejects requests", name, e);
+        LOG.atError()
+            .addKeyValue("name", name)
+            .setCause(e)
+            .log("{} cannot write to its disk, and rejects requests", name);
         released = List.of(); // Later turns produce only rejections.
       }
       writeFailure =
@@ -275,7 +281,10 @@ final class DiskLane implements Outbox {
     try {
       compaction.run();
     } catch (RuntimeException e) {
-      LOG.info("{} frees the space of deleted partitions later: {}", name, e.getMessage());
+      LOG.atInfo()
+          .addKeyValue("name", name)
+          .addKeyValue("cause", e.getMessage())
+          .log("{} frees the space of deleted partitions later: {}", name, e.getMessage());
     }
   }
 
@@ -306,9 +315,11 @@ final class DiskLane implements Outbox {
     CompletableFuture<Boolean> done = CompletableFuture.supplyAsync(this::end, thread);
     ownThread.shutdown();
     if (!done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
-      LOG.warn(
-          "{} was closed before its data was synced. Its next start is like one after a crash",
-          name);
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .log(
+              "{} was closed before its data was synced. Its next start is like one after a crash",
+              name);
     }
   }
 
@@ -318,7 +329,7 @@ final class DiskLane implements Outbox {
       store.end();
       return true;
     } catch (RuntimeException e) {
-      LOG.warn("{} cannot close its directory", name, e);
+      LOG.atWarn().addKeyValue("name", name).setCause(e).log("{} cannot close its directory", name);
       return false;
     }
   }

@@ -120,7 +120,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
         adopt(server.storedTopology());
       }
     } catch (IllegalStateException e) {
-      LOG.warn("{} cannot start: {}", settings.name(), e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("name", settings.name())
+          .addKeyValue("cause", e.getMessage())
+          .log("{} cannot start: {}", settings.name(), e.getMessage());
       closed();
       return;
     }
@@ -166,7 +169,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       endTurn();
     } catch (RuntimeException | OutOfMemoryError e) {
       isInTurn = false;
-      LOG.error("{} has failed in a task, and continues", settings.name(), e);
+      LOG.atError()
+          .addKeyValue("name", settings.name())
+          .setCause(e)
+          .log("{} has failed in a task, and continues", settings.name());
     }
   }
 

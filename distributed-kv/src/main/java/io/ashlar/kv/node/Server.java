@@ -190,7 +190,7 @@ public final class Server implements Controller.Environment {
                   ? "has no directory, but its cluster keeps data on disk"
                   : "has a directory, but its cluster was founded without")
               + ": start it as before. To change that, back the cluster up and restore it into a new one";
-      LOG.error("{} {}", settings.name(), mismatch);
+      LOG.atError().addKeyValue("name", settings.name()).log("{} {}", settings.name(), mismatch);
     }
     return mismatch == null;
   }
@@ -294,7 +294,9 @@ public final class Server implements Controller.Environment {
     NodeState next = Reports.stateOf(topology(), settings.name(), heartbeat);
     if (next != state) {
       state = next;
-      LOG.info("{} {}", settings.name(), explainState());
+      LOG.atInfo()
+          .addKeyValue("name", settings.name())
+          .log("{} {}", settings.name(), explainState());
     }
   }
 

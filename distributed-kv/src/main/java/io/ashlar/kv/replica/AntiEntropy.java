@@ -275,10 +275,12 @@ final class AntiEntropy {
   private void warnOfMemory() {
     if (!hasWarnedOfMemory) {
       hasWarnedOfMemory = true;
-      LOG.warn(
-          "{} cannot copy its buckets in memory: it {}",
-          holdings.settings.name(),
-          Rejection.FULL.text);
+      LOG.atWarn()
+          .addKeyValue("name", holdings.settings.name())
+          .log(
+              "{} cannot copy its buckets in memory: it {}",
+              holdings.settings.name(),
+              Rejection.FULL.text);
     }
   }
 

@@ -64,10 +64,12 @@ final class CatchUp {
     }
     long found = holdings.store.completeSince(BucketStorage.SYNC);
     if (holdings.lane == Lane.DISK && found < self.served()) {
-      LOG.warn(
-          "{} has {}, and serves after it has copied from the other replicas",
-          self.name(),
-          found == 0 ? "an empty directory" : "an older copy of its directory");
+      LOG.atWarn()
+          .addKeyValue("name", self.name())
+          .log(
+              "{} has {}, and serves after it has copied from the other replicas",
+              self.name(),
+              found == 0 ? "an empty directory" : "an older copy of its directory");
     }
     if (toCatchUp.isEmpty() && !self.isServing()) {
       holdings.store.markComplete(self.incarnation());
@@ -115,12 +117,15 @@ final class CatchUp {
     boolean meetsEachMajority = complete >= replicas - replicas / 2;
     if (!meetsEachMajority && hasAll && !hasWarned) {
       hasWarned = true;
-      LOG.warn(
-          "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
-          holdings.settings.name(),
-          replicas - complete,
-          replicas,
-          held.bucket.name());
+      LOG.atWarn()
+          .addKeyValue("name", holdings.settings.name())
+          .addKeyValue("bucket", held.bucket.name())
+          .log(
+              "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
+              holdings.settings.name(),
+              replicas - complete,
+              replicas,
+              held.bucket.name());
     }
     return meetsEachMajority || hasAll;
   }

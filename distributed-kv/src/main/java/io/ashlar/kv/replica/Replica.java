@@ -141,7 +141,10 @@ public final class Replica {
     if (readFailure == null && e instanceof CorruptionException) {
       readFailure =
           "has a corrupt file: restart it with an empty directory (" + e.getMessage() + ")";
-      LOG.error("{} {}", holdings.settings.name(), readFailure, e);
+      LOG.atError()
+          .addKeyValue("name", holdings.settings.name())
+          .setCause(e)
+          .log("{} {}", holdings.settings.name(), readFailure);
     }
   }
 

@@ -36,7 +36,10 @@ public final class Trouble {
     if (failures++ == 0) {
       since = now;
       loggedAt = now;
-      LOG.warn("{} has failed and will retry", job, failure);
+      LOG.atWarn()
+          .addKeyValue("name", job)
+          .setCause(failure)
+          .log("{} has failed and will retry", job);
     } else if (now.isAfter(loggedAt.plus(LOG_INTERVAL))) {
       loggedAt = now;
       LOG.warn("{}", this);
@@ -46,7 +49,10 @@ public final class Trouble {
 
   public synchronized void succeeded() {
     if (failures > 0) {
-      LOG.info("{} works again after {} failures", job, failures);
+      LOG.atInfo()
+          .addKeyValue("name", job)
+          .addKeyValue("failures", failures)
+          .log("{} works again after {} failures", job, failures);
       failures = 0;
     }
   }

@@ -66,7 +66,10 @@ public final class Watchdog {
               "the handler of " + subject.get() + " exceeded its time-out of " + timeout);
       expiry.setStackTrace(thread.getStackTrace());
       timeouts.increment();
-      LOG.warn("{} interrupts a handler and aborts its transaction", owner, expiry);
+      LOG.atWarn()
+          .addKeyValue("name", owner)
+          .setCause(expiry)
+          .log("{} interrupts a handler and aborts its transaction", owner);
       try {
         connection.abort(Runnable::run);
       } catch (SQLException | RuntimeException e) {

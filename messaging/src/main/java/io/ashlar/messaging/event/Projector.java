@@ -147,10 +147,12 @@ final class Projector<E> implements Loop.Step {
     }
     if (own.state() == State.SUPERSEDED) {
       isSuperseded = true;
-      LOG.warn(
-          "the projection {} stops, because a higher version has taken over. To go back, run its"
-              + " code under a still higher version",
-          this);
+      LOG.atWarn()
+          .addKeyValue("name", this)
+          .log(
+              "the projection {} stops, because a higher version has taken over. To go back, run its"
+                  + " code under a still higher version",
+              this);
       return false;
     }
     List<StoredEvent> events = store.readAll(connection, own.position(), limit);

@@ -30,7 +30,11 @@ record Snapshots<S>(EventStore<?> store, String kind, Class<S> type, int interva
           "read the snapshot of " + stream,
           reader -> Sql.first(reader, LOAD, snapshot, store.name(), stream, kind));
     } catch (InvalidMessageException e) {
-      LOG.warn("the snapshot {} of stream {} is ignored: {}", kind, stream, e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("snapshot", kind)
+          .addKeyValue("stream", stream)
+          .addKeyValue("cause", e.getMessage())
+          .log("the snapshot {} of stream {} is ignored: {}", kind, stream, e.getMessage());
       return Optional.empty();
     }
   }
@@ -63,7 +67,11 @@ record Snapshots<S>(EventStore<?> store, String kind, Class<S> type, int interva
           "save a snapshot of " + stream,
           writer -> Sql.update(writer, SAVE, store.name(), stream, kind, after.version(), state));
     } catch (InvalidMessageException e) {
-      LOG.warn("no snapshot {} of stream {} is saved: {}", kind, stream, e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("snapshot", kind)
+          .addKeyValue("stream", stream)
+          .addKeyValue("cause", e.getMessage())
+          .log("no snapshot {} of stream {} is saved: {}", kind, stream, e.getMessage());
     }
   }
 }

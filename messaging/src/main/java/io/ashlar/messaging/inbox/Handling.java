@@ -129,24 +129,35 @@ final class Handling<T> {
     Incoming message = failure.message();
     String description = Failures.describe(failure.cause());
     if (failure.delayMillis() != RetryPolicy.NEVER) {
-      LOG.warn(
-          "{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
-          group,
-          failure.attempt(),
-          message.id,
-          failure.delayMillis(),
-          description);
+      LOG.atWarn()
+          .addKeyValue("name", group)
+          .addKeyValue("attempt", failure.attempt())
+          .addKeyValue("message_id", message.id)
+          .addKeyValue("delay_ms", failure.delayMillis())
+          .addKeyValue("cause", description)
+          .log(
+              "{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
+              group,
+              failure.attempt(),
+              message.id,
+              failure.delayMillis(),
+              description);
       onRetry.run();
       return;
     }
-    LOG.error(
-        "{}: message {} is a dead letter after {} attempts; key {} is parked until you call"
-            + " retry or discard",
-        group,
-        message.id,
-        failure.attempt(),
-        message.envelope.key(),
-        failure.cause());
+    LOG.atError()
+        .addKeyValue("name", group)
+        .addKeyValue("message_id", message.id)
+        .addKeyValue("attempt", failure.attempt())
+        .addKeyValue("key", message.envelope.key())
+        .setCause(failure.cause())
+        .log(
+            "{}: message {} is a dead letter after {} attempts; key {} is parked until you call"
+                + " retry or discard",
+            group,
+            message.id,
+            failure.attempt(),
+            message.envelope.key());
     Failures.callListener(
         onDeadLetter,
         new DeadLetter(

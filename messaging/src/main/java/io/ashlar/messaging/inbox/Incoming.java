@@ -70,7 +70,11 @@ final class Incoming {
           return new Incoming(envelope, id.toString(), id, MessageIds.time(id), sequence);
         }
       } catch (IllegalArgumentException e) {
-        LOG.warn("message {} of {} is de-duplicated by its id: {}", foreignId, topic, e.toString());
+        LOG.atWarn()
+            .addKeyValue("message_id", foreignId)
+            .addKeyValue("topic", topic)
+            .addKeyValue("cause", e.toString())
+            .log("message {} of {} is de-duplicated by its id: {}", foreignId, topic, e.toString());
       }
     }
     // PostgreSQL cannot store NUL, which a binary header may contain.

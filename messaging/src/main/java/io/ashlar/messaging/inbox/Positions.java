@@ -116,12 +116,15 @@ final class Positions {
       return Verdict.EARLY;
     }
     if (before.last() > sequence.afterNumber()) {
-      LOG.warn(
-          "{}: the producer's database was restored. It has forgotten {} messages of bucket {}"
-              + " that this group has received",
-          group,
-          before.last() - sequence.afterNumber(),
-          sequence.bucket());
+      LOG.atWarn()
+          .addKeyValue("name", group)
+          .addKeyValue("bucket", sequence.bucket())
+          .log(
+              "{}: the producer's database was restored. It has forgotten {} messages of bucket {}"
+                  + " that this group has received",
+              group,
+              before.last() - sequence.afterNumber(),
+              sequence.bucket());
     }
     long first = own.first() == 0 ? sequence.number() : own.first();
     Position moved = new Position(own.epoch(), first, sequence.number());

@@ -56,7 +56,8 @@ final class Repairs implements Loop.Step {
     List<Gap> open = Gaps.among(heads);
     open.stream()
         .filter(gap -> !reported.contains(gap))
-        .forEach(gap -> LOG.warn("{}: {}", group, Gaps.describe(gap)));
+        .forEach(gap ->
+            LOG.atWarn().addKeyValue("name", group).log("{}: {}", group, Gaps.describe(gap)));
     reported = open;
 
     List<Gaps.Head> ready = heads.stream().filter(Gaps.Head::isReady).toList();

@@ -57,11 +57,14 @@ final class KafkaSubscription implements Subscription {
       consumer.poll(wait).forEach(record -> deliveries.add(delivery(record)));
     } catch (InvalidOffsetException e) {
       if (e instanceof OffsetOutOfRangeException) {
-        LOG.warn(
-            "{} continues with the oldest records, because retention or truncation has deleted"
-                + " its position: {}",
-            name,
-            e.getMessage());
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .addKeyValue("cause", e.getMessage())
+            .log(
+                "{} continues with the oldest records, because retention or truncation has deleted"
+                    + " its position: {}",
+                name,
+                e.getMessage());
       }
       consumer.seekToBeginning(e.partitions());
     } catch (InterruptException e) {
@@ -103,7 +106,10 @@ final class KafkaSubscription implements Subscription {
     Checks.open(isClosed, name);
     consumer.commitAsync((offsets, failure) -> {
       if (failure != null) {
-        LOG.info("{} could not commit, so it may get messages again: {}", name, failure.toString());
+        LOG.atInfo()
+            .addKeyValue("name", name)
+            .addKeyValue("cause", failure.toString())
+            .log("{} could not commit, so it may get messages again: {}", name, failure.toString());
       }
     });
   }
@@ -115,7 +121,7 @@ final class KafkaSubscription implements Subscription {
     try {
       consumer.close(CLOSE_TIMEOUT);
     } catch (KafkaException e) {
-      LOG.warn("{} could not leave its group", name, e);
+      LOG.atWarn().addKeyValue("name", name).setCause(e).log("{} could not leave its group", name);
     }
   }
 

@@ -64,12 +64,17 @@ final class Cursor {
     long first = partition.firstOffset();
     if (offset < first) {
       if (position != 0) {
-        LOG.warn(
-            "retention has deleted {} messages of {}, partition {}, that group {} had not read",
-            first - offset,
-            key.topic(),
-            key.partition(),
-            key.group());
+        LOG.atWarn()
+            .addKeyValue("lost", first - offset)
+            .addKeyValue("topic", key.topic())
+            .addKeyValue("partition", key.partition())
+            .addKeyValue("group", key.group())
+            .log(
+                "retention has deleted {} messages of {}, partition {}, that group {} had not read",
+                first - offset,
+                key.topic(),
+                key.partition(),
+                key.group());
       }
       offset = first;
       restart();

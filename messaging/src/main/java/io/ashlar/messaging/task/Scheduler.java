@@ -112,7 +112,9 @@ final class Scheduler {
 
     if (!valid.equals(cron)) {
       if (!valid.equals(entry.supersededBy)) {
-        LOG.warn("schedule {}: {} is superseded by {} of another instance", name, cron, valid);
+        LOG.atWarn()
+            .addKeyValue("schedule", name)
+            .log("schedule {}: {} is superseded by {} of another instance", name, cron, valid);
       }
       entry.supersededBy = valid;
       return pause(entry.cron.next(now), now);

@@ -114,7 +114,7 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   void start() {
-    risks().forEach(risk -> LOG.warn("{}: {}", this, risk));
+    risks().forEach(risk -> LOG.atWarn().addKeyValue("name", this).log("{}: {}", this, risk));
     if (outbox != null) {
       outbox.route(outboxTopic(), submitter);
     }

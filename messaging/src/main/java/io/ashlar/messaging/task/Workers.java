@@ -302,10 +302,12 @@ final class Workers<T> {
           case "fenced" -> fenced(reply.string(), reply.number());
           case "dead" -> died(reply.deadTask(), null);
           default ->
-              LOG.error(
-                  "{}: task {} is lost, because its key was evicted or deleted",
-                  name,
-                  reply.string());
+              LOG.atError()
+                  .addKeyValue("name", name)
+                  .log(
+                      "{}: task {} is lost, because its key was evicted or deleted",
+                      name,
+                      reply.string());
         }
       }
       unreported.forEach(this::recorded);
@@ -326,7 +328,10 @@ final class Workers<T> {
       if (lost != null) {
         lost.abort();
         fenced.increment();
-        LOG.warn("{}: the lease on task {} was lost, so this attempt does not count", name, id);
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .addKeyValue("task_id", id)
+            .log("{}: the lease on task {} was lost, so this attempt does not count", name, id);
       }
     }
 
@@ -346,13 +351,18 @@ final class Workers<T> {
     private void recordedFailure(Report report) {
       Lease task = report.lease();
       if (report.action() == Action.RETRY) {
-        LOG.warn(
-            "{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
-            name,
-            task.attempt,
-            task.id,
-            report.delayMillis(),
-            report.description());
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .addKeyValue("attempt", task.attempt)
+            .addKeyValue("task_id", task.id)
+            .addKeyValue("delay_ms", report.delayMillis())
+            .log(
+                "{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
+                name,
+                task.attempt,
+                task.id,
+                report.delayMillis(),
+                report.description());
       } else {
         String payload = new String(task.payload, UTF_8);
         died(
@@ -362,13 +372,17 @@ final class Workers<T> {
     }
 
     private void died(DeadTask task, @Nullable Throwable cause) {
-      LOG.error(
-          "{}: task {} is dead after {} attempts; call retry or discard: {}",
-          name,
-          task.id(),
-          task.attempts(),
-          task.failure(),
-          cause);
+      LOG.atError()
+          .addKeyValue("name", name)
+          .addKeyValue("task_id", task.id())
+          .addKeyValue("attempt", task.attempts())
+          .setCause(cause)
+          .log(
+              "{}: task {} is dead after {} attempts; call retry or discard: {}",
+              name,
+              task.id(),
+              task.attempts(),
+              task.failure());
       deaths.add(task);
     }
 
@@ -377,7 +391,11 @@ final class Workers<T> {
       try {
         run();
       } catch (RuntimeException e) {
-        LOG.warn("{}: {} tasks will run again when their leases expire", name, held.size(), e);
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .addKeyValue("count", held.size())
+            .setCause(e)
+            .log("{}: {} tasks will run again when their leases expire", name, held.size());
       }
       deaths.forEach(dead -> Failures.callListener(onDeadLetter, dead));
     }

@@ -29,7 +29,7 @@ final class ThrottledLog {
 
   void warn(String line, @Nullable Throwable failure) {
     if (logged.size() < maxLines && logged.add(line)) {
-      LOG.warn("{}: {}", self, line, failure);
+      LOG.atWarn().addKeyValue("name", self).setCause(failure).log("{}: {}", self, line);
     } else if (!logged.contains(line)) {
       suppressed++;
     }
@@ -37,7 +37,7 @@ final class ThrottledLog {
 
   void info(String line) {
     if (logged.size() < maxLines && logged.add(line)) {
-      LOG.info("{}: {}", self, line);
+      LOG.atInfo().addKeyValue("name", self).log("{}: {}", self, line);
     }
   }
 
@@ -46,7 +46,10 @@ final class ThrottledLog {
     if (++checks % PERIOD_CHECKS == 0) {
       logged.clear();
       if (suppressed > 0) {
-        LOG.warn("{}: {} further warnings about connections were suppressed", self, suppressed);
+        LOG.atWarn()
+            .addKeyValue("name", self)
+            .addKeyValue("count", suppressed)
+            .log("{}: {} further warnings about connections were suppressed", self, suppressed);
         suppressed = 0;
       }
     }

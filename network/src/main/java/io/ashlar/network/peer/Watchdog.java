@@ -66,12 +66,15 @@ final class Watchdog {
         probe();
       } else if (++waited == INTERVALS) {
         blocked = true;
-        LOG.warn(
-            "{}: the event loop has been blocked for {} ms, and serves no peer. Handlers and"
-                + " callbacks must not block. Its stack:{}",
-            name,
-            timeoutMillis,
-            stack());
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .addKeyValue("blocked_ms", timeoutMillis)
+            .log(
+                "{}: the event loop has been blocked for {} ms, and serves no peer. Handlers and"
+                    + " callbacks must not block. Its stack:{}",
+                name,
+                timeoutMillis,
+                stack());
       }
     }
   }

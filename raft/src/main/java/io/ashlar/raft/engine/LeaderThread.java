@@ -86,7 +86,9 @@ final class LeaderThread {
           Thread.sleep(PAUSE_MILLIS);
         }
       } catch (InterruptedException e) {
-        LOG.debug("{}: the pause of the leader's task was interrupted", name);
+        LOG.atDebug()
+            .addKeyValue("name", name)
+            .log("{}: the pause of the leader's task was interrupted", name);
       }
     }
   }
@@ -97,7 +99,11 @@ final class LeaderThread {
       return true;
     } catch (Throwable e) {
       if (current == token) {
-        LOG.error("{}: the task of the leader has failed in term {}", name, token, e);
+        LOG.atError()
+            .addKeyValue("name", name)
+            .addKeyValue("term", token)
+            .setCause(e)
+            .log("{}: the task of the leader has failed in term {}", name, token);
       }
       return false;
     }

@@ -78,11 +78,15 @@ record MemberDirectory(
                 + " is corrupt, and no other member is configured to heal from: list the others, or restore a backup with RaftRecovery",
             e);
       }
-      LOG.warn(
-          "{} moves its corrupt directory to {}, and gets the state from the others: {}",
-          settings.label(),
-          aside,
-          e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("name", settings.label())
+          .addKeyValue("directory", aside)
+          .addKeyValue("cause", e.getMessage())
+          .log(
+              "{} moves its corrupt directory to {}, and gets the state from the others: {}",
+              settings.label(),
+              aside,
+              e.getMessage());
       SnapshotStore.delete(aside);
       Files.move(own, aside, StandardCopyOption.ATOMIC_MOVE);
       SnapshotStore.fsync(parent);
@@ -138,7 +142,7 @@ record MemberDirectory(
     try {
       SnapshotStore.delete(folder);
     } catch (IOException | UncheckedIOException e) {
-      LOG.warn("cannot delete {}", folder, e);
+      LOG.atWarn().addKeyValue("directory", folder).setCause(e).log("cannot delete {}", folder);
     }
   }
 }

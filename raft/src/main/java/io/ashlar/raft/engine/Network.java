@@ -247,10 +247,13 @@ final class Network implements PeerHandler {
 
   /** Drops all connections of the old id, and connects again once the new one is durable. */
   private void reincarnate(String witness) {
-    LOG.warn(
-        "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
-        settings.label(),
-        witness);
+    LOG.atWarn()
+        .addKeyValue("name", settings.label())
+        .addKeyValue("peer", witness)
+        .log(
+            "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
+            settings.label(),
+            witness);
     Objects.requireNonNull(channel).close();
     channel = null;
     int id = MemberRecord.newId(settings.random());

@@ -111,10 +111,12 @@ public final class NodeRuntime {
   /** With an emptied directory, such a member would found a second group. */
   private void warnIfAlone(List<String> members) {
     if (members.size() > 1 && settings.founders().equals(List.of(name))) {
-      LOG.warn(
-          "{} is configured as the only founder, but its group has {}: list them all",
-          settings.label(),
-          members);
+      LOG.atWarn()
+          .addKeyValue("name", settings.label())
+          .log(
+              "{} is configured as the only founder, but its group has {}: list them all",
+              settings.label(),
+              members);
     }
   }
 
@@ -176,7 +178,10 @@ public final class NodeRuntime {
             .thenAcceptAsync(
                 listener, task -> Callbacks.daemon(task, settings.label() + "-failure").start())
             .exceptionally(e -> {
-              LOG.error("{}: a listener of the failure has failed", settings.label(), e);
+              LOG.atError()
+                  .addKeyValue("name", settings.label())
+                  .setCause(e)
+                  .log("{}: a listener of the failure has failed", settings.label());
               return null;
             });
   }
@@ -264,7 +269,7 @@ public final class NodeRuntime {
     }
     return result
         .exceptionally(failure -> {
-          LOG.error("{} has failed", name, failure);
+          LOG.atError().addKeyValue("name", name).setCause(failure).log("{} has failed", name);
           return otherwise;
         })
         .completeOnTimeout(otherwise, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)

@@ -285,11 +285,13 @@ final class RaftEngine implements Network.Inputs {
     lastProgress = progress;
     core.setEligible(stuckChecks < STUCK_CHECKS && drained == null);
     if (stuckChecks == STUCK_CHECKS) {
-      LOG.warn(
-          "{}: the state machine or a callback in its thread has made no progress for {} ms{}",
-          settings.label(),
-          STUCK_CHECKS * CHECK_MILLIS,
-          applier.stack());
+      LOG.atWarn()
+          .addKeyValue("name", settings.label())
+          .log(
+              "{}: the state machine or a callback in its thread has made no progress for {} ms{}",
+              settings.label(),
+              STUCK_CHECKS * CHECK_MILLIS,
+              applier.stack());
     }
     if (stuckChecks >= STUCK_CHECKS) {
       core.stepDown("its state machine makes no progress");
@@ -497,8 +499,12 @@ final class RaftEngine implements Network.Inputs {
   @Override
   public void closed() {
     if (end == null) {
-      LOG.warn(
-          "{} {}. Close a member before its Peers and their transport", settings.label(), NO_LOOP);
+      LOG.atWarn()
+          .addKeyValue("name", settings.label())
+          .log(
+              "{} {}. Close a member before its Peers and their transport",
+              settings.label(),
+              NO_LOOP);
       end(NO_LOOP, new IllegalStateException(name + " " + NO_LOOP));
     }
   }
@@ -536,7 +542,10 @@ final class RaftEngine implements Network.Inputs {
   private void fail(Throwable cause) {
     if (end == null) {
       observer.failed(cause);
-      LOG.error("{} stops and must be restarted", settings.label(), cause);
+      LOG.atError()
+          .addKeyValue("name", settings.label())
+          .setCause(cause)
+          .log("{} stops and must be restarted", settings.label());
       Throwable reason = cause.getCause();
       end("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
     }

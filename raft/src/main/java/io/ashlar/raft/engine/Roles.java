@@ -97,7 +97,11 @@ final class Roles {
     String reason =
         ID.matcher(next.reason())
             .replaceAll(id -> Matcher.quoteReplacement(names.apply(Integer.parseInt(id.group(1)))));
-    LOG.info("{} {} in term {}: {}", label, verb, next.term(), reason);
+    LOG.atInfo()
+        .addKeyValue("name", label)
+        .addKeyValue("term", next.term())
+        .addKeyValue("reason", reason)
+        .log("{} {} in term {}: {}", label, verb, next.term(), reason);
   }
 
   /**

@@ -139,7 +139,10 @@ final class SnapshotDownload {
         e.addSuppressed(f);
       }
       loop.execute(() -> {
-        LOG.warn("{} could not store a snapshot and begins again", name, e);
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .setCause(e)
+            .log("{} could not store a snapshot and begins again", name);
         wasCorrupt = e instanceof CorruptionException;
         reset();
       });

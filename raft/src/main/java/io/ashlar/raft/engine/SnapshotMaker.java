@@ -148,7 +148,11 @@ final class SnapshotMaker {
       loop.execute(() -> {
         if (end == null) {
           lastBytes = snapshot.length();
-          LOG.info("{} has a snapshot up to entry {}, {} bytes", name, applied.index(), lastBytes);
+          LOG.atInfo()
+              .addKeyValue("name", name)
+              .addKeyValue("index", applied.index())
+              .addKeyValue("bytes", lastBytes)
+              .log("{} has a snapshot up to entry {}, {} bytes", name, applied.index(), lastBytes);
           onMade.accept(snapshot);
         }
       });
@@ -169,7 +173,10 @@ final class SnapshotMaker {
   private void fail(Throwable cause) {
     loop.execute(() -> {
       if (supported) {
-        LOG.warn("{} could not make a snapshot", name, cause);
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .setCause(cause)
+            .log("{} could not make a snapshot", name);
       }
       CompletableFuture<Long> failed = running;
       running = null;

@@ -173,7 +173,10 @@ final class Snapshots implements SnapshotDownload.Owner {
       try {
         store.deleteBefore(newest.mark().index());
       } catch (IOException | RuntimeException e) {
-        LOG.warn("{} could not delete an old snapshot", name, e);
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .setCause(e)
+            .log("{} could not delete an old snapshot", name);
       }
     });
   }
@@ -291,7 +294,10 @@ final class Snapshots implements SnapshotDownload.Owner {
       }
       return new SnapshotPiece(id, offset, snapshot.length(), snapshot.read(offset, bytes));
     } catch (IOException | RuntimeException | Error e) {
-      LOG.warn("{} cannot read its snapshot, and makes a new one: {}", name, e.toString());
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .addKeyValue("cause", e.toString())
+          .log("{} cannot read its snapshot, and makes a new one: {}", name, e.toString());
       loop.execute(() -> {
         maker.replaceSoon();
         appendEntry.run();

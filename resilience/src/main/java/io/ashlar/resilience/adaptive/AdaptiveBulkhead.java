@@ -351,7 +351,11 @@ public final class AdaptiveBulkhead implements Guard {
   private void complain(String what, Throwable failure) {
     long count = failures.incrementAndGet();
     if ((count & (count - 1)) == 0) {
-      LOG.warn("bulkhead={}, {} failed, {} such failures so far", name, what, count, failure);
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .addKeyValue("count", count)
+          .setCause(failure)
+          .log("bulkhead={}, {} failed, {} such failures so far", name, what, count);
     }
   }
 

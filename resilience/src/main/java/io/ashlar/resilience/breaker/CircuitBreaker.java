@@ -563,7 +563,11 @@ public final class CircuitBreaker implements Guard {
   private void complain(String what, Throwable failure) {
     long count = failedCallbacks.incrementAndGet();
     if ((count & (count - 1)) == 0) {
-      LOG.warn("breaker={}, {}, {} such failures so far", name, what, count, failure);
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .addKeyValue("count", count)
+          .setCause(failure)
+          .log("breaker={}, {}, {} such failures so far", name, what, count);
     }
   }
 

@@ -28,7 +28,10 @@ public record Unclaimed(String guard, @Nullable Consumer<? super @Nullable Objec
     try {
       consumer.accept(result);
     } catch (Throwable failure) {
-      LOG.warn("{}: the consumer of unclaimed results failed", guard, failure);
+      LOG.atWarn()
+          .addKeyValue("name", guard)
+          .setCause(failure)
+          .log("{}: the consumer of unclaimed results failed", guard);
     }
     return true;
   }

@@ -99,7 +99,10 @@ public final class Subscription implements AutoCloseable {
   private void complain(String what, Throwable failure) {
     long count = failures.incrementAndGet();
     if ((count & (count - 1)) == 0) {
-      LOG.warn("event stream: {}, {} such failures so far", what, count, failure);
+      LOG.atWarn()
+          .addKeyValue("count", count)
+          .setCause(failure)
+          .log("event stream: {}, {} such failures so far", what, count);
     }
   }
 

@@ -173,7 +173,10 @@ public final class Hedge implements Guard {
       Duration delay = Duration.ofNanos(options.ticker().getAsLong() - beginNanos);
       options.listener().accept(new HedgeEvent(options.name(), attempt, delay));
     } catch (Throwable broken) {
-      LOG.warn("hedge={}, the listener failed", options.name(), broken);
+      LOG.atWarn()
+          .addKeyValue("name", options.name())
+          .setCause(broken)
+          .log("hedge={}, the listener failed", options.name());
     }
   }
 

@@ -6,11 +6,13 @@ import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.breaker.CircuitStats;
 import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.bulkhead.BulkheadFullException;
 import io.ashlar.resilience.bulkhead.PartitionedBulkhead;
 import io.ashlar.resilience.bulkhead.PoolBulkhead;
 import io.ashlar.resilience.fallback.Fallback;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.CallRejected;
 import io.ashlar.resilience.redis.RedisLimiter;
@@ -102,6 +104,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
           name -> Registry.of(exception -> new Rejections(name, exception, new LongAdder())));
 
   private record Rejections(String name, String exception, LongAdder count) {}
+
+  private volatile boolean countsRejections;
 
   private final Tags commonTags;
   private final Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
@@ -236,7 +240,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
 
   /**
    * Returns a listener that counts rejected calls. Rate limiters and bulkheads do not count them,
-   * because a rejection should cost next to nothing.
+   * because a rejection should cost next to nothing. The counters of the rate limiters and
+   * bulkheads that were added here start at zero.
    *
    * <pre>{@code
    * Pipeline.builder().rateLimiter(limiter).onEvent(metrics.rejections()).build();
@@ -245,12 +250,22 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    * @return a listener for pipelines and event streams; it ignores other events
    */
   public Consumer<ResilienceEvent> rejections() {
+    countsRejections = true;
     return event -> {
       if (event instanceof CallRejected rejected) {
         String exception = rejected.rejection().getClass().getSimpleName();
         rejections.get(rejected.name()).get(exception).count.increment();
       }
     };
+  }
+
+  /** Prometheus sees no increase in a counter that is born with its first rejection. */
+  private void expectRejections(String name, Class<?> exception) {
+    bindings.add(registry -> {
+      if (countsRejections) {
+        Rejections unused = rejections.get(name).get(exception.getSimpleName());
+      }
+    });
   }
 
   private void bindRejections(MeterRegistry registry) {
@@ -280,6 +295,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics rateLimiter(RateLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
+    expectRejections(limiter.name(), RateLimitedException.class);
     bindings.add(registry ->
         own(
             registry,
@@ -340,6 +356,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    * @return this
    */
   public ResilienceMetrics bulkhead(Bulkhead bulkhead) {
+    expectRejections(bulkhead.name(), BulkheadFullException.class);
     return permits(
         "bulkhead.",
         bulkhead.name(),
@@ -356,6 +373,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    * @return this
    */
   public ResilienceMetrics bulkhead(AdaptiveBulkhead bulkhead) {
+    expectRejections(bulkhead.name(), BulkheadFullException.class);
     return permits(
         "bulkhead.",
         bulkhead.name(),
@@ -372,6 +390,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    * @return this
    */
   public ResilienceMetrics bulkhead(PartitionedBulkhead bulkhead) {
+    expectRejections(bulkhead.name(), BulkheadFullException.class);
     return permits(
         "bulkhead.",
         bulkhead.name(),
@@ -388,6 +407,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    * @return this
    */
   public ResilienceMetrics bulkhead(PoolBulkhead bulkhead) {
+    expectRejections(bulkhead.name(), BulkheadFullException.class);
     return permits(
         "bulkhead.",
         bulkhead.name(),

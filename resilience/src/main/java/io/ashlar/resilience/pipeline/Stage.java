@@ -116,7 +116,10 @@ sealed interface Stage {
     private void complain(Throwable failure) {
       long count = failures.incrementAndGet();
       if ((count & (count - 1)) == 0) {
-        LOG.warn("the listener of a pipeline failed, {} such failures so far", count, failure);
+        LOG.atWarn()
+            .addKeyValue("count", count)
+            .setCause(failure)
+            .log("the listener of a pipeline failed, {} such failures so far", count);
       }
     }
   }

@@ -227,7 +227,11 @@ public final class RedisLimiter {
     failures.increment();
     long count = failures.sum();
     if ((count & (count - 1)) == 0) {
-      LOG.warn("limiter={} continues without Redis, {} failures so far", name, count, failure);
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .addKeyValue("count", count)
+          .setCause(failure)
+          .log("limiter={} continues without Redis, {} failures so far", name, count);
     }
   }
 

@@ -401,7 +401,9 @@ public final class Retry implements Guard {
   private void noteNesting(@Nullable Repeating outer) {
     if (outer != null && nested.getAndIncrement() == 0) {
       Repeating all = outer.within(this);
-      LOG.warn("nested retries multiply: {} make up to {} calls of one", all.names, all.calls);
+      LOG.atWarn()
+          .addKeyValue("name", all.names)
+          .log("nested retries multiply: {} make up to {} calls of one", all.names, all.calls);
     }
   }
 
@@ -409,7 +411,11 @@ public final class Retry implements Guard {
   private void complain(String what, Throwable failure) {
     long count = failedCallbacks.incrementAndGet();
     if ((count & (count - 1)) == 0) {
-      LOG.warn("retry={}, {}, {} such failures so far", options.name(), what, count, failure);
+      LOG.atWarn()
+          .addKeyValue("name", options.name())
+          .addKeyValue("count", count)
+          .setCause(failure)
+          .log("retry={}, {}, {} such failures so far", options.name(), what, count);
     }
   }
 

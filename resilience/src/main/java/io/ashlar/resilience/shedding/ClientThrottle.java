@@ -213,7 +213,11 @@ public final class ClientThrottle implements Guard {
   private void complain(String what, Throwable failure) {
     long count = failures.incrementAndGet();
     if ((count & (count - 1)) == 0) {
-      LOG.warn("throttle={}, {} failed, {} such failures so far", name, what, count, failure);
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .addKeyValue("count", count)
+          .setCause(failure)
+          .log("throttle={}, {} failed, {} such failures so far", name, what, count);
     }
   }
 

@@ -36,6 +36,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -225,6 +226,21 @@ class ResilienceMetricsTest {
                 .functionCounter()
                 .count())
         .isEqualTo(3);
+  }
+
+  @Test
+  void rejectionsOfAKnownBulkheadStartAtZero() {
+    ResilienceMetrics metrics =
+        new ResilienceMetrics().bulkhead(Bulkhead.builder(1).name("pool").build());
+    Consumer<?> unused = metrics.rejections();
+
+    metrics.bindTo(meters);
+
+    assertThat(
+            meter("rejected", "name", "pool", "exception", "BulkheadFullException")
+                .functionCounter()
+                .count())
+        .isZero();
   }
 
   @Test

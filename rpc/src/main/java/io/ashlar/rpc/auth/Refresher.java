@@ -95,7 +95,11 @@ final class Refresher<T> {
       result.complete(loaded);
     } catch (Throwable e) {
       if (Integer.bitCount(++failures) == 1) {
-        LOG.warn("cannot load {}, {} times in succession: {}", subject, failures, e.toString());
+        LOG.atWarn()
+            .addKeyValue("name", subject)
+            .addKeyValue("failures", failures)
+            .addKeyValue("cause", e.toString())
+            .log("cannot load {}, {} times in succession: {}", subject, failures, e.toString());
       }
       endLoad();
       result.completeExceptionally(e);

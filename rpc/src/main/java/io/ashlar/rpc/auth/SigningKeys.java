@@ -109,7 +109,10 @@ final class SigningKeys {
       try {
         usable.add(JWK.parse(entry));
       } catch (ParseException e) {
-        LOG.info("skips the key {} of an issuer: {}", entry.get("kid"), e.getMessage());
+        LOG.atInfo()
+            .addKeyValue("key_id", entry.get("kid"))
+            .addKeyValue("cause", e.getMessage())
+            .log("skips the key {} of an issuer: {}", entry.get("kid"), e.getMessage());
       }
     }
     return new JWKSet(usable);

@@ -148,7 +148,7 @@ public final class CallThreads implements Executor, AutoCloseable {
       try {
         task.run();
       } catch (Throwable e) {
-        LOG.error("a task of {} failed", name, e);
+        LOG.atError().addKeyValue("name", name).setCause(e).log("a task of {} failed", name);
       }
       MDC.clear();
       if (virtualThreads != null && ++count % TASKS_PER_YIELD == 0) {

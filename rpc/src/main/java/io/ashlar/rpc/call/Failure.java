@@ -148,7 +148,10 @@ public record Failure(
     try {
       return describedValue(CompactCodec.ofDefaults().format((Type) detail.getClass()), detail);
     } catch (RuntimeException e) {
-      LOG.error("the detail of an RpcException cannot be sent: {}", detail.getClass(), e);
+      LOG.atError()
+          .addKeyValue("type", detail.getClass())
+          .setCause(e)
+          .log("the detail of an RpcException cannot be sent: {}", detail.getClass());
       return null;
     }
   }

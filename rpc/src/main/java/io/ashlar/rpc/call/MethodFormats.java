@@ -105,7 +105,11 @@ public final class MethodFormats {
         try {
           return declared.toFailure(cause);
         } catch (IllegalAccessException | RuntimeException e) {
-          LOG.error("{} cannot send its {}", method, declared.type.getName(), e);
+          LOG.atError()
+              .addKeyValue("method", method)
+              .addKeyValue("type", declared.type.getName())
+              .setCause(e)
+              .log("{} cannot send its {}", method, declared.type.getName());
         }
       }
     }
@@ -123,7 +127,10 @@ public final class MethodFormats {
         try {
           return withCause(declared.create(detail), general);
         } catch (ReflectiveOperationException | RuntimeException e) {
-          LOG.warn("cannot create the {} of the server", declared.type.getName(), e);
+          LOG.atWarn()
+              .addKeyValue("type", declared.type.getName())
+              .setCause(e)
+              .log("cannot create the {} of the server", declared.type.getName());
         }
       }
     }

@@ -255,7 +255,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private void endCheck(long sent) {
     if (checking && pingNanos == sent && !hasEnded()) {
-      LOG.info("resets the connection with {}, which was idle", connection.remoteAddress());
+      LOG.atInfo()
+          .addKeyValue("peer", connection.remoteAddress())
+          .log("resets the connection with {}, which was idle", connection.remoteAddress());
       reset("no response to a ping after a quiet time");
     }
   }
@@ -482,7 +484,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     draining = true;
     link.retire(this, code == StatusCode.UNAVAILABLE);
     if (code != StatusCode.UNAVAILABLE) {
-      LOG.warn("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
+      LOG.atWarn()
+          .addKeyValue("peer", connection.remoteAddress())
+          .log("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
     }
   }
 

@@ -135,7 +135,9 @@ final class EndpointLink {
             return;
           }
           if (failures > 0) {
-            LOG.info("connected with {} after {} attempts", address(), failures + 1);
+            LOG.atInfo()
+                .addKeyValue("peer", address())
+                .log("connected with {} after {} attempts", address(), failures + 1);
           }
           lastFailure = "the last connection has ended"; // earlier failures explain no later one
           ClientConnection previous = ready.getAndSet(connection);
@@ -196,7 +198,10 @@ final class EndpointLink {
     }
     failures++;
     if ((failures & (failures - 1)) == 0) {
-      LOG.info("no connection with {} after {} attempts: {}", address(), failures, lastFailure);
+      LOG.atInfo()
+          .addKeyValue("peer", address())
+          .addKeyValue("failures", failures)
+          .log("no connection with {} after {} attempts: {}", address(), failures, lastFailure);
     }
     lastDelay = BACKOFF.nanos(failures, lastDelay, random);
     resting = true;

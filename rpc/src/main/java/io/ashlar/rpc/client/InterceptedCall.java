@@ -126,7 +126,10 @@ final class InterceptedCall implements OutgoingCall, Traced {
       try {
         listener.accept(failure);
       } catch (Throwable e) {
-        LOG.error("an interceptor's listener failed at the end of {}", method(), e);
+        LOG.atError()
+            .addKeyValue("method", method())
+            .setCause(e)
+            .log("an interceptor's listener failed at the end of {}", method());
       }
     }
   }

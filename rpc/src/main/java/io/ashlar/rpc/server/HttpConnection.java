@@ -336,7 +336,9 @@ final class HttpConnection implements ConnectionHandler, HttpWire.Sink, Origin, 
     try {
       connection.executor().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("the transport of {} is closed", connection);
+      LOG.atDebug()
+          .addKeyValue("connection", connection)
+          .log("the transport of {} is closed", connection);
     }
   }
 

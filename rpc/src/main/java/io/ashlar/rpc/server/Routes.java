@@ -143,7 +143,10 @@ public final class Routes {
             type,
             json.format((Type) value.getClass()).encode(value));
       } catch (RuntimeException e) {
-        LOG.error("the detail of an RpcException cannot be sent as JSON: {}", type, e);
+        LOG.atError()
+            .addKeyValue("type", type)
+            .setCause(e)
+            .log("the detail of an RpcException cannot be sent as JSON: {}", type);
         return Response.error(failure.code(), failure.message());
       }
     }

@@ -397,12 +397,17 @@ public class ServedCall extends CallScope
     }
     Failure reason = target.formats.failureOf(thrown, method());
     if (reason.isUnexpected() && !cancelled) {
-      LOG.error("{} failed", method(), thrown);
+      LOG.atError().addKeyValue("method", method()).setCause(thrown).log("{} failed", method());
     } else if (reason.hidesItsCause() && !isCancelled()) {
       // Under overload, these come in large numbers.
       long count = target.method.stats().count(reason.code()) + 1;
       if (count <= ALWAYS_LOGGED || Long.bitCount(count) == 1) {
-        LOG.warn("{} failed with {}, {} times so far", method(), reason.code(), count, thrown);
+        LOG.atWarn()
+            .addKeyValue("method", method())
+            .addKeyValue("code", reason.code())
+            .addKeyValue("count", count)
+            .setCause(thrown)
+            .log("{} failed with {}, {} times so far", method(), reason.code(), count);
       }
     }
     failure = reason;
@@ -564,7 +569,10 @@ public class ServedCall extends CallScope
             try {
               action.run();
             } catch (Throwable e) {
-              LOG.error("an action of {} failed after its cancellation", method(), e);
+              LOG.atError()
+                  .addKeyValue("method", method())
+                  .setCause(e)
+                  .log("an action of {} failed after its cancellation", method());
             }
           }
         });
@@ -618,7 +626,10 @@ public class ServedCall extends CallScope
           try {
             listener.accept(reason == null ? null : exceptionOf(reason, -1));
           } catch (Throwable e) {
-            LOG.error("a listener failed at the end of {}", method(), e);
+            LOG.atError()
+                .addKeyValue("method", method())
+                .setCause(e)
+                .log("a listener failed at the end of {}", method());
           }
         });
     if (ended) {

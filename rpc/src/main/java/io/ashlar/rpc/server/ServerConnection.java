@@ -467,8 +467,11 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       if (left > 0) {
         watchPause(left);
       } else {
-        LOG.info(
-            "resets the connection with {}, which takes no responses", connection.remoteAddress());
+        LOG.atInfo()
+            .addKeyValue("peer", connection.remoteAddress())
+            .log(
+                "resets the connection with {}, which takes no responses",
+                connection.remoteAddress());
         connection.reset();
       }
     }

@@ -145,7 +145,10 @@ public final class ServerEngine {
     try {
       return !closed.get() && settings.health().getAsBoolean();
     } catch (Throwable e) {
-      LOG.error("the health check of {} failed", this, e);
+      LOG.atError()
+          .addKeyValue("name", this)
+          .setCause(e)
+          .log("the health check of {} failed", this);
       return false;
     }
   }

@@ -209,7 +209,9 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
     try {
       connection.executor().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("the transport of {} is closed", connection);
+      LOG.atDebug()
+          .addKeyValue("connection", connection)
+          .log("the transport of {} is closed", connection);
     }
   }
 
@@ -456,7 +458,10 @@ public abstract class FramedConnection<T> implements ConnectionHandler, FrameRea
         reader.read(bytes, this);
       }
     } catch (ProtocolException | CodecException e) {
-      LOG.info("closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
+      LOG.atInfo()
+          .addKeyValue("peer", connection.remoteAddress())
+          .addKeyValue("cause", e.getMessage())
+          .log("closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
       goAway(StatusCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     } finally {
       afterRead();

@@ -75,7 +75,9 @@ final class Topology {
     monitors.forEach(Thread::start);
     try {
       if (!checked.await(maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.warn("{} starts without knowing all nodes: {}", name, nodes);
+        LOG.atWarn()
+            .addKeyValue("name", name)
+            .log("{} starts without knowing all nodes: {}", name, nodes);
       }
     } catch (InterruptedException e) {
       throw Waits.interrupted(e);
@@ -95,7 +97,11 @@ final class Topology {
         goal = check(node, connection, goal);
       } catch (SQLException | RuntimeException e) {
         if ((first || node.status != null) && !closed) {
-          LOG.warn("{} cannot use {}: {}", name, node.name, e.toString());
+          LOG.atWarn()
+              .addKeyValue("name", name)
+              .addKeyValue("node", node.name)
+              .addKeyValue("cause", e.toString())
+              .log("{} cannot use {}: {}", name, node.name, e.toString());
         }
         node.lastFailure = e;
         node.status = null;
@@ -161,10 +167,13 @@ final class Topology {
             Long.parseLong(line.group(2), 16) << 32 | Long.parseLong(line.group(3), 16));
       }
     } catch (SQLException e) {
-      LOG.warn(
-          "{} cannot tell which commits survived the failover; GRANT EXECUTE ON FUNCTION pg_read_file(text): {}",
-          name,
-          e.toString());
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .addKeyValue("cause", e.toString())
+          .log(
+              "{} cannot tell which commits survived the failover; GRANT EXECUTE ON FUNCTION pg_read_file(text): {}",
+              name,
+              e.toString());
     }
     return forks;
   }
@@ -175,7 +184,11 @@ final class Topology {
             known -> known == null || known.timeline() < next.timeline() ? next : known);
     if (old != null && old.timeline() < next.timeline()) {
       failovers.increment();
-      LOG.warn("{} now writes to {} on timeline {}", name, next.node().name, next.timeline());
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .addKeyValue("node", next.node().name)
+          .addKeyValue("timeline", next.timeline())
+          .log("{} now writes to {} on timeline {}", name, next.node().name, next.timeline());
       old.node().dropConnections();
     }
   }

@@ -40,7 +40,10 @@ final class Recovery {
         failing = false;
       } catch (SQLException | RuntimeException | Error e) {
         if (!failing) {
-          LOG.warn("The recovery of {} has failed, and is retried", name, e);
+          LOG.atWarn()
+              .addKeyValue("name", name)
+              .setCause(e)
+              .log("The recovery of {} has failed, and is retried", name);
         }
         failing = true;
       }

@@ -276,7 +276,11 @@ public final class Saga implements AutoCloseable {
       }
       return moveTo(row.step() + (row.backward() ? -1 : 1), row.backward(), row.status().failure());
     } catch (Exception | Error e) {
-      LOG.debug("Step {} of saga {} has failed", step.name(), call.id(), e);
+      LOG.atDebug()
+          .addKeyValue("step", step.name())
+          .addKeyValue("saga_id", call.id())
+          .setCause(e)
+          .log("Step {} of saga {} has failed", step.name(), call.id());
       String text = (step.name() + ": " + e).replace('\0', ' ');
       String failure = text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH));
       int attempts = row.attempts() + 1;
@@ -297,7 +301,7 @@ public final class Saga implements AutoCloseable {
     try {
       return retryIf.test(failure);
     } catch (Exception | Error e) {
-      LOG.warn("retryIf of {} has failed", name, e);
+      LOG.atWarn().addKeyValue("name", name).setCause(e).log("retryIf of {} has failed", name);
       return false;
     }
   }
@@ -317,15 +321,18 @@ public final class Saga implements AutoCloseable {
 
   private void report(SagaStatus status) {
     stuck.increment();
-    LOG.error(
-        "Saga {} of {} is stuck at {}. Fix the cause, and call resume.",
-        status.id(),
-        name,
-        status.failure());
+    LOG.atError()
+        .addKeyValue("saga_id", status.id())
+        .addKeyValue("name", name)
+        .log(
+            "Saga {} of {} is stuck at {}. Fix the cause, and call resume.",
+            status.id(),
+            name,
+            status.failure());
     try {
       onStuck.accept(status);
     } catch (Exception | Error e) {
-      LOG.warn("onStuck of {} has failed", name, e);
+      LOG.atWarn().addKeyValue("name", name).setCause(e).log("onStuck of {} has failed", name);
     }
   }
 

@@ -173,7 +173,11 @@ public final class TwoPhaseCommit implements AutoCloseable {
       try {
         finish(pool(participant), id + ":" + participant, verb);
       } catch (SQLException e) {
-        LOG.warn("{} of {} on {} is left to the recovery: {}", verb, id, participant, e.toString());
+        LOG.atWarn()
+            .addKeyValue("transaction_id", id)
+            .addKeyValue("participant", participant)
+            .addKeyValue("cause", e.toString())
+            .log("{} of {} on {} is left to the recovery: {}", verb, id, participant, e.toString());
         finished = false;
       }
     }

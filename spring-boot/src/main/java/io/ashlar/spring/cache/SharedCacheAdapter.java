@@ -144,7 +144,10 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   private void complain(RemoteStoreException failure) {
     long count = failures.incrementAndGet();
     if (Long.bitCount(count) == 1) {
-      LOG.warn("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());
+      LOG.atWarn()
+          .addKeyValue("cache", getName())
+          .addKeyValue("count", count)
+          .log("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());
     }
   }
 

@@ -70,7 +70,10 @@ record ScheduledJob(String key, UnaryOperator<Instant> next, boolean isCron) {
           last,
           ByteBuffer.allocate(2 * Long.BYTES).putLong(token).putLong(now.toEpochMilli()).array());
     } catch (RaftException e) {
-      LOG.warn("{} is skipped: {}", key, e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("name", key)
+          .addKeyValue("cause", e.getMessage())
+          .log("{} is skipped: {}", key, e.getMessage());
       return false;
     }
   }

@@ -99,7 +99,10 @@ public final class Engine implements AutoCloseable {
       file = StoreFiles.open(directory, options);
       Engine engine = new Engine(directory, owner, file, options);
       if (engine.recoveredCommits > 0) {
-        LOG.info("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
+        LOG.atInfo()
+            .addKeyValue("commits", engine.recoveredCommits)
+            .addKeyValue("directory", path)
+            .log("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
       }
       return engine;
     } catch (Throwable e) {
@@ -399,7 +402,10 @@ public final class Engine implements AutoCloseable {
           log) {
         checkpoints.take(log, () -> {});
       } catch (StorageException e) {
-        LOG.warn("The store in {} was not closed cleanly, and will replay its log", directory, e);
+        LOG.atWarn()
+            .addKeyValue("directory", directory)
+            .setCause(e)
+            .log("The store in {} was not closed cleanly, and will replay its log", directory);
       }
     });
   }

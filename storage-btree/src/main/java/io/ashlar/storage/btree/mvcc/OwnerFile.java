@@ -47,7 +47,10 @@ final class OwnerFile implements AutoCloseable {
       }
       Files.writeString(file, claim(self, real));
     } catch (IOException e) {
-      LOG.debug("Only the lock protects {}", directory, e); // A full disk must not prevent opening.
+      LOG.atDebug()
+          .addKeyValue("directory", directory)
+          .setCause(e)
+          .log("Only the lock protects {}", directory); // A full disk must not prevent opening.
     }
   }
 
@@ -73,8 +76,10 @@ final class OwnerFile implements AutoCloseable {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      LOG.warn(
-          "Other processes cannot open the store until this one ends, or {} is deleted", file, e);
+      LOG.atWarn()
+          .addKeyValue("file", file)
+          .setCause(e)
+          .log("Other processes cannot open the store until this one ends, or {} is deleted", file);
     }
   }
 }

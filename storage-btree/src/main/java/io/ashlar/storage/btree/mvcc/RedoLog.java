@@ -58,12 +58,15 @@ final class RedoLog implements AutoCloseable {
     }
     String dropped = log.recovery().corruption();
     if (dropped != null) {
-      LOG.warn(
-          "The log in {} ends after commit {} with an incomplete record: {}. A crash can cause this;"
-              + " after a copy, it means that commits are missing",
-          directory,
-          lastReplayed,
-          dropped);
+      LOG.atWarn()
+          .addKeyValue("directory", directory)
+          .addKeyValue("commit", lastReplayed)
+          .log(
+              "The log in {} ends after commit {} with an incomplete record: {}. A crash can cause this;"
+                  + " after a copy, it means that commits are missing",
+              directory,
+              lastReplayed,
+              dropped);
     }
   }
 
@@ -111,7 +114,10 @@ final class RedoLog implements AutoCloseable {
       log.roll();
     } catch (StorageException e) {
       // On a full disk the checkpoint must still free pages.
-      LOG.debug("The checkpoint keeps the current segment of {}", directory, e);
+      LOG.atDebug()
+          .addKeyValue("directory", directory)
+          .setCause(e)
+          .log("The checkpoint keeps the current segment of {}", directory);
     }
     return log.written();
   }

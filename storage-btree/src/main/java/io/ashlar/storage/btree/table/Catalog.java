@@ -116,12 +116,16 @@ final class Catalog {
 
   private static void logChanges(TableDefinition<?> table, List<String> old) {
     List<String> lines = table.lines();
-    LOG.info("Table {} has gained {}", table.name(), without(lines, old));
+    LOG.atInfo()
+        .addKeyValue("table", table.name())
+        .log("Table {} has gained {}", table.name(), without(lines, old));
     if (!lines.containsAll(old)) {
-      LOG.warn(
-          "Table {} has lost {}, which this release does not declare",
-          table.name(),
-          without(old, lines));
+      LOG.atWarn()
+          .addKeyValue("table", table.name())
+          .log(
+              "Table {} has lost {}, which this release does not declare",
+              table.name(),
+              without(old, lines));
     }
   }
 

@@ -45,7 +45,9 @@ public final class FilterMemory {
       long left = memory.applyAsLong(indexes);
       if (left < 0 && !hasWarned) {
         hasWarned = true;
-        LOG.warn("the indexes of tables take {} bytes, which is more than memoryBytes", indexes);
+        LOG.atWarn()
+            .addKeyValue("bytes", indexes)
+            .log("the indexes of tables take {} bytes, which is more than memoryBytes", indexes);
       }
       for (OpenTable table : fromTopToBottom) {
         left -= table.reader.filterBytes();

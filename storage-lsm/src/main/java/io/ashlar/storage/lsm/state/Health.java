@@ -33,7 +33,10 @@ public final class Health {
       }
       failure = cause;
     }
-    LOG.error("{}: {}; the store is read-only until it is reopened", name, what, cause);
+    LOG.atError()
+        .addKeyValue("name", name)
+        .setCause(cause)
+        .log("{}: {}; the store is read-only until it is reopened", name, what);
   }
 
   /** Returns the error that made the store read-only, or null. */

@@ -56,7 +56,9 @@ final class Pause {
     if (!(cause instanceof IOException || cause instanceof OutOfMemoryError)) {
       throw error;
     }
-    LOG.warn("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
+    LOG.atWarn()
+        .addKeyValue("activity", work)
+        .log("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
     last = isDiskFull && reserve.free() ? null : new FailedAttempt(error, nanoTime.getAsLong());
     return error;

@@ -55,7 +55,9 @@ public final class Replay {
           e.getMessage() + "; " + RecoveryMode.SKIP_CORRUPT + " would take what is left", e);
     }
     if (result.corruption() != null) {
-      LOG.warn("{}; taken from it: {} writes", result.corruption(), result.records());
+      LOG.atWarn()
+          .addKeyValue("count", result.records())
+          .log("{}; taken from it: {} writes", result.corruption(), result.records());
     }
   }
 

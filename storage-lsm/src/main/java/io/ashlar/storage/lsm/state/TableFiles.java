@@ -225,7 +225,7 @@ public final class TableFiles implements TableAccess {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
-      LOG.warn("{} could not be deleted", file, e);
+      LOG.atWarn().addKeyValue("file", file).setCause(e).log("{} could not be deleted", file);
     }
   }
 }

@@ -371,7 +371,10 @@ public final class Manifest implements AutoCloseable {
     try {
       return create();
     } catch (StorageException e) {
-      LOG.debug("the manifest grows beyond {} bytes", limit, e);
+      LOG.atDebug()
+          .addKeyValue("bytes", limit)
+          .setCause(e)
+          .log("the manifest grows beyond {} bytes", limit);
       return null;
     }
   }

@@ -58,17 +58,25 @@ public final class Recorder {
       if (needsOperator
           && now - next >= 0
           && nextWarnings.compareAndSet(cause.ordinal(), next, now + WARNING_INTERVAL_NANOS)) {
-        LOG.warn(
-            "{} {} ({} so far): {}; cluster={} endpoint={} client={} requestId={} detail={}",
-            entry.status(),
-            cause.label(),
-            count,
-            cause.description(),
-            entry.cluster(),
-            entry.endpoint(),
-            entry.client(),
-            entry.requestId(),
-            Json.quoted(entry.detail()));
+        LOG.atWarn()
+            .addKeyValue("status", entry.status())
+            .addKeyValue("cause", cause.label())
+            .addKeyValue("count", count)
+            .addKeyValue("cluster", entry.cluster())
+            .addKeyValue("endpoint", entry.endpoint())
+            .addKeyValue("client", entry.client())
+            .addKeyValue("request_id", entry.requestId())
+            .log(
+                "{} {} ({} so far): {}; cluster={} endpoint={} client={} requestId={} detail={}",
+                entry.status(),
+                cause.label(),
+                count,
+                cause.description(),
+                entry.cluster(),
+                entry.endpoint(),
+                entry.client(),
+                entry.requestId(),
+                Json.quoted(entry.detail()));
       }
     }
     if (accessLog.isOpen()) {
