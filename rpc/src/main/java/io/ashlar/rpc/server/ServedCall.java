@@ -396,6 +396,27 @@ public class ServedCall extends CallScope
       return;
     }
     Failure reason = target.formats.failureOf(thrown, method());
+    Executor traced = span;
+    if (traced == null) {
+      log(reason, thrown);
+    } else {
+      logIn(traced, reason, thrown);
+    }
+    failure = reason;
+    ended = true; // From now on, no interceptor can invoke the handler in another thread.
+    end(invoked ? reason : reason.notExecuted());
+  }
+
+  /** Gives the line the id of the call's trace. */
+  private void logIn(Executor traced, Failure reason, Throwable thrown) {
+    try {
+      traced.execute(() -> log(reason, thrown));
+    } catch (Throwable brokenTracer) { // The call must end.
+      log(reason, thrown);
+    }
+  }
+
+  private void log(Failure reason, Throwable thrown) {
     if (reason.isUnexpected() && !cancelled) {
       LOG.atError().addKeyValue("method", method()).setCause(thrown).log("{} failed", method());
     } else if (reason.hidesItsCause() && !isCancelled()) {
@@ -410,9 +431,6 @@ public class ServedCall extends CallScope
             .log("{} failed with {}, {} times so far", method(), reason.code(), count);
       }
     }
-    failure = reason;
-    ended = true; // From now on, no interceptor can invoke the handler in another thread.
-    end(invoked ? reason : reason.notExecuted());
   }
 
   /** Ends the call; null is a success. */

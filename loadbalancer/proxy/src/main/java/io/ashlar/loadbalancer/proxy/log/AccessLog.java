@@ -28,7 +28,9 @@ public final class AccessLog implements AutoCloseable {
   private static final long PAUSE_NANOS = 20_000_000;
 
   /** The variant that uses no {@code Unsafe}, for which recent JDKs print a warning. */
-  private final MpscAtomicArrayQueue<AccessEntry> queue = new MpscAtomicArrayQueue<>(MAX_WAITING);
+  private record Waiting(AccessEntry entry, Instant time) {}
+
+  private final MpscAtomicArrayQueue<Waiting> queue = new MpscAtomicArrayQueue<>(MAX_WAITING);
 
   private final LongAdder dropped = new LongAdder();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -89,7 +91,8 @@ public final class AccessLog implements AutoCloseable {
   }
 
   public void add(AccessEntry entry) {
-    if (waitingBytes.addAndGet(entry.retainedBytes()) > MAX_WAITING_BYTES || !queue.offer(entry)) {
+    if (waitingBytes.addAndGet(entry.retainedBytes()) > MAX_WAITING_BYTES
+        || !queue.offer(new Waiting(entry, clock.instant()))) {
       waitingBytes.addAndGet(-entry.retainedBytes());
       dropped.increment();
     }
@@ -116,11 +119,11 @@ public final class AccessLog implements AutoCloseable {
   }
 
   private void writeWaiting(OutputStream file) {
-    Instant now = clock.instant();
     StringBuilder lines = new StringBuilder();
     int count = 0;
-    for (AccessEntry entry = queue.poll(); entry != null; entry = queue.poll()) {
-      lines.append(entry.toJson(now)).append('\n');
+    for (Waiting next = queue.poll(); next != null; next = queue.poll()) {
+      AccessEntry entry = next.entry();
+      lines.append(entry.toJson(next.time())).append('\n');
       waitingBytes.addAndGet(-entry.retainedBytes());
       count++;
       if (lines.length() >= BATCH_CHARACTERS) {
