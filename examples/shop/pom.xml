@@ -29,6 +29,7 @@
     <spring-boot.version>4.2.0</spring-boot.version>
     <scala.version>2.13.18</scala.version>
     <springdoc.version>3.2.0</springdoc.version>
+    <zipkin.version>3.5.1</zipkin.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <!-- The parent's versions precede an imported BOM, so these repeat Boot's. -->
     <hikaricp.version>7.1.0</hikaricp.version>
@@ -178,6 +179,33 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-micrometer-tracing-opentelemetry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing-bridge-otel</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-trace</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-exporter-otlp</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.zipkin.reporter2</groupId>
+      <artifactId>zipkin-sender-urlconnection</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.zipkin.zipkin2</groupId>
+      <artifactId>zipkin</artifactId>
+      <version>${zipkin.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -235,6 +263,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-distributed-kv</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-storage-btree</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -257,6 +297,7 @@
             <!-- Mains of processes, and tools whose kills and successful attacks run with -Psoak. -->
             <exclude>io/ashlar/examples/shop/ShopApplication.class</exclude>
             <exclude>io/ashlar/examples/shop/launch/*.class</exclude>
+            <exclude>io/ashlar/examples/shop/observe/*.class</exclude>
             <exclude>io/ashlar/examples/shop/attack/*.class</exclude>
           </excludes>
         </configuration>

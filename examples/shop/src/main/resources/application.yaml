@@ -69,7 +69,12 @@ spring:
 
 shop.unused: >
   org.springframework.boot.data.redis.autoconfigure.DataRedisReactiveAutoConfiguration,
-  org.springframework.boot.data.redis.autoconfigure.observation.LettuceObservationAutoConfiguration
+  org.springframework.boot.data.redis.autoconfigure.observation.LettuceObservationAutoConfiguration${shop.untraced}
+shop.untraced: >- # The profile observe empties this list.
+  ,org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration,
+  org.springframework.boot.micrometer.tracing.autoconfigure.NoopTracerAutoConfiguration,
+  org.springframework.boot.micrometer.tracing.opentelemetry.autoconfigure.OpenTelemetryTracingAutoConfiguration,
+  org.springframework.boot.opentelemetry.autoconfigure.OpenTelemetrySdkAutoConfiguration
 
 springdoc:
   paths-to-match: /api/**
@@ -79,6 +84,7 @@ springdoc:
 management:
   endpoints.web.exposure.include: health, prometheus
   observations.enable.spring.security: false
+  observations.enable.ashlar: false
 
 logging.level:
   org.apache.kafka: error

@@ -4,7 +4,9 @@ listen:
     certificates: [{certificate: "${DATA}/localhost.crt", key: "${DATA}/localhost.key"}]
 admin: none
 warmUp: 0s
-accessLog: "${DATA}/log/requests-proxy.log"
+metrics: 127.0.0.1:${METRICS_PORT}
+traceSampling: ${SAMPLING}
+accessLog: "${ACCESS_LOG}"
 maxBodySize: 1MiB
 maxConnectionsPerClient: 128 # fewer than the threads of a service
 clusters:

@@ -6,6 +6,7 @@ import io.ashlar.examples.shop.notifications.NotificationsPart;
 import io.ashlar.examples.shop.orders.OrdersPart;
 import io.ashlar.examples.shop.payments.PaymentsPart;
 import io.ashlar.examples.shop.platform.Problems;
+import io.ashlar.examples.shop.telemetry.Telemetry;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
@@ -24,7 +25,8 @@ import org.springframework.scheduling.annotation.EnableScheduling;
   CatalogPart.class,
   NotificationsPart.class,
   OrdersPart.class,
-  PaymentsPart.class
+  PaymentsPart.class,
+  Telemetry.class
 })
 public class ShopApplication {
   public static void main(String[] arguments) {

@@ -30,7 +30,7 @@ class ArchitectureTest {
 
     for (String part : Stream.concat(PARTS.stream(), Stream.of("contract", "platform")).toList()) {
       String[] forbidden =
-          Stream.concat(PARTS.stream(), Stream.of("launch", "standin", "attack"))
+          Stream.concat(PARTS.stream(), Stream.of("launch", "observe", "standin", "attack"))
               .filter(other -> !other.equals(part))
               .map(other -> ROOT + "." + other)
               .toArray(String[]::new);

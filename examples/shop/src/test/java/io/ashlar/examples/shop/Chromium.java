@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A headless Chromium, driven through its DevTools protocol. */
-final class Chromium implements AutoCloseable, WebSocket.Listener {
+public final class Chromium implements AutoCloseable, WebSocket.Listener {
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final Process process;
@@ -37,7 +37,7 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
   private final Map<Integer, CompletableFuture<JsonNode>> calls = new ConcurrentHashMap<>();
 
   /** Starts the browser, or skips the test if it is not installed. */
-  Chromium(Path profile) throws IOException {
+  public Chromium(Path profile) throws IOException {
     Optional<Path> program =
         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
             .flatMap(folder ->
@@ -77,11 +77,11 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
     socket = client.newWebSocketBuilder().buildAsync(URI.create(page), this).join();
   }
 
-  void open(URI url) {
+  public void open(URI url) {
     call("Page.navigate", Map.of("url", url.toString()));
   }
 
-  void awaitText(String text) {
+  public void awaitText(String text) {
     RunningShop.eventually(() ->
         assertThat(evaluate("document.readyState == 'complete' ? document.body.innerText : ''"))
             .contains(text));
@@ -96,14 +96,14 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
     evaluate("document.querySelector('" + selector + "').click()");
   }
 
-  String evaluate(String script) {
+  public String evaluate(String script) {
     return call("Runtime.evaluate", Map.of("expression", script))
         .at("/result/result/value")
         .asString("");
   }
 
   /** Saves the page as it looks in a width and a color scheme. */
-  void screenshot(Path file, int width, String scheme) throws IOException {
+  public void screenshot(Path file, int width, String scheme) throws IOException {
     call(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", 760, "deviceScaleFactor", 1, "mobile", false));

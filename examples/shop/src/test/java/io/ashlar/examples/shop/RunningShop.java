@@ -126,7 +126,11 @@ public final class RunningShop implements AutoCloseable {
     return new Visitor(url, client, contract::check);
   }
 
-  Visitor customer() {
+  public StandIns standIns() {
+    return standIns;
+  }
+
+  public Visitor customer() {
     return visitor().withToken(tokens.customer(UUID.randomUUID() + "@shop.example"));
   }
 

@@ -2,10 +2,12 @@ package io.ashlar.examples.shop.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.cache.protection.GuardedCacheBuilder;
 import io.ashlar.examples.shop.platform.Page;
 import io.ashlar.examples.shop.platform.Problems;
+import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.validation.Valid;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,10 +31,12 @@ class ShopWindow {
   private final GuardedCache<Long, Optional<Product>> byId;
   private final GuardedCache<ProductQuery, Page<Product>> lists;
 
-  ShopWindow(Products products) {
+  ShopWindow(Products products, MeterRegistry meters) {
     this.products = products;
     byId = cache("products").build(products::find);
     lists = cache("front-page").build(products::list);
+    new CacheMetrics(byId).bindTo(meters);
+    new CacheMetrics(lists).bindTo(meters);
   }
 
   private static GuardedCacheBuilder<Object> cache(String name) {

@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -51,6 +52,8 @@ public final class Deployment implements AutoCloseable {
   private final Map<String, String> common = new LinkedHashMap<>();
   private final Map<String, String> databases = new HashMap<>();
   private final Map<String, Integer> rpcPorts = new HashMap<>();
+  private final Map<String, URI> metrics = new TreeMap<>();
+  private final List<Service> jvms = new ArrayList<>();
   private @Nullable StandIns standIns;
   private @Nullable OrdersDatabase orders;
   private URI url;
@@ -106,11 +109,7 @@ public final class Deployment implements AutoCloseable {
                 logs(),
                 registry,
                 data.resolve("registry").toString())));
-    services.add(
-        add(
-            "proxy",
-            Service.plain(
-                "proxy", Gateway.class, port, logs(), registry, "" + port, data.toString())));
+    services.add(proxy(registry));
     common.put("ashlar.coordination.raft.members", registry);
     startDatabases();
     if (!chosen.containsKey(KAFKA)) {
@@ -138,6 +137,29 @@ public final class Deployment implements AutoCloseable {
     for (String path : List.of("/login", "/", "/orders", "/preferences", "/webhooks/payments")) {
       Service.await("the route " + path, () -> Service.responds(client, url.resolve(path)));
     }
+  }
+
+  private Service proxy(String registry) {
+    int metricsPort = Ports.next();
+    metrics.put("proxy", URI.create("http://127.0.0.1:" + metricsPort + "/metrics"));
+    boolean isTraced = chosen.getOrDefault("spring.profiles.include", "").contains("observe");
+    String sampling =
+        isTraced ? chosen.getOrDefault("management.tracing.sampling.probability", "0.1") : "none";
+    boolean isLogged = !"false".equals(chosen.get("server.tomcat.accesslog.enabled"));
+    String accessLog = isLogged ? logs().resolve("requests-proxy.log").toString() : "none";
+    return add(
+        "proxy",
+        Service.plain(
+            "proxy",
+            Gateway.class,
+            port,
+            logs(),
+            registry,
+            "" + port,
+            data.toString(),
+            "" + metricsPort,
+            sampling,
+            accessLog));
   }
 
   private void prepare() throws IOException {
@@ -227,10 +249,12 @@ public final class Deployment implements AutoCloseable {
     properties.putAll(own);
     properties.putAll(chosen);
     properties.put("server.port", Integer.toString(webPort));
+    metrics.put(name, URI.create("http://127.0.0.1:" + webPort + "/actuator/prometheus"));
     return add(name, Service.spring(name, properties, logs()));
   }
 
   private Service add(String name, Service service) {
+    jvms.add(service);
     members.put(name, new Member(service::close, service::restart, service::isRunning));
     return own(service);
   }
@@ -295,6 +319,16 @@ public final class Deployment implements AutoCloseable {
 
   public URI url() {
     return url;
+  }
+
+  /** {@return the URLs of the metrics, by the names of their processes} */
+  public Map<String, URI> metrics() {
+    return new TreeMap<>(metrics);
+  }
+
+  /** Returns the time that the services, the proxy and the registry have used so far. */
+  Duration cpuTime() {
+    return jvms.stream().map(Service::cpuTime).reduce(Duration.ZERO, Duration::plus);
   }
 
   public Path logs() {

@@ -20,13 +20,19 @@ import org.springframework.core.io.ClassPathResource;
 final class Gateway {
   private Gateway() {}
 
-  /** Runs the proxy. The arguments are the registry, the port, and the data directory. */
+  /**
+   * Runs the proxy. The arguments are the registry, the port, the data directory, the port for
+   * metrics, the share of sampled traces, and the access log.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     String yaml =
         new ClassPathResource("proxy.yaml")
             .getContentAsString(UTF_8)
             .replace("${PORT}", arguments[1])
-            .replace("${DATA}", arguments[2]);
+            .replace("${DATA}", arguments[2])
+            .replace("${METRICS_PORT}", arguments[3])
+            .replace("${SAMPLING}", arguments[4])
+            .replace("${ACCESS_LOG}", arguments[5]);
     try (Coordinator coordinator =
         RaftCoordinator.of(ReplicatedMap.connect(Cluster.ofClient(arguments[0])))) {
       Map<String, EndpointSource> sources = new HashMap<>();

@@ -2,6 +2,7 @@ package io.ashlar.examples.shop.launch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.examples.shop.observe.Observatory;
 import io.ashlar.testkit.process.ChildProcessException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -28,6 +29,11 @@ import picocli.CommandLine.Unmatched;
 public final class Launcher implements Callable<Integer> {
   @Option(names = "--split", description = "Runs each part as a service, behind a proxy.")
   boolean split;
+
+  @Option(
+      names = "--observe",
+      description = "Adds traces, and the servers for metrics, traces and logs.")
+  boolean observe;
 
   @Option(names = "--port", description = "Default: 8080, or 8443 with --split; 0 for any.")
   int port = -1;
@@ -64,12 +70,24 @@ public final class Launcher implements Callable<Integer> {
             System.out.printf(
                 Locale.ROOT, "%5.1f s  %s%n", (System.nanoTime() - begin) / 1e9, step);
     int front = port >= 0 ? port : split ? 8443 : 8080;
-    try (Deployment shop =
-        new Deployment(data.resolve(split ? "split" : "one"), front, chosen, progress)) {
+    Path directory = data.resolve(split ? "split" : "one");
+    Observatory servers = new Observatory(directory.resolve("observe"), Ports::next);
+    if (observe) {
+      servers.start(progress);
+      servers
+          .properties()
+          .forEach((name, value) -> chosen.merge(name, value, (own, added) -> own + "," + added));
+    }
+    try (servers;
+        Deployment shop = new Deployment(directory, front, chosen, progress);
+        Incidents incidents = new Incidents(shop, servers.collectors())) {
       if (split) {
         shop.startSplit();
       } else {
         shop.startOne();
+      }
+      if (observe) {
+        servers.watch(shop.logs(), shop.metrics());
       }
       progress.accept("ready");
       System.out.printf(
@@ -81,13 +99,16 @@ public final class Launcher implements Callable<Integer> {
           Its logs:  %s
           %s
           """,
-          shop.url(), shop.standIns().url(), shop.logs(), Commands.HELP);
+          shop.url(),
+          shop.standIns().url(),
+          shop.logs(),
+          (observe ? servers.describe() + "\n" : "") + Commands.HELP + "\n" + Incidents.HELP);
       BufferedReader console = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line = console.readLine(); line != null; line = console.readLine()) {
         if (line.strip().equals("quit")) {
           return 0;
         }
-        System.out.println(Commands.run(shop, line));
+        System.out.println(incidents.run(line));
       }
       new CountDownLatch(1).await(); // Without a console, a signal ends the shop.
       return 0;

@@ -19,6 +19,9 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A child JVM that can be killed and started again. It ends with this JVM. Not thread-safe. */
 public final class Service implements AutoCloseable {
@@ -43,7 +46,9 @@ public final class Service implements AutoCloseable {
     this.name = name;
     this.isReady = isReady;
     log = logs.resolve(name + ".log");
-    this.command = command.jvmArguments("-Dshop.log=" + log, "-XX:+ExitOnOutOfMemoryError");
+    this.command =
+        command.jvmArguments(
+            "-DLOG_FILE=" + log, "-DSERVICE=" + name, "-XX:+ExitOnOutOfMemoryError");
     process = command.start();
   }
 
@@ -117,12 +122,28 @@ public final class Service implements AutoCloseable {
     try {
       List<String> lines =
           Files.readAllLines(log).stream()
+              .flatMap(line -> plain(line).lines())
               .filter(line -> !line.isBlank() && !line.startsWith("\t"))
               .toList();
       return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
     } catch (IOException e) {
       return e.toString();
     }
+  }
+
+  private static String plain(String line) {
+    try {
+      JsonNode event = JsonMapper.shared().readTree(line);
+      return event.path("message").asString("") + "\n" + event.path("exception").asString("");
+    } catch (JacksonException torn) {
+      return line;
+    }
+  }
+
+  Duration cpuTime() {
+    return ProcessHandle.of(process.pid())
+        .flatMap(handle -> handle.info().totalCpuDuration())
+        .orElse(Duration.ZERO);
   }
 
   boolean isRunning() {

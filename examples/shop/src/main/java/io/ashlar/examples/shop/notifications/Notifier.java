@@ -2,6 +2,7 @@ package io.ashlar.examples.shop.notifications;
 
 import io.ashlar.examples.shop.contract.OrderChanged;
 import io.ashlar.examples.shop.platform.ShopProperties;
+import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.metrics.MessagingMetrics;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.task.Task;
@@ -16,6 +17,8 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -28,6 +31,8 @@ import org.springframework.web.client.RestClient;
  */
 @Component
 class Notifier implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
+
   /** The purpose of a mail, and its subject. */
   enum Kind {
     PAYMENT_DUE("Please pay for "),
@@ -71,6 +76,7 @@ class Notifier implements AutoCloseable {
       Outbox outbox,
       ShopProperties shop,
       NotificationsPart.Settings settings,
+      Tracing tracing,
       MeterRegistry meters) {
     this.jdbc = jdbc;
     this.preferences = preferences;
@@ -81,6 +87,7 @@ class Notifier implements AutoCloseable {
     tasks.complete(
         TaskQueue.builder(redis, "mails", Mail.class)
             .outbox(outbox)
+            .tracing(tracing)
             .maxAttempts(100)
             .backoff(Backoff.equalJitter(Duration.ofSeconds(1), Duration.ofMinutes(10)))
             .build(this::send));
@@ -127,6 +134,10 @@ class Notifier implements AutoCloseable {
         .body(Map.of("to", customer, "subject", mail.kind().subject + mail.order().items()))
         .retrieve()
         .toBodilessEntity();
+    LOG.atInfo()
+        .addKeyValue("order", mail.order().orderId())
+        .addKeyValue("kind", mail.kind())
+        .log("Mail sent");
   }
 
   /** Decided when the mail is due, because orders and preferences change while a task waits. */

@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.examples.shop.contract.Catalog;
 import io.ashlar.examples.shop.contract.PaymentSettled;
 import io.ashlar.examples.shop.contract.Payments;
+import io.ashlar.examples.shop.orders.Steps.OrderCancelledException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.ashlar.sharding.transaction.Saga;
-import io.ashlar.sharding.transaction.SagaCall;
 import io.ashlar.spring.InboxListener;
 import io.ashlar.spring.guard.Guards;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The saga of an order: reserve, pay, confirm. No transaction spans the three parts, so each step
@@ -36,16 +35,12 @@ import tools.jackson.databind.json.JsonMapper;
 class Fulfilment implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Fulfilment.class);
 
-  private static final class OrderCancelledException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
-
   private final Catalog catalog;
   private final Payments payments;
   private final History history;
   private final Sales sales;
   private final JdbcTemplate jdbc;
-  private final JsonMapper json;
+  private final Steps steps;
   private final Saga saga;
   private final Guard inline;
 
@@ -55,7 +50,7 @@ class Fulfilment implements AutoCloseable {
       History history,
       Sales sales,
       JdbcTemplate jdbc,
-      JsonMapper json,
+      Steps steps,
       OrdersPart.Settings settings,
       Guards guards,
       MeterRegistry meters)
@@ -65,18 +60,24 @@ class Fulfilment implements AutoCloseable {
     this.history = history;
     this.sales = sales;
     this.jdbc = jdbc;
-    this.json = json;
+    this.steps = steps;
     inline = guards.get("inline-sagas");
     saga =
         Saga.builder(requireNonNull(jdbc.getDataSource()), "order")
-            .remoteStep("reserve", call -> reserve(orderOf(call)), call -> release(orderOf(call)))
+            .remoteStep(
+                "reserve",
+                call -> steps.run("reserve", call, this::reserve),
+                call -> steps.run("release", call, this::release))
             .waitingStep(
                 "pay",
                 settings.paymentCheck(),
-                call -> pay(orderOf(call)),
-                call -> payments.refund(call.id()))
-            .remoteStep("confirm", call -> confirm(call.id()), call -> {})
-            .retryIf(Fulfilment::isOutage)
+                call -> steps.poll("pay", call, this::pay),
+                call -> steps.run("refund", call, order -> payments.refund(order.id())))
+            .remoteStep(
+                "confirm",
+                call -> steps.run("confirm", call, order -> confirm(order.id())),
+                call -> {})
+            .retryIf(failure -> !(failure instanceof OrderCancelledException))
             .maxAttempts(Integer.MAX_VALUE)
             .backoff(Backoff.equalJitter(Duration.ofMillis(500), Duration.ofSeconds(10)))
             .build();
@@ -85,7 +86,7 @@ class Fulfilment implements AutoCloseable {
 
   /** Stores an order and its saga in the caller's transaction. From then on it is accepted. */
   Order accept(OrderEvent.Placed order) {
-    String payload = json.writeValueAsString(order);
+    String payload = steps.payloadOf(order);
     jdbc.execute((Connection connection) -> saga.enlist(connection, order.id(), payload));
     return history.begin(order);
   }
@@ -164,18 +165,6 @@ class Fulfilment implements AutoCloseable {
       throw new OrderCancelledException();
     }
     return order;
-  }
-
-  private static boolean isOutage(Throwable failure) {
-    if (failure instanceof OrderCancelledException) {
-      return false;
-    }
-    LOG.warn("A step of an order will be retried: {}", failure.toString());
-    return true;
-  }
-
-  private OrderEvent.Placed orderOf(SagaCall call) {
-    return json.readValue(call.payload(), OrderEvent.Placed.class);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ashlar.examples.shop.orders;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.examples.shop.contract.OrderChanged;
 import io.ashlar.messaging.event.Aggregate;
 import io.ashlar.messaging.event.EventHandler;
@@ -13,6 +15,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -41,10 +44,12 @@ class History {
 
   private final JdbcTemplate jdbc;
   private final TransactionalOutbox outbox;
+  private final OrderMeters meters;
   private final EventStore<OrderEvent> store;
   private final Aggregate<Order, OrderEvent> orders;
 
-  History(JdbcTemplate jdbc, DataSource database, TransactionalOutbox outbox) {
+  History(JdbcTemplate jdbc, DataSource database, TransactionalOutbox outbox, OrderMeters meters) {
+    this.meters = meters;
     this.jdbc = jdbc;
     this.outbox = outbox;
     store =
@@ -63,21 +68,26 @@ class History {
   Order begin(OrderEvent.Placed placed) {
     jdbc.execute(
         (Connection connection) -> store.append(connection, placed.id(), 0, List.of(placed)));
-    return Order.NONE.after(placed);
+    Order order = Order.NONE.after(placed);
+    meters.onPlaced(order);
+    return order;
   }
 
   /** Appends events if the order accepts them, announces the change, and returns the new state. */
   @Transactional
   Order record(String id, OrderEvent... events) {
     AtomicBoolean isAccepted = new AtomicBoolean();
+    AtomicReference<Order.Status> previous = new AtomicReference<>();
     Function<Order, List<OrderEvent>> decide =
         before -> {
           isAccepted.set(before.accepts(events[0]));
+          previous.set(before.status());
           return isAccepted.get() ? List.of(events) : List.of();
         };
     Order order =
         jdbc.execute((Connection connection) -> orders.update(connection, id, decide).state());
     if (isAccepted.get()) {
+      meters.onChange(requireNonNull(previous.get()), order);
       switch (order.status()) {
         case AWAITING_PAYMENT -> announce(order, OrderChanged.Kind.PAYMENT_DUE);
         case CONFIRMED -> announce(order, OrderChanged.Kind.CONFIRMED);

@@ -4,9 +4,11 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.rpc.auth.BearerTokens;
 import io.ashlar.rpc.auth.ClientCredentials;
+import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.ashlar.sharding.replica.ReplicatedDataSource;
 import io.ashlar.sharding.replica.ReplicatedDataSourceBuilder;
 import io.ashlar.spring.rpc.RpcCustomizer;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -42,7 +44,7 @@ public class OrdersPart {
   /** Follows the primary among several nodes, and sends read-only transactions to a replica. */
   @Bean
   @ConditionalOnProperty("shop.orders.nodes")
-  ReplicatedDataSource dataSource(Settings settings) throws SQLException {
+  ReplicatedDataSource dataSource(Settings settings, MeterRegistry meters) throws SQLException {
     ReplicatedDataSourceBuilder builder = ReplicatedDataSource.builder().name("orders");
     List<HikariDataSource> pools = new ArrayList<>();
     for (String url : settings.nodes()) {
@@ -53,9 +55,12 @@ public class OrdersPart {
       pool.setConnectionTimeout(1_000); // The data source retries until its own maxWait.
       pool.setInitializationFailTimeout(-1);
       pools.add(pool);
+      pool.setPoolName("node-" + pools.size());
+      pool.setMetricRegistry(meters);
       builder.node("node-" + pools.size(), pool);
     }
     ReplicatedDataSource source = builder.build();
+    ShardingMetrics.of(source).bindTo(meters);
     source.onClose(() -> pools.forEach(HikariDataSource::close));
     return source;
   }

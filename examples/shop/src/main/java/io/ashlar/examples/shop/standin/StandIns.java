@@ -73,6 +73,7 @@ public final class StandIns implements AutoCloseable {
   private final LongAdder repetitions = new LongAdder();
   private final ExecutorService threads = Executors.newFixedThreadPool(4);
   private final HttpServer server;
+  private volatile boolean chargesFail;
 
   /**
    * Starts both.
@@ -132,6 +133,11 @@ public final class StandIns implements AutoCloseable {
     return Delivery.of(orderId, time, signingSecret, encryptionKey);
   }
 
+  /** Begins or ends an outage of the payment provider. */
+  public void setChargesFail(boolean chargesFail) {
+    this.chargesFail = chargesFail;
+  }
+
   private void serve(HttpExchange exchange) throws IOException {
     try (exchange) {
       Reply reply = route(exchange);
@@ -152,7 +158,10 @@ public final class StandIns implements AutoCloseable {
     Charge known = charges.get(key);
     Reply missing = new Reply(404, "text/plain", "not found");
     return switch (exchange.getRequestMethod() + " /" + path[1]) {
-      case "POST /charges" -> charge(key, JSON.readTree(body));
+      case "POST /charges" ->
+          chargesFail
+              ? new Reply(503, "text/plain", "down for maintenance")
+              : charge(key, JSON.readTree(body));
       case "POST /refunds" -> Reply.json(charges.update(key, StandIns::refunded));
       case "GET /pay" -> known == null ? missing : paymentPage(known);
       case "POST /pay" -> known == null ? missing : transfer(key);

@@ -1,0 +1,167 @@
+package io.ashlar.examples.shop.launch;
+
+import io.ashlar.examples.shop.contract.OrderChanged;
+import io.ashlar.examples.shop.observe.SpanCollectors;
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.outbox.Outbox;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/**
+ * Three incidents, and the traffic that makes them visible. Each is caused from outside, so the
+ * services contain no switch for it. Not thread-safe.
+ */
+public final class Incidents implements AutoCloseable {
+  static final String HELP =
+      "           load ORDERS_PER_SECOND, incident pool|retries|poison, resolve";
+
+  private static final int DEFAULT_RATE = 4;
+  private static final String POISON = "REFUNDED_IN_PART";
+
+  private final Deployment shop;
+  private final SpanCollectors collectors;
+  private @Nullable Traffic traffic;
+  private @Nullable Connection migration;
+
+  /** Creates the incidents of a shop; none is active. */
+  public Incidents(Deployment shop, SpanCollectors collectors) {
+    this.shop = shop;
+    this.collectors = collectors;
+  }
+
+  /** Runs a line of the console, and returns the response. */
+  public String run(String line) {
+    String[] words = line.strip().split("\\s+", -1);
+    try {
+      return switch (words[0] + "/" + (words.length - 1)) {
+        case "load/1" -> load(Integer.parseInt(words[1]));
+        case "incident/1" -> begin(words[1]);
+        case "resolve/0" -> resolve();
+        default -> Commands.run(shop, line).replace(Commands.HELP, Commands.HELP + "\n" + HELP);
+      };
+    } catch (RuntimeException | IOException | SQLException e) {
+      return "failed: " + e.getMessage();
+    }
+  }
+
+  private Traffic traffic() throws IOException {
+    if (traffic == null) {
+      traffic = new Traffic(shop);
+    }
+    return traffic;
+  }
+
+  private String load(int perSecond) throws IOException {
+    traffic().setRate(perSecond);
+    return perSecond + " orders per second";
+  }
+
+  private String begin(String name) throws IOException, SQLException {
+    if (!name.matches("pool|retries|poison")) {
+      throw new IllegalArgumentException(
+          "there is no incident " + name + ", only pool, retries and poison");
+    }
+    if (!traffic().isRunning()) {
+      traffic().setRate(DEFAULT_RATE);
+    }
+    return switch (name) {
+      case "pool" -> lockProducts();
+      case "poison" -> sendPoison();
+      default -> {
+        shop.standIns().setChargesFail(true);
+        yield "The payment provider responds with 503. Expect the alert ShopRetryStorm.";
+      }
+    };
+  }
+
+  /** Plays a migration whose transaction was left open. */
+  private String lockProducts() throws SQLException {
+    if (migration == null) {
+      Connection connection = DriverManager.getConnection(shop.jdbcUrl("catalog"));
+      migration = connection;
+      connection.setAutoCommit(false);
+      try (Statement statement = connection.createStatement()) {
+        statement.execute("LOCK TABLE product IN EXCLUSIVE MODE");
+      }
+    }
+    return "A transaction holds a lock on the products. Expect the alert ShopPoolExhausted.";
+  }
+
+  /** Plays a newer release of orders, which has a state that notifications does not know. */
+  private String sendPoison() throws SQLException {
+    DataSource database = new DriverManagerDataSource(shop.jdbcUrl("orders"));
+    String order = UUID.randomUUID().toString();
+    String trace = order.replace("-", "");
+    String traceparent = "00-" + trace + "-" + trace.substring(16) + "-01";
+    Instant start = Instant.now();
+    try (Outbox outbox = Outbox.builder(database, (topic, envelopes) -> {}).withoutRelay().build();
+        Connection connection = database.getConnection()) {
+      connection.setAutoCommit(false);
+      Map<String, String> message =
+          Map.of(
+              "orderId",
+              order,
+              "customer",
+              "ann@shop.example",
+              "kind",
+              POISON,
+              "items",
+              "1 x Brick");
+      outbox.send(
+          connection,
+          OrderChanged.TOPIC,
+          order,
+          message,
+          Map.of(Envelope.TRACEPARENT, traceparent));
+      connection.commit();
+    }
+    collectors.send(
+        traceparent,
+        "orders-next",
+        "send orders",
+        start,
+        ChronoUnit.MICROS.between(start, Instant.now()));
+    return "A message has an unknown state. Expect the alert MessagingDeadLetters.";
+  }
+
+  private String resolve() throws SQLException {
+    unlockProducts();
+    shop.standIns().setChargesFail(false);
+    // An application would call Inbox.discard.
+    Deployment.sql(shop.jdbcUrl("notifications"))
+        .sql(
+            """
+            WITH poison AS (DELETE FROM ashlar_inbox_held WHERE position(?::bytea IN envelope) > 0 RETURNING inbox, key_hash)
+            DELETE FROM ashlar_inbox_parked WHERE (inbox, key_hash) IN (SELECT * FROM poison)
+            """)
+        .param(POISON)
+        .update();
+    return "All incidents have ended. Their alerts end when their short windows are clean.";
+  }
+
+  private void unlockProducts() throws SQLException {
+    Connection open = migration;
+    migration = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  @Override
+  public void close() throws SQLException {
+    if (traffic != null) {
+      traffic.close();
+    }
+    unlockProducts();
+  }
+}

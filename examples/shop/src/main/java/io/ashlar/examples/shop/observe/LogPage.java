@@ -1,0 +1,78 @@
+package io.ashlar.examples.shop.observe;
+
+import static org.springframework.web.util.HtmlUtils.htmlEscape;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/** A search form in place of OpenSearch Dashboards, which is not on Maven Central. */
+final class LogPage {
+  private static final Set<String> HIDDEN =
+      Set.of(
+          "@timestamp",
+          "level",
+          "service",
+          "message",
+          "logger",
+          "thread",
+          "span_id",
+          "traceparent",
+          "requestId",
+          "userAgent",
+          "host",
+          "client",
+          "protocol",
+          "method",
+          "target",
+          "status");
+  private static final int MAX_VALUE_LENGTH = 240;
+  private static final String HEAD =
+      """
+      <!doctype html><meta charset="utf-8"><meta name="color-scheme" content="light dark"><title>Logs</title>
+      <style>
+        body { font: 14px/1.4 system-ui; margin: 1rem } input { width: 60% ; font: inherit } table { border-collapse: collapse; width: 100% }
+        td { border-top: 1px solid #8884; padding: .3rem .6rem; vertical-align: top; white-space: nowrap } td:last-child { white-space: normal }
+        small { opacity: .75; overflow-wrap: anywhere } .ERROR { color: #e33 } .WARN { color: #c80 }
+      </style>
+      """;
+
+  private LogPage() {}
+
+  static String render(LogIndex index, String query) {
+    StringBuilder page = new StringBuilder(HEAD);
+    page.append("<form>OpenSearch: <input name=q value=\"")
+        .append(htmlEscape(query))
+        .append("\"> <button>Search</button></form><p><table>");
+    try {
+      List<JsonNode> lines = index.search(query);
+      for (int i = lines.size() - 1; i >= 0; i--) {
+        appendRow(page, lines.get(i));
+      }
+    } catch (IOException e) {
+      page.append("<tr><td>").append(htmlEscape(e.toString()));
+    }
+    return page.append("</table>").toString();
+  }
+
+  private static void appendRow(StringBuilder page, JsonNode line) {
+    String level = text(line.path("level"));
+    page.append("<tr><td>")
+        .append(text(line.path("@timestamp")).replaceFirst(".*T(.{12}).*", "$1"));
+    page.append("<td class=\"").append(level).append("\">").append(level);
+    page.append("<td>").append(text(line.path("service")));
+    page.append("<td>").append(text(line.path("message"))).append("<br><small>");
+    line.forEachEntry((key, value) -> {
+      if (!HIDDEN.contains(key)) {
+        page.append("<b>").append(htmlEscape(key)).append("</b> ").append(text(value)).append(' ');
+      }
+    });
+    page.append("</small>");
+  }
+
+  private static String text(JsonNode value) {
+    String text = value.asString("");
+    return htmlEscape(text.substring(0, Math.min(text.length(), MAX_VALUE_LENGTH)));
+  }
+}

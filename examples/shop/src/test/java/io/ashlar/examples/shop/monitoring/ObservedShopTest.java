@@ -1,0 +1,320 @@
+package io.ashlar.examples.shop.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ashlar.conventions.FreePorts;
+import io.ashlar.examples.shop.Chromium;
+import io.ashlar.examples.shop.launch.Deployment;
+import io.ashlar.examples.shop.launch.Incidents;
+import io.ashlar.examples.shop.observe.Http;
+import io.ashlar.examples.shop.observe.Observatory;
+import io.ashlar.examples.shop.observe.Server;
+import io.ashlar.testkit.redis.RedisServer;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The split shop under load, with real servers for metrics, traces and logs. It prints the time to
+ * each alert. With Chromium, it leaves the screenshots of the pages in {@code target/screenshots}.
+ */
+@Tag("soak")
+@Timeout(1_800)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ObservedShopTest {
+  private static final Path SCREENSHOTS = Path.of("target/screenshots");
+  private static final Deque<AutoCloseable> RESOURCES = new ArrayDeque<>();
+  private static final List<Picture> PICTURES = new ArrayList<>();
+
+  @TempDir static Path data;
+  private static Observatory servers;
+  private static Incidents incidents;
+  private static Prometheus prometheus;
+  private static Instant start;
+
+  /** A page, and a string that shows that it has loaded. */
+  private record Picture(String name, URI page, String text) {}
+
+  @BeforeAll
+  static void start() throws Exception {
+    RedisServer.missing().ifPresent(Assumptions::abort);
+    assumeTrue(Server.find("prometheus").isPresent(), "install the package prometheus");
+    servers = own(new Observatory(data.resolve("observe"), FreePorts::next));
+    servers.start(System.out::println);
+    Map<String, String> properties = new HashMap<>(servers.properties());
+    properties.put("ashlar.coordination.timeout", "60s");
+    Deployment shop = own(new Deployment(data.resolve("shop"), 0, properties, System.out::println));
+    shop.startSplit();
+    incidents = own(new Incidents(shop, servers.collectors()));
+    Map<String, URI> targets = shop.metrics();
+    targets.put("modules", own(new ModuleWorkload(data)).url());
+    assertThat(incidents.run("load 1")).doesNotContain("failed");
+    await(() -> shop.standIns().mails().size(), mails -> mails >= 10); // New JVMs are slow.
+    incidents.run("load 4");
+    servers.watch(shop.logs(), targets);
+    System.out.println(servers.describe());
+    prometheus = new Prometheus(address(Observatory.PROMETHEUS));
+    start = Instant.now();
+  }
+
+  private static <T extends AutoCloseable> T own(T resource) {
+    RESOURCES.push(resource);
+    return resource;
+  }
+
+  @AfterEach
+  void resolve() {
+    assertThat(incidents.run("resolve")).doesNotContain("failed");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    for (AutoCloseable resource : RESOURCES) {
+      resource.close();
+    }
+  }
+
+  private static URI address(String server) {
+    return servers.address(server).orElseThrow(() -> new AssertionError(servers.describe()));
+  }
+
+  private static <T> T await(Callable<T> value, Predicate<T> condition) {
+    return Awaitility.await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofSeconds(1))
+        .atMost(Duration.ofMinutes(3))
+        .until(value, condition);
+  }
+
+  /** Returns the spans in Zipkin as "service: name", with " failed" after an error. */
+  private static List<String> spans(String traceId) throws IOException {
+    return Http.get(
+            address(Observatory.ZIPKIN)
+                .resolve("/api/v2/traceMany?traceIds=" + traceId + "," + "1".repeat(32)))
+        .path(0)
+        .valueStream()
+        .map(span ->
+            span.at("/localEndpoint/serviceName").asString()
+                + ": "
+                + span.path("name").asString("")
+                + (span.path("tags").has("error") ? " failed" : ""))
+        .toList();
+  }
+
+  /** Waits for one of some traces that has all these spans. */
+  private static String traceWith(Callable<List<String>> candidates, String... expected) {
+    Callable<Optional<String>> search =
+        () -> {
+          for (String trace : candidates.call()) {
+            List<String> missing = new ArrayList<>(List.of(expected));
+            spans(trace).forEach(missing::remove);
+            if (missing.isEmpty()) {
+              return Optional.of(trace);
+            }
+          }
+          return Optional.empty();
+        };
+    return await(search, Optional::isPresent).orElseThrow();
+  }
+
+  private static List<String> failedTraces(String service) throws IOException {
+    return Http.get(
+            address(Observatory.ZIPKIN)
+                .resolve("/api/v2/traces?annotationQuery=error&serviceName=" + service))
+        .valueStream()
+        .map(trace -> trace.at("/0/traceId").asString())
+        .toList();
+  }
+
+  private static List<JsonNode> awaitLogLine(String name, String trace, String text) {
+    String query = "trace_id:" + trace;
+    List<JsonNode> lines =
+        await(
+            () -> servers.logs().orElseThrow().search(query),
+            found -> found.toString().contains(text));
+    PICTURES.add(
+        new Picture(name + "-log", address(Observatory.LOG_SEARCH).resolve("/?q=" + query), trace));
+    URI viewer =
+        servers
+            .address(Observatory.JAEGER)
+            .map(jaeger -> jaeger.resolve("/trace/" + trace))
+            .orElse(zipkinPage(trace));
+    PICTURES.add(new Picture(name + "-trace", viewer, "Duration"));
+    return lines;
+  }
+
+  private static URI zipkinPage(String trace) {
+    return address(Observatory.ZIPKIN).resolve("/zipkin/traces/" + trace);
+  }
+
+  /** Starts an incident, and waits for its alert. */
+  private static void provoke(String incident, String alert) throws IOException {
+    assertThat(prometheus.firing()).doesNotContain(alert);
+    long begin = System.nanoTime();
+    assertThat(incidents.run("incident " + incident)).contains(alert);
+    List<String> firing = await(prometheus::firing, alerts -> alerts.contains(alert));
+    System.out.printf(
+        "%s: %s after %.0f s; firing: %s%n",
+        incident, alert, (System.nanoTime() - begin) / 1e9, firing);
+    String query = "ALERTS{alertname=\"" + alert + "\"}";
+    String page =
+        "/graph?g0.tab=1&g0.expr="
+            + Http.encode(query)
+            + "&g0.moment_input="
+            + Http.encode(Instant.now().toString().substring(0, 19).replace('T', ' '));
+    PICTURES.add(new Picture(incident + "-alert", prometheus.url().resolve(page), "firing"));
+  }
+
+  @Test
+  @Order(1)
+  void oneTraceRunsFromTheProxyToTheMailAndHasItsLogLines() throws IOException {
+    String trace =
+        traceWith(
+            () ->
+                prometheus.exemplars(
+                    "ashlar_proxy_request_duration_seconds_bucket{cluster=\"orders\"}", start, 0),
+            "proxy: post orders",
+            "orders: http post /api/v1/orders",
+            "orders: catalog/reserve",
+            "catalog: update",
+            "payments: payments/pay",
+            "orders: send orders",
+            "notifications: process orders",
+            "notifications: process mails");
+
+    List<JsonNode> lines = awaitLogLine("order", trace, "Mail sent");
+
+    assertThat(lines.toString()).contains("Order placed", "POST /api/v1/orders 201");
+    if (servers.address(Observatory.JAEGER).isPresent()) {
+      JsonNode inJaeger = Http.get(address(Observatory.JAEGER).resolve("/api/traces/" + trace));
+      assertThat(inJaeger.at("/data/0/processes").findValuesAsString("serviceName"))
+          .contains("proxy", "orders", "catalog", "payments", "notifications");
+    }
+    PICTURES.add(new Picture("order-zipkin", zipkinPage(trace), "Duration"));
+    System.out.println(spans(trace));
+  }
+
+  @Test
+  @Order(2)
+  void quietRunRaisesNoAlertAndEveryQueryHasData() throws IOException {
+    await(
+        () -> prometheus.query("min(count_over_time(up[10m])) >= 18"), result -> !result.isEmpty());
+
+    assertThat(prometheus.query("count_over_time(ALERTS{alertstate=\"firing\"}[1h])")).isEmpty();
+    List<String> empty = new ArrayList<>();
+    for (Query panel : Query.ofPanels()) {
+      if (prometheus.query(panel.expression()).isEmpty()) {
+        empty.add(panel.expression());
+      }
+    }
+    for (Query rule : Query.ofRules()) {
+      prometheus.query(rule.expression()); // The result of a silent alert is empty, but no error.
+      for (Query.Selector selector : rule.selectors()) {
+        if (prometheus.query(selector.name() + selector.matchers()).isEmpty()) {
+          empty.add(selector.toString());
+        }
+      }
+    }
+    assertThat(empty).isEmpty();
+    for (String side : List.of("client", "server")) {
+      assertThat(prometheus.exemplars("ashlar_rpc_" + side + "_duration_seconds_bucket", start, 0))
+          .isNotEmpty();
+    }
+    assertThat(
+            prometheus.query(
+                "shop_logs_total{result=\"rejected\"} > 0 or shop_spans_lost_total > 0 or up == 0"))
+        .isEmpty();
+    System.out.println(
+        "quiet for "
+            + Duration.between(start, Instant.now()).toSeconds()
+            + " s; "
+            + Query.ofPanels().size()
+            + " queries of panels have data");
+    System.out.println(
+        "series: " + prometheus.query("count by (instance) ({__name__=~\"ashlar_.*\"})"));
+  }
+
+  @Test
+  @Order(3)
+  void poisonousMessage() throws IOException {
+    provoke("poison", "MessagingDeadLetters");
+
+    String trace =
+        traceWith(
+            () -> failedTraces("notifications"),
+            "orders-next: send orders",
+            "notifications: process orders failed");
+
+    assertThat(awaitLogLine("poison", trace, "dead letter").toString())
+        .contains("REFUNDED_IN_PART");
+  }
+
+  @Test
+  @Order(4)
+  void retryStorm() throws IOException {
+    provoke("retries", "ShopRetryStorm");
+
+    String retry = "orders: resume pay failed";
+    String trace =
+        traceWith(() -> failedTraces("payments"), "proxy: post orders", retry, retry, retry);
+
+    assertThat(awaitLogLine("retries", trace, "will be retried").toString())
+        .contains("down for maintenance");
+    await(prometheus::firing, alerts -> alerts.contains("ShopLogsErrors"));
+  }
+
+  @Test
+  @Order(5)
+  void exhaustedPool() throws IOException {
+    Instant begin = Instant.now();
+    provoke("pool", "ShopPoolExhausted");
+
+    String trace =
+        traceWith(
+            () -> prometheus.exemplars("ashlar_proxy_request_duration_seconds_bucket", begin, 2.5),
+            "catalog: get connection failed");
+
+    awaitLogLine("pool", trace, "Connection is not available");
+  }
+
+  @Test
+  @Order(6)
+  void pagesShowTheAlertsTracesAndLines() throws IOException {
+    incidents.run("load 0");
+    Files.createDirectories(SCREENSHOTS);
+    try (Chromium browser = new Chromium(data.resolve("browser"))) {
+      for (Picture picture : PICTURES) {
+        browser.open(URI.create("about:blank"));
+        browser.open(picture.page());
+        browser.awaitText(picture.text());
+        browser.screenshot(SCREENSHOTS.resolve(picture.name() + ".png"), 1_200, "light");
+      }
+    }
+  }
+}
