@@ -45,8 +45,8 @@ tests:
       - {series: 'ashlar_sharding_statements_rejected_total', values: 0+0x59 0+5x119 600+0x480}
       - {series: 'ashlar_sharding_statements_routed_total', values: 0+50x59 3000+45x119 8400+50x480}
       - {series: 'ashlar_lsm_writable', values: 1x59 0x119 1x480}
-      - {series: 'ashlar_lsm_delayed_total', values: 0+0x59 0+50x119 6000+0x480}
-      - {series: 'ashlar_lsm_corrupted', values: 0x59 1x119 0x480}
+      - {series: 'ashlar_lsm_delayed_writes_total', values: 0+0x59 0+50x119 6000+0x480}
+      - {series: 'ashlar_lsm_corrupted_tables', values: 0x59 1x119 0x480}
       - {series: 'ashlar_btree_writable', values: 1x59 0x119 1x480}
       - {series: 'ashlar_btree_exclusive_total', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'ashlar_btree_commits_total', values: 0+50x59 3000+50x119 9000+50x480}

@@ -13,7 +13,7 @@ groups:
           runbook_url: docs/monitoring/runbooks.md#lsmreadonly
 
       - record: ashlar:lsm_write_stall:bad
-        expr: sum by (job, instance, name) (rate(ashlar_lsm_delayed_total[1m])) > bool 1
+        expr: sum by (job, instance, name) (rate(ashlar_lsm_delayed_writes_total[1m])) > bool 1
       - alert: LsmWriteStall
         expr: 5 * sum_over_time(ashlar:lsm_write_stall:bad[1h]) >= 20 and max_over_time(ashlar:lsm_write_stall:bad[1m]) == 1
         labels: {severity: ticket}
@@ -22,7 +22,7 @@ groups:
           runbook_url: docs/monitoring/runbooks.md#lsmwritestall
 
       - record: ashlar:lsm_corrupted:bad
-        expr: max by (job, instance, name) (ashlar_lsm_corrupted) > bool 0
+        expr: max by (job, instance, name) (ashlar_lsm_corrupted_tables) > bool 0
       - alert: LsmCorrupted
         expr: 5 * sum_over_time(ashlar:lsm_corrupted:bad[1h]) >= 20 and max_over_time(ashlar:lsm_corrupted:bad[1m]) == 1
         labels: {severity: page}

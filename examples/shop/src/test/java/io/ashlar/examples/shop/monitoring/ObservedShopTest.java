@@ -174,7 +174,7 @@ class ObservedShopTest {
   }
 
   /** Starts an incident, and waits for its alert. */
-  private static void provoke(String incident, String alert) throws IOException {
+  private static void provoke(String incident, String alert, String signal) throws IOException {
     assertThat(prometheus.firing()).doesNotContain(alert);
     long begin = System.nanoTime();
     assertThat(incidents.run("incident " + incident)).contains(alert);
@@ -183,11 +183,12 @@ class ObservedShopTest {
         "%s: %s after %.0f s; firing: %s%n",
         incident, alert, (System.nanoTime() - begin) / 1e9, firing);
     String query = "ALERTS{alertname=\"" + alert + "\"}";
+    String now =
+        Http.encode(Instant.now().plusSeconds(5).toString().substring(0, 19).replace('T', ' '));
     String page =
-        "/graph?g0.tab=1&g0.expr="
-            + Http.encode(query)
-            + "&g0.moment_input="
-            + Http.encode(Instant.now().toString().substring(0, 19).replace('T', ' '));
+        "/classic/graph?g0.tab=1&g0.expr=%s&g0.moment_input=%s&g1.tab=0&g1.expr=%s&g1.end_input=%s&g1.range_input=3m"
+            .formatted(Http.encode(query), now, Http.encode(signal), now)
+            .replace("+", "%20");
     PICTURES.add(new Picture(incident + "-alert", prometheus.url().resolve(page), "firing"));
   }
 
@@ -263,7 +264,8 @@ class ObservedShopTest {
   @Test
   @Order(3)
   void poisonousMessage() throws IOException {
-    provoke("poison", "MessagingDeadLetters");
+    provoke(
+        "poison", "MessagingDeadLetters", "max by (name) (ashlar_messaging_inbox_dead_messages)");
 
     String trace =
         traceWith(
@@ -278,7 +280,10 @@ class ObservedShopTest {
   @Test
   @Order(4)
   void retryStorm() throws IOException {
-    provoke("retries", "ShopRetryStorm");
+    provoke(
+        "retries",
+        "ShopRetryStorm",
+        "sum by (method) (rate(ashlar_rpc_client_calls_total{job=\"orders\", method=~\".*pay|.*reserve\"}[20s]))");
 
     String retry = "orders: resume pay failed";
     String trace =
@@ -293,7 +298,7 @@ class ObservedShopTest {
   @Order(5)
   void exhaustedPool() throws IOException {
     Instant begin = Instant.now();
-    provoke("pool", "ShopPoolExhausted");
+    provoke("pool", "ShopPoolExhausted", "sum by (job) (hikaricp_connections_pending)");
 
     String trace =
         traceWith(
@@ -303,6 +308,7 @@ class ObservedShopTest {
     awaitLogLine("pool", trace, "Connection is not available");
   }
 
+  /** The pages of Prometheus are those of Debian's package. */
   @Test
   @Order(6)
   void pagesShowTheAlertsTracesAndLines() throws IOException {
@@ -313,6 +319,7 @@ class ObservedShopTest {
         browser.open(URI.create("about:blank"));
         browser.open(picture.page());
         browser.awaitText(picture.text());
+        await(() -> browser.evaluate("String(window.jQuery?.active ?? 0)"), "0"::equals);
         browser.screenshot(SCREENSHOTS.resolve(picture.name() + ".png"), 1_200, "light");
       }
     }
