@@ -54,6 +54,7 @@
     <module>examples/shortener</module>
     <module>examples/rides</module>
     <module>examples/filesystem</module>
+    <module>examples/tuning</module>
   </modules>
 
   <properties>

@@ -1,0 +1,158 @@
+package io.ashlar.examples.tuning;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import jdk.jfr.Recording;
+
+/**
+ * Measures all steps. Each round runs every step once, so a change in the machine's speed affects
+ * all alike. A round before these records the profiles, and warms up the JVM.
+ */
+final class Lab {
+  /**
+   * The size of the experiment.
+   *
+   * @param customers how many of them are requested
+   * @param settle the load before each measurement, which fills the pool and the cache
+   */
+  record Plan(int customers, int connections, int rounds, Duration settle, Duration time) {}
+
+  private record Run(Load.Result result, long roundTrips, List<String> gcLog) {}
+
+  private final Database database;
+  private final Load load;
+  private final Plan plan;
+  private final Path report;
+  private final Map<Step, List<Run>> runs = new EnumMap<>(Step.class);
+  private final StringBuilder plans = new StringBuilder();
+
+  Lab(Database database, Load load, Plan plan, Path report) {
+    this.database = database;
+    this.load = load;
+    this.plan = plan;
+    this.report = report;
+  }
+
+  /** Writes the flame graphs and {@code results.md}, and returns the latter. */
+  String run(Consumer<String> progress) throws IOException, SQLException {
+    Files.createDirectories(report);
+    List<Step> steps = new ArrayList<>(List.of(Step.values()));
+    steps.sort(Comparator.reverseOrder()); // The fast steps give the compiler the most work.
+    try (GcLog gcLog = new GcLog(report.resolve("gc.log"))) {
+      for (Step step : steps) {
+        progress.accept("profiling step " + step.number);
+        profile(step);
+      }
+      for (int round = 1; round <= plan.rounds(); round++) {
+        progress.accept("measuring, round " + round + " of " + plan.rounds());
+        for (Step step : steps) {
+          runs.computeIfAbsent(step, any -> new ArrayList<>()).add(measure(step, gcLog));
+        }
+      }
+    }
+    String results = table() + plans + gcExcerpt(Step.NO_LOCK) + gcExcerpt(Step.LESS_GARBAGE);
+    Files.writeString(report.resolve("results.md"), results);
+    return results;
+  }
+
+  private Load.Result load(HistoryService service, Duration time) throws IOException {
+    return load.run(service.url(), plan.customers(), plan.connections(), time);
+  }
+
+  private void profile(Step step) throws IOException, SQLException {
+    try (HistoryService service = new HistoryService(step, database)) {
+      if (!step.has(Step.JOIN)) {
+        plans.insert(
+            0,
+            "\nEXPLAIN ANALYZE in step "
+                + step.number
+                + ":\n\n```text\n"
+                + database.explain()
+                + "\n```\n");
+      } else {
+        load(service, plan.time());
+      }
+      Recording recording = step.profile.start();
+      load(service, plan.time());
+      String title = "Step " + step.number + ", " + step.change + ": " + step.profile.meaning;
+      Files.writeString(
+          report.resolve("step-" + step.number + ".svg"), Profile.stop(recording).toSvg(title));
+    }
+  }
+
+  private Run measure(Step step, GcLog gcLog) throws IOException, SQLException {
+    try (HistoryService service = new HistoryService(step, database)) {
+      if (step.has(Step.JOIN)) { // In slower steps, the unfinished requests would delay the run.
+        load(service, plan.settle());
+      }
+      long roundTrips = database.roundTrips();
+      int gcLines = gcLog.lines().size();
+      Load.Result result =
+          load(service, step.has(Step.JOIN) ? plan.time() : plan.time().multipliedBy(2));
+      return new Run(
+          result,
+          database.roundTrips() - roundTrips,
+          gcLog.lines().stream().skip(gcLines).toList());
+    }
+  }
+
+  private List<Run> byThroughput(Step step) {
+    return runs.getOrDefault(step, List.of()).stream()
+        .sorted(Comparator.comparingDouble(run -> run.result().perSecond()))
+        .toList();
+  }
+
+  private Run median(Step step) {
+    return byThroughput(step).get(plan.rounds() / 2);
+  }
+
+  private String table() {
+    StringBuilder table =
+        new StringBuilder(
+            "| step | change | requests/s | slowest to fastest round | times step 0 | p99, ms | round trips per request |\n|--:|---|--:|--:|--:|--:|--:|\n");
+    for (Step step : Step.values()) {
+      Load.Result result = median(step).result();
+      table.append(
+          String.format(
+              Locale.ROOT,
+              "| %d | %s | %,.0f | %,.0f to %,.0f | %,.1f | %,.0f | %.1f |\n",
+              step.number,
+              step.change,
+              result.perSecond(),
+              byThroughput(step).get(0).result().perSecond(),
+              byThroughput(step).get(plan.rounds() - 1).result().perSecond(),
+              result.perSecond() / median(Step.BASELINE).result().perSecond(),
+              result.p99Millis(),
+              (double) median(step).roundTrips() / result.requests()));
+    }
+    Runtime runtime = Runtime.getRuntime();
+    return table
+        + "\nThe median of %d rounds; %d connections from %s; JDK %d; %d cores.\n"
+            .formatted(
+                plan.rounds(),
+                plan.connections(),
+                load,
+                Runtime.version().feature(),
+                runtime.availableProcessors());
+  }
+
+  private String gcExcerpt(Step step) {
+    Run run = median(step);
+    return String.format(
+        Locale.ROOT,
+        "\nThe GC log in step %d, with %,d KB of garbage per request:\n\n```text\n%s\n```\n",
+        step.number,
+        GcLog.freedBytes(run.gcLog()) / 1_000 / Math.max(1, run.result().requests()),
+        String.join("\n", run.gcLog().stream().limit(3).toList()));
+  }
+}
