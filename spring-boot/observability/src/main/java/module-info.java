@@ -14,7 +14,6 @@ module io.ashlar.observability {
   requires static org.jspecify;
   requires static zipkin2;
   requires static zipkin2.reporter;
-  requires static zipkin2.reporter.urlconnection;
 
   exports io.ashlar.observability;
 }

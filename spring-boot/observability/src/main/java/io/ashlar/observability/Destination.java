@@ -2,48 +2,112 @@ package io.ashlar.observability;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.recovery.RecoveryListener;
 import ch.qos.logback.core.recovery.ResilientOutputStreamBase;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An appender whose failures are visible. Logback's file appenders swallow the exception of a full
- * disk, and discard lines until they have reopened the file. Confined to the writer's thread.
+ * An appender whose failures are visible. Logback swallows the exceptions of encoders and of a full
+ * disk, keeps writing to a deleted file, and never opens a file again that failed at the start.
+ * Confined to the writer's thread.
  */
 final class Destination implements RecoveryListener {
   private final Appender<ILoggingEvent> appender;
   private @Nullable ResilientOutputStreamBase stream;
+  private Object fileKey = "";
   private boolean isFailing;
+  private boolean isEncoded = true;
+  private boolean hasConsoleFailed;
+  private long failedStarts;
 
   Destination(Appender<ILoggingEvent> appender) {
     this.appender = appender;
+    if (appender instanceof OutputStreamAppender<ILoggingEvent> writer
+        && writer.getEncoder() != null) {
+      writer.setEncoder(new Watched(writer.getEncoder()));
+    }
   }
 
   /** Returns whether the event was written. In doubt, it counts as lost. */
   boolean write(ILoggingEvent event) {
-    followStream();
-    boolean wasFailing = isFailing;
     try {
+      if (appender instanceof FileAppender<?> file && file.getFile() != null) {
+        prepare(file);
+      }
+      boolean wasFailing = isFailing;
       appender.doAppend(event);
+      return appender.isStarted()
+          && isEncoded
+          && !wasFailing
+          && !isFailing
+          && !isNewConsoleFailure();
     } catch (Throwable e) { // The writer must survive any appender.
       appender.addError("cannot write a line", e);
       return false;
     }
-    return appender.isStarted() && !wasFailing && !isFailing;
   }
 
-  /** Each rollover creates a new stream. */
-  @SuppressWarnings("ReferenceEquality")
-  private void followStream() {
-    if (appender instanceof OutputStreamAppender<?> writer
-        && writer.getOutputStream() instanceof ResilientOutputStreamBase current
-        && current != stream) {
+  @SuppressWarnings("ReferenceEquality") // Each rollover creates a new stream.
+  private void prepare(FileAppender<?> file) throws IOException {
+    if (!file.isStarted()) {
+      failedStarts++;
+      if (Long.bitCount(failedStarts) == 1 || failedStarts % 64 == 0) {
+        file.start();
+      }
+    } else if (file.getOutputStream() == stream && !fileKey.equals(keyOf(file))) {
+      file.openFile(file.getFile()); // It was deleted or renamed.
+    }
+    if (file.getOutputStream() instanceof ResilientOutputStreamBase current && current != stream) {
       stream = current;
+      fileKey = keyOf(file);
       isFailing = false;
       current.addRecoveryListener(this);
+      if (endsInATornLine(file)) {
+        current.write('\n');
+      }
     }
+  }
+
+  private static Object keyOf(FileAppender<?> file) {
+    try {
+      return String.valueOf(
+          Files.readAttributes(Path.of(file.getFile()), BasicFileAttributes.class).fileKey());
+    } catch (IOException missing) {
+      return "missing";
+    }
+  }
+
+  private static boolean endsInATornLine(FileAppender<?> file) {
+    if (!Files.isRegularFile(Path.of(file.getFile()))) {
+      return false;
+    }
+    try (RandomAccessFile content = new RandomAccessFile(file.getFile(), "r")) {
+      content.seek(Math.max(0, content.length() - 1));
+      int last = content.read();
+      return last >= 0 && last != '\n';
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  /** A {@code PrintStream} reveals only its first failure. */
+  private boolean isNewConsoleFailure() {
+    if (hasConsoleFailed || !(appender instanceof ConsoleAppender<?> console)) {
+      return false;
+    }
+    hasConsoleFailed =
+        (console.getTarget().equals("System.err") ? System.err : System.out).checkError();
+    return hasConsoleFailed;
   }
 
   @Override
@@ -54,5 +118,32 @@ final class Destination implements RecoveryListener {
   @Override
   public void recoveryOccured() {
     isFailing = false;
+  }
+
+  /** Notices whether an encoder has returned. */
+  private final class Watched extends EncoderBase<ILoggingEvent> {
+    private final Encoder<ILoggingEvent> encoder;
+
+    Watched(Encoder<ILoggingEvent> encoder) {
+      this.encoder = encoder;
+    }
+
+    @Override
+    public byte[] encode(ILoggingEvent event) {
+      isEncoded = false;
+      byte[] line = encoder.encode(event);
+      isEncoded = true;
+      return line;
+    }
+
+    @Override
+    public byte[] headerBytes() {
+      return encoder.headerBytes();
+    }
+
+    @Override
+    public byte[] footerBytes() {
+      return encoder.footerBytes();
+    }
   }
 }

@@ -9,7 +9,6 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
 
 /**
@@ -99,6 +100,11 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     Map<String, String> mdc = event.getMDCPropertyMap();
     addTrace(fields, mdc);
+    if (event.getMarkerList() != null) {
+      fields.put(
+          "markers",
+          event.getMarkerList().stream().map(Marker::getName).collect(Collectors.joining(",")));
+    }
     mdc.forEach((key, value) -> {
       if (!TRACE_KEYS.contains(String.valueOf(key))) {
         put(fields, key, value);
@@ -128,7 +134,7 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     String name = String.valueOf(key);
     fields.put(
         RESERVED.contains(name) || name.isBlank() ? name + "_" : name,
-        secrets.isSecret(name) ? Secrets.MASK : masked(value));
+        secrets.isSecret(name, value) ? Secrets.MASK : masked(value));
   }
 
   private @Nullable Object masked(@Nullable Object value) {
@@ -137,33 +143,12 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
   }
 
   private static void add(StringBuilder line, String key, @Nullable Object value) {
-    quote(line.append(line.isEmpty() ? '{' : ','), key).append(':');
+    Values.quote(line.append(line.isEmpty() ? '{' : ','), key).append(':');
     if (value instanceof String text) {
-      quote(line, text);
+      Values.quote(line, text);
     } else {
       line.append(value);
     }
-  }
-
-  /** Escapes all line separators, so that no message can forge a line. */
-  private static StringBuilder quote(StringBuilder line, String text) {
-    line.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"', '\\' -> line.append('\\').append(c);
-        case '\n' -> line.append("\\n");
-        case '\t' -> line.append("\\t");
-        default -> {
-          if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029) {
-            line.append("\\u").append(HexFormat.of().toHexDigits(c));
-          } else {
-            line.append(c);
-          }
-        }
-      }
-    }
-    return line.append('"');
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.ashlar.observability;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxyVO;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +18,28 @@ record Line(ILoggingEvent event, Severity severity, long bytes) {
   private static final int EVENT_BYTES = 200;
   private static final int ENTRY_BYTES = 80;
 
-  static Line of(ILoggingEvent original) {
-    LoggingEvent copy = new LoggingEvent();
+  /** Has the text of an exception, but not the objects that the exception refers to. */
+  private static final class Copy extends LoggingEvent {
+    private final @Nullable IThrowableProxy failure;
+
+    Copy(@Nullable IThrowableProxy failure) {
+      this.failure = ThrowableProxyVO.build(failure);
+    }
+
+    @Override
+    public @Nullable IThrowableProxy getThrowableProxy() {
+      return failure;
+    }
+  }
+
+  static Line of(ILoggingEvent original, StackTraceElement[] caller) {
+    LoggingEvent copy = new Copy(original.getThrowableProxy());
     copy.setInstant(original.getInstant());
     copy.setLevel(original.getLevel());
     copy.setLoggerName(original.getLoggerName());
     copy.setThreadName(original.getThreadName());
     copy.setLoggerContextRemoteView(original.getLoggerContextVO());
-    copy.setCallerData(new StackTraceElement[0]);
+    copy.setCallerData(caller);
     copy.setMessage(Values.truncate(String.valueOf(original.getFormattedMessage())));
     long bytes = EVENT_BYTES + sizeOf(copy.getMessage());
 
@@ -43,12 +57,11 @@ record Line(ILoggingEvent event, Severity severity, long bytes) {
     if (original.getMarkerList() != null) {
       original.getMarkerList().forEach(copy::addMarker);
     }
-    if (original.getThrowableProxy() instanceof ThrowableProxy failure) {
-      copy.setThrowableProxy(failure);
-      for (IThrowableProxy cause = failure; cause != null; cause = cause.getCause()) {
-        bytes += sizeOf(cause.getMessage());
-        bytes += (long) ENTRY_BYTES * cause.getStackTraceElementProxyArray().length;
-      }
+    for (IThrowableProxy cause = copy.getThrowableProxy();
+        cause != null;
+        cause = cause.getCause()) {
+      bytes += sizeOf(cause.getMessage());
+      bytes += (long) ENTRY_BYTES * cause.getStackTraceElementProxyArray().length;
     }
     return new Line(copy, Severity.of(original.getLevel()), bytes);
   }

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ final class LineQueue {
   private long bytes;
   private long added;
   private boolean isClosed;
+  private boolean isWriting;
 
   LineQueue(long maxBytes, Consumer<Severity> onLoss) {
     this.maxBytes = maxBytes;
@@ -52,6 +54,8 @@ final class LineQueue {
 
   /** Waits for the oldest line. Returns null once the queue is closed and empty. */
   synchronized @Nullable Line take() throws InterruptedException {
+    isWriting = false;
+    notifyAll();
     while (bytes == 0 && !isClosed) {
       wait();
     }
@@ -67,7 +71,21 @@ final class LineQueue {
     }
     Entry entry = oldest.remove();
     bytes -= entry.bytes;
+    isWriting = true;
     return entry.line;
+  }
+
+  /** Waits until the writer has finished all lines, and returns whether it has. */
+  synchronized boolean awaitWritten(long millis) {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    try {
+      while ((bytes > 0 || isWriting) && end - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return bytes == 0 && !isWriting;
   }
 
   synchronized long bytes() {

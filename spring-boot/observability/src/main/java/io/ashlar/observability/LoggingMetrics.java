@@ -10,13 +10,12 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 import org.slf4j.LoggerFactory;
 
 /**
  * The meters of all {@link NonBlockingAppender}s that are attached to a logger: the counter {@code
  * ashlar.logging.lost} with the tag {@code level}, and the gauge {@code ashlar.logging.queue} in
- * bytes. The counter starts again when Logback is reconfigured.
+ * bytes.
  *
  * <p>Needs {@code io.micrometer:micrometer-core} and {@code ch.qos.logback:logback-classic}.
  */
@@ -53,21 +52,20 @@ public final class LoggingMetrics implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     for (Severity severity : Severity.values()) {
       FunctionCounter.builder(
-              "ashlar.logging.lost", context, loggers -> sum(loggers, a -> a.lostLines(severity)))
+              "ashlar.logging.lost",
+              context,
+              loggers -> (double) NonBlockingAppender.lostLines(loggers, severity))
           .tag("level", severity.name().toLowerCase(Locale.ROOT))
           .description("Log lines that were dropped or could not be written")
           .register(registry);
     }
-    Gauge.builder(
-            "ashlar.logging.queue",
-            context,
-            loggers -> sum(loggers, NonBlockingAppender::queuedBytes))
+    Gauge.builder("ashlar.logging.queue", context, LoggingMetrics::queuedBytes)
         .baseUnit("bytes")
         .description("Memory of the log lines that wait to be written")
         .register(registry);
   }
 
-  private static double sum(LoggerContext loggers, ToLongFunction<NonBlockingAppender> value) {
+  private static double queuedBytes(LoggerContext loggers) {
     Set<NonBlockingAppender> found = new HashSet<>();
     for (Logger logger : loggers.getLoggerList()) {
       logger
@@ -78,6 +76,6 @@ public final class LoggingMetrics implements MeterBinder {
             }
           });
     }
-    return (double) found.stream().mapToLong(value).sum();
+    return (double) found.stream().mapToLong(NonBlockingAppender::queuedBytes).sum();
   }
 }

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.Context;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.spi.AppenderAttachable;
 import ch.qos.logback.core.spi.AppenderAttachableImpl;
@@ -12,9 +13,12 @@ import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
@@ -29,8 +33,9 @@ import org.slf4j.event.KeyValuePair;
  *
  * <p>Logback's {@code AsyncAppender} either blocks or drops errors, and counts nothing.
  *
- * <p>Lines have no caller data. Queued lines are lost if the process ends before Logback is
- * stopped. Thread-safe. Needs {@code ch.qos.logback:logback-classic}.
+ * <p>When the JVM exits, a hook writes the queued lines. From then on callers wait for their lines,
+ * so that those of other hooks are written, too. Thread-safe. Needs {@code
+ * ch.qos.logback:logback-classic}.
  */
 public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
     implements AppenderAttachable<ILoggingEvent> {
@@ -39,8 +44,15 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
   /** While the queue never drains, losses are reported after this number of lines. */
   private static final int REPORT_INTERVAL = 1_000;
 
+  /** The losses of all appenders of a context, which outlive a reconfiguration. */
+  private static final Map<Context, AtomicLongArray> TOTALS =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private final AppenderAttachableImpl<ILoggingEvent> appenders = new AppenderAttachableImpl<>();
-  private final AtomicLongArray lost = new AtomicLongArray(Severity.values().length);
+  private final AtomicLong lost = new AtomicLong();
+  private final Thread exitHook = new Thread(null, this::onExit, "ashlar-log-exit", 0, false);
+  private volatile boolean isExiting;
+  private volatile boolean includeCallerData;
   private long maxBytes = 8 << 20;
   private long stopTimeoutMillis = 5_000;
   private volatile LineQueue queue = new LineQueue(MIN_BYTES, this::countLoss);
@@ -67,6 +79,15 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
     stopTimeoutMillis = Math.max(1, timeout.getMilliseconds());
   }
 
+  /**
+   * Sets whether lines have the class, method and line number of their caller.
+   *
+   * @param includeCallerData false by default, because it costs a stack trace for each line
+   */
+  public void setIncludeCallerData(boolean includeCallerData) {
+    this.includeCallerData = includeCallerData;
+  }
+
   @Override
   public void start() {
     if (isStarted()) {
@@ -88,13 +109,32 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
       writer = thread;
       thread.start();
       super.start();
+      changeHooks(() -> Runtime.getRuntime().addShutdownHook(exitHook));
     }
+  }
+
+  private void changeHooks(Runnable change) {
+    try {
+      change.run();
+    } catch (IllegalStateException shuttingDown) {
+      isExiting = true;
+    }
+  }
+
+  /** Callers do not wait for a disk that hangs. */
+  void onExit() {
+    isExiting = true;
+    isExiting = queue.awaitWritten(stopTimeoutMillis);
   }
 
   @Override
   protected void append(ILoggingEvent event) {
     try {
-      queue.add(Line.of(event));
+      queue.add(
+          Line.of(event, includeCallerData ? event.getCallerData() : new StackTraceElement[0]));
+      if (isExiting) {
+        onExit();
+      }
     } catch (RuntimeException e) {
       countLoss(Severity.of(event.getLevel()));
       throw e; // Logback records it as a status.
@@ -151,6 +191,7 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
       return;
     }
     super.stop();
+    changeHooks(() -> Runtime.getRuntime().removeShutdownHook(exitHook));
     queue.close();
     boolean isInterrupted = Thread.interrupted();
     try {
@@ -171,21 +212,22 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
 
   @SuppressWarnings("EnumOrdinal") // Only an index.
   private void countLoss(Severity severity) {
-    lost.incrementAndGet(severity.ordinal());
+    totals(getContext()).incrementAndGet(severity.ordinal());
+    lost.incrementAndGet();
   }
 
   @SuppressWarnings("EnumOrdinal") // Only an index.
-  long lostLines(Severity severity) {
-    return lost.get(severity.ordinal());
+  static long lostLines(Context context, Severity severity) {
+    return totals(context).get(severity.ordinal());
+  }
+
+  private static AtomicLongArray totals(Context context) {
+    return TOTALS.computeIfAbsent(context, any -> new AtomicLongArray(Severity.values().length));
   }
 
   /** {@return the number of lines that were dropped or could not be written} */
   public long lostLines() {
-    long total = 0;
-    for (int i = 0; i < lost.length(); i++) {
-      total += lost.get(i);
-    }
-    return total;
+    return lost.get();
   }
 
   long queuedBytes() {

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Masks secrets, which it recognizes by their names and by a few well-known shapes. Immutable.
@@ -18,7 +19,7 @@ final class Secrets {
   static final String MASK = "***";
 
   private static final String NAMES =
-      "pass(?:word|wd|phrase)|pwd|secret|token|credential|(?:api|access|private)[-_.]?key"
+      "pass(?:word|wd|phrase)|pwd|secret|(?<!fencing[ _-]?)token|credential|(?:api|access|private)[-_.]?key"
           + "|session[-_.]?id|authorization|cookie";
 
   /** These headers have several words. */
@@ -38,7 +39,7 @@ final class Secrets {
       Pattern.compile("(PRIVATE KEY-----)[\\w\\s+/=\\\\]{16,}+");
 
   private final Pattern name;
-  private final List<Pattern> patterns;
+  private final List<Pattern> named;
 
   /** Recognizes the usual names, and these. */
   Secrets(List<String> furtherNames) {
@@ -48,22 +49,30 @@ final class Secrets {
                 furtherNames.stream().map(word -> Pattern.quote(word.toLowerCase(Locale.ROOT))))
             .collect(Collectors.joining("|", "(?:", ")"));
     name = Pattern.compile(names, CASE_INSENSITIVE);
-    // A quoted value ends at a quote without a backslash, and any other at a space or an ampersand.
+    // A value without quotes may have spaces, so only the next name or the end of the line ends it.
     String value =
-        "(?:\\\\\".*?(?:\\\\\"|$)|\".*?(?:(?<!\\\\)\"|$)|'[^']*+'?|\\[[^\\]]*+]?|[^\\s&]++)";
+        "(?:\\\\\".*?(?:\\\\\"|$)|\".*?(?:(?<!\\\\)\"|$)|'[^']*+'?|\\[[^\\]]*+]?|[^\\r\\n]+?(?=[,;& ] ?[\\w.-]{1,40}+=|[\\r\\n]|$))";
+    String suffix = "[\\w-]{0,20}+";
+    int flags = CASE_INSENSITIVE | Pattern.DOTALL;
     Pattern assignment =
-        Pattern.compile(
-            "(" + names + "[\\w-]{0,20}+\\\\?[\"']? ?[=:] ?)" + value,
-            CASE_INSENSITIVE | Pattern.DOTALL);
-    patterns = List.of(PRIVATE_KEY, HEADER, BEARER, JSON_WEB_TOKEN, URL_PASSWORD, assignment);
+        Pattern.compile("(" + names + suffix + "\\\\?[\"']? ?(?:=>|[=:]|%3D) ?)" + value, flags);
+    Pattern element = Pattern.compile("(<[\\w:]{0,20}?" + names + "[^<>]{0,200}+>)[^<]++", flags);
+    Pattern option = Pattern.compile("(--[\\w-]{0,20}?" + names + suffix + " )\\S++", flags);
+    named = List.of(HEADER, element, option, assignment);
   }
 
   /** Returns whether the whole value of a field with this name is a secret. */
-  boolean isSecret(String key) {
-    return name.matcher(key).find();
+  boolean isSecret(String key, @Nullable Object value) {
+    boolean isCount = value instanceof Number && key.toLowerCase(Locale.ROOT).endsWith("tokens");
+    return !isCount && name.matcher(key).find();
   }
 
   String mask(String text) {
+    String masked = mask(text, List.of(PRIVATE_KEY, BEARER, JSON_WEB_TOKEN, URL_PASSWORD));
+    return name.matcher(masked).find() ? mask(masked, named) : masked;
+  }
+
+  private static String mask(String text, List<Pattern> patterns) {
     String masked = text;
     for (Pattern pattern : patterns) {
       masked = pattern.matcher(masked).replaceAll("$1" + MASK);

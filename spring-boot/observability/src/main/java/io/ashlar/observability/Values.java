@@ -1,5 +1,8 @@
 package io.ashlar.observability;
 
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the values of log events into immutable ones of a bounded size. */
@@ -16,10 +19,16 @@ final class Values {
         || value instanceof Integer
         || value instanceof Long
         || value instanceof Short
-        || (value instanceof Double real && Double.isFinite(real))) {
+        || value instanceof BigDecimal
+        || ((value instanceof Double || value instanceof Float)
+            && Double.isFinite(((Number) value).doubleValue()))) {
       return value;
     }
     try {
+      if (value.getClass().isArray() && !(value instanceof byte[])) {
+        String wrapped = Arrays.deepToString(new Object[] {value});
+        return truncate(wrapped.substring(1, wrapped.length() - 1));
+      }
       return truncate(String.valueOf(value.toString()));
     } catch (Throwable e) { // Logging must not fail the caller.
       return "[toString() of " + value.getClass().getName() + " threw " + e.getClass() + "]";
@@ -40,5 +49,26 @@ final class Values {
         + (end - half)
         + " characters omitted]"
         + text.substring(end);
+  }
+
+  /** Escapes all line separators, so that no message can forge a line. */
+  static StringBuilder quote(StringBuilder line, String text) {
+    line.append('"');
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (c) {
+        case '"', '\\' -> line.append('\\').append(c);
+        case '\n' -> line.append("\\n");
+        case '\t' -> line.append("\\t");
+        default -> {
+          if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029) {
+            line.append("\\u").append(HexFormat.of().toHexDigits(c));
+          } else {
+            line.append(c);
+          }
+        }
+      }
+    }
+    return line.append('"');
   }
 }

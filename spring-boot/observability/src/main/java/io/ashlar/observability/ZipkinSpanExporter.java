@@ -3,6 +3,7 @@ package io.ashlar.observability;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.EventData;
@@ -10,8 +11,10 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +24,6 @@ import zipkin2.Endpoint;
 import zipkin2.Span;
 import zipkin2.codec.SpanBytesEncoder;
 import zipkin2.reporter.BytesMessageSender;
-import zipkin2.reporter.urlconnection.URLConnectionSender;
 
 /**
  * Sends OpenTelemetry's spans in Zipkin's JSON format, which Jaeger accepts, too. Prefer OTLP if
@@ -37,11 +39,11 @@ import zipkin2.reporter.urlconnection.URLConnectionSender;
  * annotations, and links are omitted.
  *
  * <p>Thread-safe. Needs {@code io.opentelemetry:opentelemetry-sdk-trace}, {@code
- * io.zipkin.zipkin2:zipkin} and {@code io.zipkin.reporter2:zipkin-sender-urlconnection}.
+ * io.zipkin.zipkin2:zipkin} and {@code io.zipkin.reporter2:zipkin-reporter}.
  */
 public final class ZipkinSpanExporter implements SpanExporter {
   private static final Logger LOG = LoggerFactory.getLogger(ZipkinSpanExporter.class);
-  private static final int TIMEOUT_MILLIS = 10_000;
+
   private static final AttributeKey<String> SERVICE = AttributeKey.stringKey("service.name");
   private static final AttributeKey<String> PEER = AttributeKey.stringKey("peer.service");
 
@@ -56,35 +58,38 @@ public final class ZipkinSpanExporter implements SpanExporter {
   /**
    * Creates an exporter. The server need not be running yet.
    *
-   * @param endpoint such as {@code http://localhost:9411/api/v2/spans}
+   * @param endpoint such as {@code http://localhost:9411/api/v2/spans}. A user and a password in it
+   *     are sent by basic authentication
    * @return the exporter, with time-outs of 10 seconds
    * @throws IllegalArgumentException if the endpoint is no HTTP URL with a path
    */
   public static ZipkinSpanExporter create(URI endpoint) {
-    if (!endpoint.toString().matches("https?://[^/]+/.+")) {
-      throw new IllegalArgumentException(
-          "endpoint=" + endpoint + ", must be a URL such as http://localhost:9411/api/v2/spans");
-    }
-    return new ZipkinSpanExporter(
-        URLConnectionSender.newBuilder()
-            .endpoint(endpoint.toString())
-            .connectTimeout(TIMEOUT_MILLIS)
-            .readTimeout(TIMEOUT_MILLIS)
-            .build());
+    return new ZipkinSpanExporter(new HttpSender(endpoint));
   }
 
   @Override
   public CompletableResultCode export(Collection<SpanData> spans) {
+    int sent = 0;
     try {
-      List<byte[]> encoded =
-          spans.stream().map(span -> SpanBytesEncoder.JSON_V2.encode(convert(span))).toList();
-      sender.send(encoded);
+      List<byte[]> message = new ArrayList<>();
+      int bytes = 0;
+      for (SpanData span : spans) {
+        byte[] encoded = SpanBytesEncoder.JSON_V2.encode(convert(span));
+        message.add(encoded);
+        bytes += encoded.length;
+        if (bytes >= sender.messageMaxBytes() || sent + message.size() == spans.size()) {
+          sender.send(message);
+          sent += message.size();
+          message.clear();
+          bytes = 0;
+        }
+      }
       if (isFailing.getAndSet(false)) {
         LOG.atInfo().addKeyValue("lost", lost.sum()).log("Spans are exported again");
       }
       return CompletableResultCode.ofSuccess();
     } catch (IOException | RuntimeException e) {
-      lost.add(spans.size());
+      lost.add(spans.size() - sent);
       if (!isFailing.getAndSet(true)) {
         LOG.atWarn()
             .addKeyValue("cause", e)
@@ -116,18 +121,37 @@ public final class ZipkinSpanExporter implements SpanExporter {
             span.putTag(key.getKey(), value.toString());
           }
         });
-    data.getAttributes().forEach((key, value) -> span.putTag(key.getKey(), value.toString()));
+    data.getAttributes()
+        .forEach((key, value) ->
+            span.putTag(key.getKey(), value instanceof List ? json(value) : value.toString()));
     for (EventData event : data.getEvents()) {
-      String attributes = event.getAttributes().isEmpty() ? "" : " " + event.getAttributes();
-      span.addAnnotation(
-          NANOSECONDS.toMicros(event.getEpochNanos()),
-          Values.truncate(event.getName() + attributes));
+      String text =
+          event.getAttributes().isEmpty()
+              ? event.getName()
+              : json(event.getName()) + ":" + json(event.getAttributes());
+      span.addAnnotation(NANOSECONDS.toMicros(event.getEpochNanos()), Values.truncate(text));
     }
     if (data.getStatus().getStatusCode() == StatusCode.ERROR) {
       String description = data.getStatus().getDescription();
       span.putTag("error", description.isEmpty() ? "true" : Values.truncate(description));
     }
     return span.build();
+  }
+
+  private static String json(Object value) {
+    if (value instanceof Attributes attributes) {
+      StringJoiner object = new StringJoiner(",", "{", "}");
+      attributes.forEach((key, member) -> object.add(json(key.getKey()) + ":" + json(member)));
+      return object.toString();
+    }
+    if (value instanceof List<?> list) {
+      StringJoiner array = new StringJoiner(",", "[", "]");
+      list.forEach(element -> array.add(json(element)));
+      return array.toString();
+    }
+    return value instanceof String text
+        ? Values.quote(new StringBuilder(), text).toString()
+        : String.valueOf(value);
   }
 
   private static Span.@Nullable Kind kindOf(SpanData data) {

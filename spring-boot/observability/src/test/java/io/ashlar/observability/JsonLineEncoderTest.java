@@ -57,7 +57,13 @@ class JsonLineEncoderTest {
         "redis://:p@hunter2@cache:6379",
         "jdbc:postgresql://db/shop?user=shop&password=hunter2",
         "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG\nhunter2\n-----END PRIVATE KEY-----",
-        "IBAN=hunter2"
+        "IBAN=hunter2",
+        "Login[password=correct horse hunter2, user=a]",
+        "password=a&hunter2",
+        "password => hunter2",
+        "<wsse:Password Type=\"x\">hunter2</wsse:Password>",
+        "run --db-password hunter2",
+        "next=%2Fa%3Ftoken%3Dhunter2"
       })
   void masksASecretEverywhere(String text) {
     encoder.addSecret("iban");
@@ -77,7 +83,8 @@ class JsonLineEncoderTest {
       strings = {
         "the password is wrong",
         "https://shop:8443/users/ann@shop.example",
-        "user=ann took 5 tokens"
+        "user=ann took 5 tokens",
+        "fencing token=42"
       })
   void leavesOtherTextAlone(String text) {
     assertThat(encode(text, null).get("message").asString()).isEqualTo(text);
@@ -121,6 +128,8 @@ class JsonLineEncoderTest {
             new KeyValuePair("", true),
             new KeyValuePair(null, null),
             new KeyValuePair("share", 0.5),
+            new KeyValuePair("inputTokens", 0.1f),
+            new KeyValuePair("ids", new int[] {1, 2}),
             new KeyValuePair("small", (short) 1),
             new KeyValuePair("rate", Double.NaN),
             new KeyValuePair("broken", broken));
@@ -130,6 +139,8 @@ class JsonLineEncoderTest {
             "\"level\":\"INFO\"", "\"level_\":3", "\"user\":\"ann\"", "\"_\":true", "\"null\":null")
         .contains(
             "\"share\":0.5",
+            "\"inputTokens\":0.1",
+            "\"ids\":\"[1, 2]\"",
             "\"small\":1",
             "\"rate\":\"NaN\"",
             "threw class java.lang.StackOverflowError");

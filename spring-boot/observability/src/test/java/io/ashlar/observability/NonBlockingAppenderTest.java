@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.status.Status;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.MarkerFactory;
 
 @Timeout(120)
@@ -245,5 +251,87 @@ class NonBlockingAppenderTest {
     appender.detachAndStopAllAppenders();
     new LoggingMetrics().bindTo(registry);
     assertThat(lost("error")).isZero();
+  }
+
+  private FileAppender<ILoggingEvent> fileAppender(Path file) {
+    FileAppender<ILoggingEvent> destination = new FileAppender<>();
+    destination.setName("file");
+    destination.setFile(file.toString());
+    destination.setEncoder(new JsonLineEncoder());
+    return destination;
+  }
+
+  @Test
+  void fileIsOpenedAgainAfterARepairARenameAndATornLine(@TempDir Path folder) throws IOException {
+    Path file = Files.createDirectory(folder.resolve("a.json"));
+    start(fileAppender(file));
+    appender.onExit(); // From now on, each call waits for its line.
+    log.error("lost");
+    Files.delete(file);
+    Files.writeString(file, "{\"torn");
+
+    log.info("repaired");
+    Path rotated = Files.move(file, folder.resolve("a.1"));
+    log.atInfo().addMarker(MarkerFactory.getMarker("AUDIT")).log("renamed");
+
+    assertThat(Files.readString(rotated))
+        .startsWith("{\"torn\n{")
+        .contains("repaired", "1 log lines were lost");
+    assertThat(Logs.read(file))
+        .singleElement()
+        .asString()
+        .contains("renamed", "\"markers\":\"AUDIT\"");
+  }
+
+  @Test
+  void failureOfAnEncoderIsCountedBeyondAReconfiguration(@TempDir Path folder) {
+    FileAppender<ILoggingEvent> file = fileAppender(folder.resolve("a"));
+    file.setEncoder(
+        new PatternLayoutEncoder() {
+          @Override
+          public byte[] encode(ILoggingEvent event) {
+            throw new IllegalStateException("a duplicate key");
+          }
+        });
+    start(file);
+
+    IntStream.range(0, 7).forEach(i -> log.error("failure"));
+    context.reset();
+
+    assertThat(lost("error")).isEqualTo(7);
+  }
+
+  @Test
+  void failureOfTheConsoleIsCounted() throws IOException {
+    PrintStream original = System.out;
+    OutputStream closed = OutputStream.nullOutputStream();
+    closed.close();
+    System.setOut(new PrintStream(closed));
+    try {
+      ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+      console.setEncoder(new JsonLineEncoder());
+      start(console);
+      log.error("a");
+      log.error("b");
+      appender.stop();
+    } finally {
+      System.setOut(original);
+    }
+
+    assertThat(lost("error")).isEqualTo(1);
+  }
+
+  @Test
+  void lineHasItsCallerOnRequestButNeverTheExceptionItself() {
+    appender.setIncludeCallerData(true);
+    start(disk);
+
+    log.error("a", new IOException("b"));
+    drain();
+
+    assertThat(disk.written.get(0).getCallerData()[0].getClassName())
+        .isEqualTo(getClass().getName());
+    assertThat(disk.written.get(0).getThrowableProxy())
+        .isInstanceOf(ch.qos.logback.classic.spi.ThrowableProxyVO.class);
   }
 }

@@ -14,6 +14,7 @@ import io.opentelemetry.context.Context;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,6 +31,7 @@ import tools.jackson.databind.JsonNode;
 /** The wire format. The shop's {@code ObservedShopTest} sends it to Zipkin and Jaeger. */
 class ZipkinSpanExporterTest {
   private final List<JsonNode> received = new CopyOnWriteArrayList<>();
+  private final List<String> authorizations = new CopyOnWriteArrayList<>();
   private final HttpServer server =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final ZipkinSpanExporter exporter;
@@ -45,12 +47,13 @@ class ZipkinSpanExporterTest {
             Logs.JSON
                 .readTree(new GZIPInputStream(exchange.getRequestBody()).readAllBytes())
                 .forEach(received::add);
+            authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.sendResponseHeaders(status, -1);
           }
         });
     server.start();
     URI endpoint =
-        URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/api/v2/spans");
+        URI.create("http://me:a%2Fb@127.0.0.1:" + server.getAddress().getPort() + "/api/v2/spans");
     Resource resource =
         Resource.getDefault().toBuilder().put("service.name", "orders").put("zone", "a").build();
     exporter = ZipkinSpanExporter.create(endpoint);
@@ -82,6 +85,7 @@ class ZipkinSpanExporterTest {
         .setStartTimestamp(Instant.ofEpochSecond(7))
         .setAttribute("peer.service", "payments")
         .setAttribute("attempt", 2)
+        .setAttribute(AttributeKey.stringArrayKey("items"), List.of("a,b"))
         .startSpan()
         .addEvent("sent", Instant.ofEpochSecond(7))
         .addEvent(
@@ -95,7 +99,10 @@ class ZipkinSpanExporterTest {
     assertThat(span.get("parentId").asString()).isEqualTo(parent.getSpanContext().getSpanId());
     assertThat(span.toString())
         .contains(
-            "\"kind\":\"CLIENT\"", "\"timestamp\":7000000,\"duration\":2000000", "retry {after=5}")
+            "\"kind\":\"CLIENT\"",
+            "\"timestamp\":7000000,\"duration\":2000000",
+            "retry\\\":{\\\"after\\\":5}",
+            "[\\\"a,b\\\"]")
         .contains(
             "\"localEndpoint\":{\"serviceName\":\"orders\"}",
             "\"remoteEndpoint\":{\"serviceName\":\"payments\"}")
@@ -120,10 +127,15 @@ class ZipkinSpanExporterTest {
 
   @Test
   void spansOfAFailedExportAreCounted() {
-    for (int code : new int[] {503, 503, 202}) {
+    // A second flush of a BatchSpanProcessor may return the result of the first.
+    Tracer direct =
+        SdkTracerProvider.builder()
+            .addSpanProcessor(SimpleSpanProcessor.create(exporter))
+            .build()
+            .get("test");
+    for (int code : new int[] {503, 308, 202}) {
       status = code;
-      tracer.spanBuilder("a").startSpan().end();
-      flush();
+      direct.spanBuilder("a").startSpan().end();
     }
 
     assertThat(exporter.lostSpans()).isEqualTo(2);
@@ -136,5 +148,17 @@ class ZipkinSpanExporterTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ZipkinSpanExporter.create(URI.create("http://localhost:9411/")))
         .withMessageContaining("/api/v2/spans");
+  }
+
+  @Test
+  void largeBatchIsSplitAndCredentialsAreSentButNotShown() {
+    for (int i = 0; i < 4; i++) {
+      tracer.spanBuilder("a").setAttribute("body", "x".repeat(300_000)).startSpan().end();
+    }
+    flush();
+
+    assertThat(received).hasSize(4);
+    assertThat(authorizations).hasSizeGreaterThan(1).containsOnly("Basic bWU6YS9i");
+    assertThat(exporter.toString()).doesNotContain("me:");
   }
 }
