@@ -8,6 +8,9 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Traces messages and tasks through Micrometer's Observation API, and so with OpenTelemetry.
@@ -20,12 +23,14 @@ import java.util.Objects;
  *
  * <p>The observation {@code ashlar.messaging.send} is a child of the sender's current one. Each
  * attempt of a handler is an {@code ashlar.messaging.process}, and a child of that. The pause
- * between the two is the time in the outbox and the broker. A task keeps only the header {@code
- * traceparent}.
+ * between the two is the time in the outbox and the broker. A task keeps only the headers of W3C:
+ * {@code traceparent}, {@code tracestate} and {@code baggage}.
  *
  * <p>Thread-safe. Needs {@code io.micrometer:micrometer-observation}.
  */
 public final class MessagingTracing implements Tracing {
+  private static final Logger LOG = LoggerFactory.getLogger(MessagingTracing.class);
+
   private final ObservationRegistry registry;
 
   /**
@@ -64,14 +69,27 @@ public final class MessagingTracing implements Tracing {
         .lowCardinalityKeyValue("messaging.destination.name", destination);
   }
 
+  /** A broken handler must neither fail a message nor repeat one that has succeeded. */
   private static Span start(Observation observation) {
-    Observation.Scope scope = observation.start().openScope();
-    return failure -> {
+    try {
+      Observation.Scope scope = observation.start().openScope();
+      return failure -> stop(observation, scope, failure);
+    } catch (Throwable e) {
+      LOG.warn("Cannot start a span", e);
+      return failure -> {};
+    }
+  }
+
+  private static void stop(
+      Observation observation, Observation.Scope scope, @Nullable Throwable failure) {
+    try {
       scope.close();
       if (failure != null) {
         observation.error(failure);
       }
       observation.stop();
-    };
+    } catch (Throwable e) {
+      LOG.warn("Cannot end a span", e);
+    }
   }
 }

@@ -1,9 +1,12 @@
 package io.ashlar.messaging.task;
 
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,8 @@ final class Lease {
   /** Empty if the task belongs to no trace. */
   final String traceparent;
 
+  final Map<String, String> traceHeaders;
+
   /** When to return the task to the queue if no worker has started it. */
   private final Deadline startBy;
 
@@ -40,7 +45,8 @@ final class Lease {
     long timeoutMillis = reply.number();
     timeout = timeoutMillis == 0 ? defaultTimeout : Duration.ofMillis(timeoutMillis);
     scheduledAt = Instant.ofEpochMilli(reply.number());
-    traceparent = reply.string();
+    traceHeaders = TraceParent.decode(reply.string());
+    traceparent = traceHeaders.getOrDefault(Envelope.TRACEPARENT, "");
     startBy = Waits.after(maxWait);
   }
 

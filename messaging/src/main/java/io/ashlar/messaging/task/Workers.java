@@ -194,14 +194,7 @@ final class Workers<T> {
   /** Returns what the handler has thrown. */
   private Optional<Throwable> handle(Lease task) {
     try {
-      Tracing.Span span =
-          tracing.process(
-              QueueScript.SYSTEM,
-              queue,
-              task.id,
-              task.traceparent.isEmpty()
-                  ? Map.of()
-                  : Map.of(Envelope.TRACEPARENT, task.traceparent));
+      Tracing.Span span = tracing.process(QueueScript.SYSTEM, queue, task.id, task.traceHeaders);
       try {
         MDC.put(Envelope.TRACEPARENT, task.traceparent);
         T payload = serializer.deserialize(task.payload, type);

@@ -55,16 +55,21 @@ class MessagingTracingTest {
     }
 
     private <C> String extract(ReceiverContext<C> context) {
+      assertThat(context.getGetter().get(context.getCarrier(), "baggage")).isEqualTo("tenant=a");
       return context.getGetter().get(context.getCarrier(), "traceparent");
     }
 
     private <C> void inject(SenderContext<C> context) {
+      context.getSetter().set(context.getCarrier(), "baggage", "tenant=a");
       context.getSetter().set(context.getCarrier(), "traceparent", context.get(String.class));
     }
 
     @Override
     public void onStop(Observation.Context context) {
       ended.add(context.get(String.class) + (context.getError() == null ? "" : " failed"));
+      if (context.getContextualName().equals("send mails")) {
+        throw new IllegalStateException("a broken handler, which must not fail the submission");
+      }
     }
   }
 

@@ -218,7 +218,9 @@ class SiteFeaturesTest {
       registry.publish(List.of(Endpoint.of("one", "127.0.0.1", origin.port())));
       await()
           .atMost(Duration.ofSeconds(30))
-          .until(() -> Proxies.get(proxy, "/", "traceparent: invalid").endsWith("a"));
+          .until(() ->
+              Proxies.get(proxy, "/", "traceparent: invalid", "tracestate: invalid=1")
+                  .endsWith("a"));
       assertThat(origin.lastRequest())
           .containsPattern("traceparent: 00-[0-9a-f]{32}-[0-9a-f]{16}-01")
           .doesNotContain("invalid");

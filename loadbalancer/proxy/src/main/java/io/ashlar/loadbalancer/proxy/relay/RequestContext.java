@@ -105,7 +105,9 @@ final class RequestContext implements Template.Values {
     for (int index = 0; index < headers.size(); index++) {
       HeaderName name = headers.kind(index);
       boolean isReplaced =
-          (startsTrace && name == HeaderName.TRACEPARENT)
+          (startsTrace
+                  && (name == HeaderName.TRACEPARENT
+                      || headers.name(index).equalsIgnoreCase("tracestate")))
               || (strippedPrefix != null && name == HeaderName.X_FORWARDED_PREFIX);
       if (name.isInRequests(sender.isTrusted())
           && !isReplaced
