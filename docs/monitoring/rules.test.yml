@@ -21,11 +21,10 @@ tests:
       - {series: 'ashlar_proxy_request_duration_seconds_count', values: 0+50x59 3000+50x119 9000+50x480}
       - {series: 'ashlar_proxy_access_log_dropped_total', values: 0x59 1x600}
       - {series: 'ashlar_rpc_server_errors_total', values: 0+0x59 0+50x119 6000+0x480}
-      - {series: 'ashlar_rpc_server_calls_total', values: 0+50x59 3000+50x119 9000+50x480}
-      - {series: 'ashlar_rpc_client_errors_total', values: 0+0x59 0+50x119 6000+0x480}
-      - {series: 'ashlar_rpc_client_calls_total', values: 0+50x59 3000+50x119 9000+50x480}
-      - {series: 'ashlar_rpc_server_duration_seconds_bucket{le="1.0"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_rpc_server_duration_seconds_count', values: 0+50x59 3000+50x119 9000+50x480}
+      - {series: 'ashlar_rpc_client_errors_total', values: 0+0x59 0+50x119 6000+0x480}
+      - {series: 'ashlar_rpc_client_duration_seconds_count', values: 0+50x59 3000+50x119 9000+50x480}
+      - {series: 'ashlar_rpc_server_duration_seconds_bucket{le="1.0"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_raft_leader_known', values: 1x59 0x119 1x480}
       - {series: 'ashlar_raft_failed', values: 0x59 1x119 0x480}
       - {series: 'ashlar_kv_calls_total{outcome="other"}', values: 0+0x59 0+50x119 6000+0x480}
@@ -103,9 +102,9 @@ tests:
     interval: 5s
     input_series:
       - {series: 'ashlar_rpc_server_errors_total{method="zero"}', values: 0x29 1x30}
-      - {series: 'ashlar_rpc_server_calls_total{method="zero"}', values: 0+1x60}
+      - {series: 'ashlar_rpc_server_duration_seconds_count{method="zero"}', values: 0+1x60}
       - {series: 'ashlar_rpc_server_errors_total{method="born"}', values: _x30 1x30}
-      - {series: 'ashlar_rpc_server_calls_total{method="born"}', values: 0+1x60}
+      - {series: 'ashlar_rpc_server_duration_seconds_count{method="born"}', values: 0+1x60}
     promql_expr_test:
       - expr: count by (alertname, method) (ALERTS)
         eval_time: 3m
@@ -115,7 +114,7 @@ tests:
     interval: 5s
     input_series:
       - {series: ashlar_rpc_server_errors_total, values: 0+1x29 0+1x30}
-      - {series: ashlar_rpc_server_calls_total, values: 0+1000x29 0+1000x30}
+      - {series: ashlar_rpc_server_duration_seconds_count, values: 0+1000x29 0+1000x30}
       - {series: ashlar_raft_leader_known, values: 1x20 0 0 0 1x40}
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS[5m])', eval_time: 5m, exp_samples: []}

@@ -199,7 +199,7 @@
     </dependency>
     <dependency>
       <groupId>io.zipkin.reporter2</groupId>
-      <artifactId>zipkin-sender-urlconnection</artifactId>
+      <artifactId>zipkin-reporter</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -29,7 +29,10 @@ groups:
           runbook_url: docs/monitoring/runbooks.md#proxyslow
 
       - alert: AccessLogLinesLost
-        expr: sum by (job, instance) (increase(ashlar_proxy_access_log_dropped_total[10m])) > 0
+        expr: |
+          sum by (job, instance) (increase(ashlar_proxy_access_log_dropped_total[10m])) > 0
+          or # a loss before the first scrape
+          sum by (job, instance) (ashlar_proxy_access_log_dropped_total unless last_over_time(ashlar_proxy_access_log_dropped_total[10m] offset 10m)) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has lost lines of its access log"

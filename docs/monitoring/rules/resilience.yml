@@ -4,7 +4,7 @@ groups:
     interval: 5s # The factor 5 turns samples into seconds.
     rules:
       - record: ashlar:circuit_open:bad
-        expr: max by (job, name) (ashlar_resilience_circuitbreaker_state{state="open"}) > bool 0
+        expr: max by (job, name) (ashlar_resilience_circuitbreaker_state{state=~"open|forced_open"}) > bool 0
       - alert: CircuitOpen
         expr: 5 * sum_over_time(ashlar:circuit_open:bad[1h]) >= 20 and max_over_time(ashlar:circuit_open:bad[1m]) == 1
         labels: {severity: page}

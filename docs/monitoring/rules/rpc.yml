@@ -5,11 +5,11 @@ groups:
     rules:
       - alert: RpcServerErrors
         expr: |
-          (    sum by (job, method) (rate(ashlar_rpc_server_errors_total[1h])) / sum by (job, method) (rate(ashlar_rpc_server_calls_total[1h])) > 14.4 * 0.001
-           and sum by (job, method) (rate(ashlar_rpc_server_errors_total[5m])) / sum by (job, method) (rate(ashlar_rpc_server_calls_total[5m])) > 14.4 * 0.001)
+          (    sum by (job, method) (rate(ashlar_rpc_server_errors_total[1h])) / sum by (job, method) (rate(ashlar_rpc_server_duration_seconds_count[1h])) > 14.4 * 0.001
+           and sum by (job, method) (rate(ashlar_rpc_server_errors_total[5m])) / sum by (job, method) (rate(ashlar_rpc_server_duration_seconds_count[5m])) > 14.4 * 0.001)
           or
-          (    sum by (job, method) (rate(ashlar_rpc_server_errors_total[6h])) / sum by (job, method) (rate(ashlar_rpc_server_calls_total[6h])) > 6 * 0.001
-           and sum by (job, method) (rate(ashlar_rpc_server_errors_total[30m])) / sum by (job, method) (rate(ashlar_rpc_server_calls_total[30m])) > 6 * 0.001)
+          (    sum by (job, method) (rate(ashlar_rpc_server_errors_total[6h])) / sum by (job, method) (rate(ashlar_rpc_server_duration_seconds_count[6h])) > 6 * 0.001
+           and sum by (job, method) (rate(ashlar_rpc_server_errors_total[30m])) / sum by (job, method) (rate(ashlar_rpc_server_duration_seconds_count[30m])) > 6 * 0.001)
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.method }} fails in {{ $labels.job }}"
@@ -17,11 +17,11 @@ groups:
 
       - alert: RpcClientErrors
         expr: |
-          (    sum by (job, method) (rate(ashlar_rpc_client_errors_total[1h])) / sum by (job, method) (rate(ashlar_rpc_client_calls_total[1h])) > 14.4 * 0.001
-           and sum by (job, method) (rate(ashlar_rpc_client_errors_total[5m])) / sum by (job, method) (rate(ashlar_rpc_client_calls_total[5m])) > 14.4 * 0.001)
+          (    sum by (job, method) (rate(ashlar_rpc_client_errors_total[1h])) / sum by (job, method) (rate(ashlar_rpc_client_duration_seconds_count[1h])) > 14.4 * 0.001
+           and sum by (job, method) (rate(ashlar_rpc_client_errors_total[5m])) / sum by (job, method) (rate(ashlar_rpc_client_duration_seconds_count[5m])) > 14.4 * 0.001)
           or
-          (    sum by (job, method) (rate(ashlar_rpc_client_errors_total[6h])) / sum by (job, method) (rate(ashlar_rpc_client_calls_total[6h])) > 6 * 0.001
-           and sum by (job, method) (rate(ashlar_rpc_client_errors_total[30m])) / sum by (job, method) (rate(ashlar_rpc_client_calls_total[30m])) > 6 * 0.001)
+          (    sum by (job, method) (rate(ashlar_rpc_client_errors_total[6h])) / sum by (job, method) (rate(ashlar_rpc_client_duration_seconds_count[6h])) > 6 * 0.001
+           and sum by (job, method) (rate(ashlar_rpc_client_errors_total[30m])) / sum by (job, method) (rate(ashlar_rpc_client_duration_seconds_count[30m])) > 6 * 0.001)
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.method }} fails in {{ $labels.job }}"

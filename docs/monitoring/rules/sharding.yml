@@ -4,14 +4,20 @@ groups:
     interval: 5s # The factor 5 turns samples into seconds.
     rules:
       - alert: SagaStuck
-        expr: sum by (job, name) (increase(ashlar_sharding_sagas_stuck_total[10m])) > 0
+        expr: |
+          sum by (job, name) (increase(ashlar_sharding_sagas_stuck_total[10m])) > 0
+          or # a loss before the first scrape
+          sum by (job, name) (ashlar_sharding_sagas_stuck_total unless last_over_time(ashlar_sharding_sagas_stuck_total[10m] offset 10m)) > 0
         labels: {severity: ticket}
         annotations:
           summary: "A saga of {{ $labels.name }} is stuck"
           runbook_url: docs/monitoring/runbooks.md#sagastuck
 
       - alert: CommitsLost
-        expr: sum by (job, name) (increase(ashlar_sharding_commits_lost_total[10m])) > 0
+        expr: |
+          sum by (job, name) (increase(ashlar_sharding_commits_lost_total[10m])) > 0
+          or # a loss before the first scrape
+          sum by (job, name) (ashlar_sharding_commits_lost_total unless last_over_time(ashlar_sharding_commits_lost_total[10m] offset 10m)) > 0
         labels: {severity: page}
         annotations:
           summary: "A failover of {{ $labels.name }} may have lost commits"

@@ -10,7 +10,6 @@ import io.ashlar.examples.shop.attack.Visitor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -128,7 +127,6 @@ class MonitoringTest {
     try (ModuleWorkload modules = new ModuleWorkload(data)) {
       page = firstPage + modules.scrapeWithProxyAndShipper();
     }
-    Files.writeString(Path.of("target/series.txt"), page);
 
     assertThat(missingIn(page)).isEmpty();
 
@@ -178,7 +176,8 @@ class MonitoringTest {
             shop.visitor()
                 .get("/actuator/prometheus", "Accept", "application/openmetrics-text")
                 .body())
-        .containsPattern("http_server_requests_seconds_bucket.* # \\{.*trace_id=");
+        .containsPattern("http_server_requests_seconds_bucket.* # \\{.*trace_id=")
+        .doesNotContainPattern("_count.* # ");
     assertThat(SPANS.toString()).doesNotContain("actuator", "@shop.example");
   }
 

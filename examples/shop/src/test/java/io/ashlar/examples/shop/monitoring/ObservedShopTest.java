@@ -108,7 +108,7 @@ class ObservedShopTest {
     return Awaitility.await()
         .pollInSameThread()
         .pollInterval(Duration.ofSeconds(1))
-        .atMost(Duration.ofMinutes(3))
+        .atMost(Duration.ofMinutes(2))
         .until(value, condition);
   }
 
@@ -122,7 +122,7 @@ class ObservedShopTest {
         .map(span ->
             span.at("/localEndpoint/serviceName").asString()
                 + ": "
-                + span.path("name").asString("")
+                + span.path("name").asString("").replace("io.ashlar.examples.shop.contract.", "")
                 + (span.path("tags").has("error") ? " failed" : ""))
         .toList();
   }
