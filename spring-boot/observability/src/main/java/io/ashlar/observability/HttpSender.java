@@ -22,7 +22,8 @@ import zipkin2.reporter.Encoding;
  * redirect for a success. Thread-safe.
  */
 final class HttpSender extends BytesMessageSender.Base {
-  private static final Pattern ENDPOINT = Pattern.compile("(https?://)(?:([^/@]+)@)?([^/@]+/.+)");
+  private static final Pattern ENDPOINT =
+      Pattern.compile("(https?://)(?:([^/@]+)@)?([^/@]+/[^@]+)");
   private static final int TIMEOUT_MILLIS = 10_000;
 
   private final URI url;
@@ -34,8 +35,9 @@ final class HttpSender extends BytesMessageSender.Base {
     if (!parts.matches()) {
       throw new IllegalArgumentException(
           "endpoint="
-              + endpoint.toString().replaceFirst("//.*@", "//")
-              + ", must be a URL such as http://localhost:9411/api/v2/spans");
+              + endpoint.toString().replaceFirst("//.*@", "//***@")
+              + ", must be a URL such as http://localhost:9411/api/v2/spans;"
+              + " percent-encode a / or @ in the password");
     }
     url = URI.create(parts.group(1) + parts.group(3));
     String user = parts.group(2);

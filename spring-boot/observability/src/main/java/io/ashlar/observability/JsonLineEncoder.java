@@ -67,7 +67,8 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
   /**
    * Masks the values whose names contain a further word. In XML: {@code <secret>iban</secret>}.
    *
-   * @param word compared without regard to case
+   * @param word matches whole words of a name in any spelling: {@code card_number} also matches
+   *     {@code newCardNumber}, and {@code pin} does not match {@code shipping}
    * @throws IllegalArgumentException if the word is blank
    */
   public void addSecret(String word) {

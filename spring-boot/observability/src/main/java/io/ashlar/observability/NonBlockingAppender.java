@@ -31,7 +31,8 @@ import org.slf4j.event.KeyValuePair;
  * rejects, for example because the disk is full, are lost, too. Each loss is counted for {@link
  * LoggingMetrics}, and a warning with the count is written as soon as that is possible.
  *
- * <p>Logback's {@code AsyncAppender} either blocks or drops errors, and counts nothing.
+ * <p>Logback's {@code AsyncAppender} either blocks or drops errors, and counts nothing. Lines that
+ * the destination logs while it writes are ignored, as they are without a queue.
  *
  * <p>When the JVM exits, a hook writes the queued lines. From then on callers wait for their lines,
  * so that those of other hooks are written, too. Thread-safe. Needs {@code
@@ -129,6 +130,9 @@ public final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggi
 
   @Override
   protected void append(ILoggingEvent event) {
+    if (Thread.currentThread().equals(writer)) {
+      return; // A destination that logs would feed itself indefinitely.
+    }
     try {
       queue.add(
           Line.of(event, includeCallerData ? event.getCallerData() : new StackTraceElement[0]));

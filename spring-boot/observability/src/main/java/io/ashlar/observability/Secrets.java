@@ -22,6 +22,10 @@ final class Secrets {
       "pass(?:word|wd|phrase)|pwd|secret|(?<!fencing[ _-]?)token|credential|(?:api|access|private)[-_.]?key"
           + "|session[-_.]?id|authorization|cookie";
 
+  /** The edge of a word, also inside a name in camel case. */
+  private static final String EDGE =
+      "(?-i:(?<![A-Za-z])|(?![A-Za-z])|(?<=[a-z])(?=[A-Z])|(?=[A-Z][a-z]))";
+
   /** These headers have several words. */
   private static final Pattern HEADER =
       Pattern.compile("((?:authorization|cookie)\\\\?[\"']? ?[=:] ?)[^\\r\\n]++", CASE_INSENSITIVE);
@@ -38,27 +42,37 @@ final class Secrets {
   private static final Pattern PRIVATE_KEY =
       Pattern.compile("(PRIVATE KEY-----)[\\w\\s+/=\\\\]{16,}+");
 
+  private static final Pattern WORD = Pattern.compile("[\\w-]*+");
+
   private final Pattern name;
   private final List<Pattern> named;
 
   /** Recognizes the usual names, and these. */
   Secrets(List<String> furtherNames) {
     String names =
-        Stream.concat(
-                Stream.of(NAMES),
-                furtherNames.stream().map(word -> Pattern.quote(word.toLowerCase(Locale.ROOT))))
+        Stream.concat(Stream.of(NAMES), furtherNames.stream().map(Secrets::inAnySpelling))
             .collect(Collectors.joining("|", "(?:", ")"));
     name = Pattern.compile(names, CASE_INSENSITIVE);
     // A value without quotes may have spaces, so only the next name or the end of the line ends it.
     String value =
-        "(?:\\\\\".*?(?:\\\\\"|$)|\".*?(?:(?<!\\\\)\"|$)|'[^']*+'?|\\[[^\\]]*+]?|[^\\r\\n]+?(?=[,;& ] ?[\\w.-]{1,40}+=|[\\r\\n]|$))";
+        "(?:\\\\\".*?(?:\\\\\"|$)|\".*?(?:(?<!\\\\)\"|$)|'[^']*+'?|\\[[^\\]]*+]?|[^\\r\\n]+?(?=[,;& ] ?[\\w.-]{1,40}+=| HTTP/\\d|[\\r\\n]|$))";
     String suffix = "[\\w-]{0,20}+";
     int flags = CASE_INSENSITIVE | Pattern.DOTALL;
+    // BadCredentialsException is followed by a message, not by a secret.
+    String noClass = "(?!(?<=(?-i:Exception|Error)): )";
+    String separator = "\\\\?[\"']? ?(?:=>|[=:]|%3D)(?:\\r?\\n {1,40}+| )?";
     Pattern assignment =
-        Pattern.compile("(" + names + suffix + "\\\\?[\"']? ?(?:=>|[=:]|%3D) ?)" + value, flags);
+        Pattern.compile("(" + names + suffix + noClass + separator + ")" + value, flags);
     Pattern element = Pattern.compile("(<[\\w:]{0,20}?" + names + "[^<>]{0,200}+>)[^<]++", flags);
     Pattern option = Pattern.compile("(--[\\w-]{0,20}?" + names + suffix + " )\\S++", flags);
     named = List.of(HEADER, element, option, assignment);
+  }
+
+  /** With {@code card_number}, it matches {@code cardNumber}; with {@code pin}, not "shipping". */
+  private static String inAnySpelling(String name) {
+    return Stream.of(name.split("(?<=\\w)[-_. ](?=\\w)|(?<=[a-z])(?=[A-Z])", -1))
+        .map(word -> Pattern.quote(word.toLowerCase(Locale.ROOT)))
+        .collect(Collectors.joining("[-_. ]?", EDGE, "s?" + EDGE));
   }
 
   /** Returns whether the whole value of a field with this name is a secret. */
@@ -68,6 +82,10 @@ final class Secrets {
   }
 
   String mask(String text) {
+    // Most values are ids and single words, which none of the patterns can match.
+    if (WORD.matcher(text).matches()) {
+      return text;
+    }
     String masked = mask(text, List.of(PRIVATE_KEY, BEARER, JSON_WEB_TOKEN, URL_PASSWORD));
     return name.matcher(masked).find() ? mask(masked, named) : masked;
   }

@@ -59,7 +59,7 @@ public final class ZipkinSpanExporter implements SpanExporter {
    * Creates an exporter. The server need not be running yet.
    *
    * @param endpoint such as {@code http://localhost:9411/api/v2/spans}. A user and a password in it
-   *     are sent by basic authentication
+   *     are sent by basic authentication; percent-encode their special characters
    * @return the exporter, with time-outs of 10 seconds
    * @throws IllegalArgumentException if the endpoint is no HTTP URL with a path
    */
@@ -69,33 +69,54 @@ public final class ZipkinSpanExporter implements SpanExporter {
 
   @Override
   public CompletableResultCode export(Collection<SpanData> spans) {
-    int sent = 0;
+    int handled = 0;
+    boolean isComplete = true;
     try {
-      List<byte[]> message = new ArrayList<>();
-      int bytes = 0;
-      for (SpanData span : spans) {
-        byte[] encoded = SpanBytesEncoder.JSON_V2.encode(convert(span));
-        message.add(encoded);
-        bytes += encoded.length;
-        if (bytes >= sender.messageMaxBytes() || sent + message.size() == spans.size()) {
+      for (List<byte[]> message : split(spans)) {
+        try {
           sender.send(message);
-          sent += message.size();
-          message.clear();
-          bytes = 0;
+        } catch (IOException e) {
+          if (message.get(0).length <= sender.messageMaxBytes()) {
+            throw e;
+          }
+          // The server may have rejected only this oversized span.
+          countLoss(1, e);
+          isComplete = false;
         }
+        handled += message.size();
       }
-      if (isFailing.getAndSet(false)) {
-        LOG.atInfo().addKeyValue("lost", lost.sum()).log("Spans are exported again");
-      }
-      return CompletableResultCode.ofSuccess();
     } catch (IOException | RuntimeException e) {
-      lost.add(spans.size() - sent);
-      if (!isFailing.getAndSet(true)) {
-        LOG.atWarn()
-            .addKeyValue("cause", e)
-            .log("Spans are lost until {} responds: {}", sender, e.toString());
+      countLoss(spans.size() - handled, e);
+      isComplete = false;
+    }
+    if (isComplete && isFailing.getAndSet(false)) {
+      LOG.atInfo().addKeyValue("lost", lost.sum()).log("Spans are exported again");
+    }
+    return isComplete ? CompletableResultCode.ofSuccess() : CompletableResultCode.ofFailure();
+  }
+
+  /** Returns the messages for the sender. A span above its limit has a message of its own. */
+  private List<List<byte[]>> split(Collection<SpanData> spans) {
+    List<List<byte[]>> messages = new ArrayList<>();
+    long bytes = 0;
+    for (SpanData span : spans) {
+      byte[] encoded = SpanBytesEncoder.JSON_V2.encode(convert(span));
+      bytes += encoded.length;
+      if (messages.isEmpty() || bytes > sender.messageMaxBytes()) {
+        messages.add(new ArrayList<>());
+        bytes = encoded.length;
       }
-      return CompletableResultCode.ofFailure();
+      messages.get(messages.size() - 1).add(encoded);
+    }
+    return messages;
+  }
+
+  private void countLoss(int spans, Exception cause) {
+    lost.add(spans);
+    if (!isFailing.getAndSet(true)) {
+      LOG.atWarn()
+          .addKeyValue("cause", cause)
+          .log("Spans are lost until {} accepts them: {}", sender, cause.toString());
     }
   }
 
@@ -122,8 +143,12 @@ public final class ZipkinSpanExporter implements SpanExporter {
           }
         });
     data.getAttributes()
-        .forEach((key, value) ->
-            span.putTag(key.getKey(), value instanceof List ? json(value) : value.toString()));
+        .forEach((key, value) -> {
+          // For Zipkin, a span has failed if it has this tag, whatever its value.
+          if (!key.getKey().equals("error") || !value.toString().equals("false")) {
+            span.putTag(key.getKey(), value instanceof List ? json(value) : value.toString());
+          }
+        });
     for (EventData event : data.getEvents()) {
       String text =
           event.getAttributes().isEmpty()
@@ -131,9 +156,12 @@ public final class ZipkinSpanExporter implements SpanExporter {
               : json(event.getName()) + ":" + json(event.getAttributes());
       span.addAnnotation(NANOSECONDS.toMicros(event.getEpochNanos()), Values.truncate(text));
     }
-    if (data.getStatus().getStatusCode() == StatusCode.ERROR) {
-      String description = data.getStatus().getDescription();
-      span.putTag("error", description.isEmpty() ? "true" : Values.truncate(description));
+    StatusCode status = data.getStatus().getStatusCode();
+    if (status != StatusCode.UNSET) {
+      span.putTag("otel.status_code", status.name());
+    }
+    if (status == StatusCode.ERROR) {
+      span.putTag("error", Values.truncate(data.getStatus().getDescription()));
     }
     return span.build();
   }

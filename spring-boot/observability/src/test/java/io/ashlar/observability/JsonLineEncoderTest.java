@@ -58,6 +58,10 @@ class JsonLineEncoderTest {
         "jdbc:postgresql://db/shop?user=shop&password=hunter2",
         "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG\nhunter2\n-----END PRIVATE KEY-----",
         "IBAN=hunter2",
+        "newCardNumber=hunter2",
+        "card-numbers=hunter2",
+        "PINCode=hunter2",
+        "password:\n  hunter2",
         "Login[password=correct horse hunter2, user=a]",
         "password=a&hunter2",
         "password => hunter2",
@@ -66,7 +70,7 @@ class JsonLineEncoderTest {
         "next=%2Fa%3Ftoken%3Dhunter2"
       })
   void masksASecretEverywhere(String text) {
-    encoder.addSecret("iban");
+    List.of("iban", "card_number", "PIN").forEach(encoder::addSecret);
     context.getMDCAdapter().put("request", text);
 
     JsonNode line =
@@ -84,9 +88,14 @@ class JsonLineEncoderTest {
         "the password is wrong",
         "https://shop:8443/users/ann@shop.example",
         "user=ann took 5 tokens",
-        "fencing token=42"
+        "fencing token=42",
+        "shipping=express PING=3",
+        "a.BadCredentialsException: expired at noon",
+        "GET /reset?token=*** HTTP/1.1 500"
       })
   void leavesOtherTextAlone(String text) {
+    encoder.addSecret("PIN");
+
     assertThat(encode(text, null).get("message").asString()).isEqualTo(text);
   }
 

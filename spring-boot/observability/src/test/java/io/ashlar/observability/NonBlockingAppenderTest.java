@@ -334,4 +334,23 @@ class NonBlockingAppenderTest {
     assertThat(disk.written.get(0).getThrowableProxy())
         .isInstanceOf(ch.qos.logback.classic.spi.ThrowableProxyVO.class);
   }
+
+  @Test
+  void destinationThatLogsDoesNotFeedItself() {
+    List<String> written = new CopyOnWriteArrayList<>();
+    start(
+        new UnsynchronizedAppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            log.info("sent");
+            written.add(event.getMessage());
+          }
+        });
+
+    log.info("a");
+    await().forever().until(() -> !written.isEmpty());
+    drain();
+
+    assertThat(written).containsExactly("a");
+  }
 }

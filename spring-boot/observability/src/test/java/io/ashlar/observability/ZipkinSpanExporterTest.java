@@ -44,9 +44,12 @@ class ZipkinSpanExporterTest {
         "/api/v2/spans",
         exchange -> {
           try (exchange) {
-            Logs.JSON
-                .readTree(new GZIPInputStream(exchange.getRequestBody()).readAllBytes())
-                .forEach(received::add);
+            byte[] body = new GZIPInputStream(exchange.getRequestBody()).readAllBytes();
+            if (body.length > 1_000_000) {
+              exchange.sendResponseHeaders(413, -1);
+              return;
+            }
+            Logs.JSON.readTree(body).forEach(received::add);
             authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.sendResponseHeaders(status, -1);
           }
@@ -120,9 +123,7 @@ class ZipkinSpanExporterTest {
     assertThat(received)
         .map(span -> span.path("kind").asString(""))
         .containsExactly("", "SERVER", "CLIENT", "PRODUCER", "CONSUMER");
-    assertThat(received)
-        .allMatch(
-            span -> !span.has("parentId") && span.at("/tags/error").asString().equals("true"));
+    assertThat(received).allMatch(span -> !span.has("parentId") && span.get("tags").has("error"));
   }
 
   @Test
@@ -160,5 +161,33 @@ class ZipkinSpanExporterTest {
     assertThat(received).hasSize(4);
     assertThat(authorizations).hasSizeGreaterThan(1).containsOnly("Basic bWU6YS9i");
     assertThat(exporter.toString()).doesNotContain("me:");
+  }
+
+  @Test
+  void oversizedSpanIsLostWithoutItsNeighbours() {
+    for (int size : new int[] {1, 1_000_000, 1, 1}) {
+      tracer.spanBuilder("a").setAttribute("body", "x".repeat(size)).startSpan().end();
+    }
+    flush();
+
+    assertThat(received).hasSize(3);
+    assertThat(exporter.lostSpans()).isEqualTo(1);
+  }
+
+  @Test
+  void successfulSpanHasNoErrorTag() {
+    tracer.spanBuilder("a").setAttribute("error", false).startSpan().setStatus(StatusCode.OK).end();
+    flush();
+
+    assertThat(received.get(0).get("tags").has("error")).isFalse();
+    assertThat(received.get(0).at("/tags/otel.status_code").asString()).isEqualTo("OK");
+  }
+
+  @Test
+  void passwordThatIsNotEncodedIsRejectedButNotShown() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ZipkinSpanExporter.create(URI.create("http://me:S3/CR@a/api/v2/spans")))
+        .withMessageContaining("percent-encode")
+        .withMessageNotContaining("S3");
   }
 }
