@@ -8,12 +8,17 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The meters of one object in one registry. Thread-safe. */
 final class MeterSet {
+  private static final Logger LOG = LoggerFactory.getLogger(MeterSet.class);
+
   private final MeterRegistry registry;
   private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
   private boolean isRemoved;
+  private boolean hasWarned;
 
   MeterSet(MeterRegistry registry) {
     this.registry = registry;
@@ -27,7 +32,17 @@ final class MeterSet {
     if (isRemoved) {
       return null;
     }
-    registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+    Meter predecessor =
+        registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+    if (predecessor != null && !own.contains(predecessor) && !hasWarned) {
+      hasWarned = true;
+      LOG.atWarn()
+          .addKeyValue("meter", predecessor.getId())
+          .log(
+              "{} replaces the meter of a client or server that is still open; to measure both,"
+                  + " give each a name in its builder",
+              predecessor.getId());
+    }
     M meter = registration.get();
     own.add(meter);
     return meter;

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a retried call
  * counts twice. Closing the client or server removes them, and a successor with the same name
- * replaces them. Needs {@code io.micrometer:micrometer-core}, which is an optional dependency.
+ * replaces them, with a warning if the first is still open. Needs {@code
+ * io.micrometer:micrometer-core}, which is an optional dependency.
  */
 public final class RpcMetrics implements MeterBinder {
   private static final Duration[] BUCKETS =

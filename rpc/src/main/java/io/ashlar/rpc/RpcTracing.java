@@ -8,6 +8,7 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +38,9 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(RpcTracing.class);
   private static final String STATUS = "rpc.status";
 
+  /** The flags of {@code traceparent}, without and with the bit for random ids. */
+  private static final Set<String> UNSAMPLED = Set.of("00", "02");
+
   private final ObservationRegistry registry;
 
   /**
@@ -62,17 +66,20 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
             .start();
     call.attributes().putIfAbsent(this, current != null ? current : attempt);
     call.onEnd(failure -> stop(attempt, failure));
-    offerExemplar(call, attempt);
+    offerSpan(call, call.metadata(), attempt);
   }
 
   @SuppressWarnings("try") // the scope is only closed
-  private static void offerExemplar(Object call, Observation observation) {
+  private static void offerSpan(Object call, Metadata metadata, Observation observation) {
     if (call instanceof Traced traced && !observation.isNoop()) {
-      traced.setSpan(task -> {
-        try (Observation.Scope ignored = observation.openScope()) {
-          task.run();
-        }
-      });
+      String parent = metadata.get("traceparent");
+      traced.setSpan(
+          task -> {
+            try (Observation.Scope ignored = observation.openScope()) {
+              task.run();
+            }
+          },
+          parent == null || !UNSAMPLED.contains(parent.substring(parent.lastIndexOf('-') + 1)));
     }
   }
 
@@ -98,7 +105,7 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
     context.setCarrier(call);
     Observation served = create("ashlar.rpc.server", call.method(), context).start();
     call.onEnd(failure -> stop(served, failure));
-    offerExemplar(call, served);
+    offerSpan(call, call.metadata(), served);
     try (Observation.Scope ignored = served.openScope()) {
       return next.call();
     }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.TcpTransport;
@@ -14,6 +18,7 @@ import io.micrometer.core.instrument.cumulative.CumulativeTimer;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.core.instrument.distribution.pause.PauseDetector;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -22,11 +27,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** What both sides tell the operators and the load balancer. */
 class RpcMetricsTest {
   interface Work {
     String run(String how);
+  }
+
+  interface Later {
+    CompletableFuture<String> run();
   }
 
   private static RpcServer server() {
@@ -99,8 +111,10 @@ class RpcMetricsTest {
     }
   }
 
-  @Test
-  void durationIsRecordedInTheSpanOfItsCallAndCannotFailIt() {
+  @ParameterizedTest
+  @CsvSource({"01, ashlar.rpc.server, ashlar.rpc.client", "00, none, none"})
+  void durationIsRecordedInTheSpanOfASampledCallAndCannotFailIt(
+      String flags, String serverSpan, String clientSpan) {
     ObservationRegistry observations = ObservationRegistry.create();
     observations.observationConfig().observationHandler(context -> true);
     List<String> current = new CopyOnWriteArrayList<>();
@@ -112,7 +126,8 @@ class RpcMetricsTest {
             return new CumulativeTimer(id, clock, config, pauses, TimeUnit.SECONDS) {
               @Override
               protected void recordNonNegative(long amount, TimeUnit unit) {
-                current.add(observations.getCurrentObservation().getContext().getName());
+                Observation span = observations.getCurrentObservation();
+                current.add(span == null ? "none" : span.getContext().getName());
                 throw new IllegalStateException("a broken registry");
               }
             };
@@ -123,6 +138,8 @@ class RpcMetricsTest {
             RpcServer.builder().interceptor(tracing).service(Work.class, how -> how).build();
         RpcClient client =
             RpcClient.builder()
+                .interceptor(call ->
+                    call.setMetadata(call.metadata().with("traceparent", "00-a-b-" + flags)))
                 .interceptor(tracing)
                 .timeout(Duration.ofMinutes(1))
                 .address("localhost", server.port())
@@ -133,9 +150,8 @@ class RpcMetricsTest {
       assertThat(client.service(Work.class).run("a")).isEqualTo("a");
 
       await()
-          .untilAsserted(() ->
-              assertThat(current)
-                  .containsExactlyInAnyOrder("ashlar.rpc.server", "ashlar.rpc.client"));
+          .untilAsserted(
+              () -> assertThat(current).containsExactlyInAnyOrder(serverSpan, clientSpan));
     }
   }
 
@@ -157,5 +173,62 @@ class RpcMetricsTest {
       server.close();
       assertThat(probe.probe(endpoint, Duration.ofSeconds(10)).join()).isFalse();
     }
+  }
+
+  @Test
+  @Timeout(120)
+  void callThatTheClientCancelsIsNoErrorOfTheServer() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    CompletableFuture<Void> entered = new CompletableFuture<>();
+    Later pending =
+        () -> {
+          entered.complete(null);
+          return new CompletableFuture<>();
+        };
+    try (RpcServer server = RpcServer.builder().service(Later.class, pending).build();
+        RpcClient client =
+            RpcClient.builder()
+                .timeout(Duration.ofHours(1))
+                .address("localhost", server.port())
+                .build()) {
+      new RpcMetrics(server).bindTo(registry);
+      CompletableFuture<String> call = client.service(Later.class).run();
+      entered.join();
+
+      call.cancel(true);
+
+      await()
+          .forever()
+          .until(() ->
+              registry.find("ashlar.rpc.server.calls").tag("code", "cancelled").meter() != null);
+      assertThat(registry.get("ashlar.rpc.server.errors").functionCounters())
+          .allMatch(errors -> errors.count() == 0);
+    }
+  }
+
+  @Test
+  void secondClientWithTheSameNameIsReported() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(MeterSet.class);
+    logger.setLevel(Level.WARN);
+    logger.addAppender(log);
+    try (RpcClient first = RpcClient.builder().name("twin").address("localhost", 1).build();
+        RpcClient second = RpcClient.builder().name("twin").address("localhost", 1).build()) {
+      for (RpcClient client : List.of(first, second)) {
+        client.service(Work.class);
+        new RpcMetrics(client).bindTo(registry);
+      }
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .filteredOn(line -> line.contains("twin"))
+        .singleElement()
+        .asString()
+        .contains("give each a name");
   }
 }

@@ -7,6 +7,10 @@ import java.util.concurrent.Executor;
  * ends in any thread.
  */
 public interface Traced {
-  /** Sets an executor that runs a task immediately, with the call's span as the current one. */
-  void setSpan(Executor span);
+  /**
+   * Sets an executor that runs a task immediately, with the call's span as the current one.
+   *
+   * @param maybeSampled false if the span cannot be an exemplar
+   */
+  void setSpan(Executor span, boolean maybeSampled);
 }

@@ -57,8 +57,8 @@ final class InterceptedCall implements OutgoingCall, Traced {
   }
 
   @Override
-  public void setSpan(Executor span) {
-    this.span = span;
+  public void setSpan(Executor span, boolean maybeSampled) {
+    this.span = maybeSampled ? span : null;
   }
 
   @Nullable Executor span() {

@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.security.Principal;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -118,6 +119,7 @@ public class ServedCall extends CallScope
 
   // Written before the call ends.
   private @Nullable Executor span;
+  private boolean maybeSampled;
   private ByteOutput response = NOTHING;
   private @Nullable Failure failure;
 
@@ -139,8 +141,9 @@ public class ServedCall extends CallScope
   }
 
   @Override
-  public final void setSpan(Executor span) {
+  public final void setSpan(Executor span, boolean maybeSampled) {
     this.span = span;
+    this.maybeSampled = maybeSampled;
   }
 
   /** Returns whether the call has streams, and so no deadline once its handler has begun. */
@@ -395,7 +398,10 @@ public class ServedCall extends CallScope
               StatusCode.INVALID_ARGUMENT, "the arguments are malformed: " + problem.getMessage()));
       return;
     }
-    Failure reason = target.formats.failureOf(thrown, method());
+    Failure reason =
+        cancelled && thrown instanceof CancellationException
+            ? cancellation()
+            : target.formats.failureOf(thrown, method());
     Executor traced = span;
     if (traced == null) {
       log(reason, thrown);
@@ -405,6 +411,13 @@ public class ServedCall extends CallScope
     failure = reason;
     ended = true; // From now on, no interceptor can invoke the handler in another thread.
     end(invoked ? reason : reason.notExecuted());
+  }
+
+  /** The caller has left, which is no fault of the handler. */
+  private Failure cancellation() {
+    return deadlineNanos - now() <= 0 && !isStreaming()
+        ? Failure.of(StatusCode.DEADLINE_EXCEEDED, method() + " timed out", null)
+        : Failure.of(StatusCode.CANCELLED, method() + " was cancelled", null);
   }
 
   /** Gives the line the id of the call's trace. */
@@ -440,7 +453,10 @@ public class ServedCall extends CallScope
     }
     ended = true;
     long nanos = now() - startNanos;
-    target.method.stats().add(reason == null ? null : reason.code(), nanos, span);
+    target
+        .method
+        .stats()
+        .add(reason == null ? null : reason.code(), nanos, maybeSampled ? span : null);
     handlers.endLoad(loadBefore, nanos);
     releasePermit();
     releaseRequest();
