@@ -1,14 +1,10 @@
 package io.ashlar.messaging.engine;
 
 import io.ashlar.messaging.Envelope;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.slf4j.MDC;
 
 /** The W3C trace context of the current thread, as tracers publish it in SLF4J's MDC. */
@@ -16,30 +12,7 @@ public final class TraceParent {
   private static final Pattern VALID =
       Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}");
 
-  private static final List<String> HEADERS =
-      List.of(Envelope.TRACEPARENT, "tracestate", "baggage");
-
   private TraceParent() {}
-
-  /** Returns the headers of W3C as one string, a line for each. */
-  public static String encode(Map<String, String> headers) {
-    return HEADERS.stream()
-        .map(name -> headers.getOrDefault(name, ""))
-        .collect(Collectors.joining("\n"))
-        .stripTrailing();
-  }
-
-  /** Returns the headers in the result of {@link #encode}. */
-  public static Map<String, String> decode(String encoded) {
-    Map<String, String> headers = new HashMap<>();
-    String[] values = encoded.split("\n", HEADERS.size());
-    for (int i = 0; i < values.length; i++) {
-      if (!values[i].isEmpty()) {
-        headers.put(HEADERS.get(i), values[i]);
-      }
-    }
-    return headers;
-  }
 
   /** Returns the current context. */
   public static Optional<String> current() {

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The observation {@code ashlar.messaging.send} is a child of the sender's current one. Each
  * attempt of a handler is an {@code ashlar.messaging.process}, and a child of that. The pause
- * between the two is the time in the outbox and the broker. A task keeps only the headers of W3C:
- * {@code traceparent}, {@code tracestate} and {@code baggage}.
+ * between the two is the time in the outbox and the broker. Messages and tasks keep the headers of
+ * any propagator.
  *
  * <p>Thread-safe. Needs {@code io.micrometer:micrometer-observation}.
  */

@@ -1,7 +1,6 @@
 package io.ashlar.messaging.task;
 
 import io.ashlar.messaging.Envelope;
-import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
@@ -45,7 +44,7 @@ final class Lease {
     long timeoutMillis = reply.number();
     timeout = timeoutMillis == 0 ? defaultTimeout : Duration.ofMillis(timeoutMillis);
     scheduledAt = Instant.ofEpochMilli(reply.number());
-    traceHeaders = TraceParent.decode(reply.string());
+    traceHeaders = TraceHeaders.decode(reply.string());
     traceparent = traceHeaders.getOrDefault(Envelope.TRACEPARENT, "");
     startBy = Waits.after(maxWait);
   }

@@ -56,11 +56,13 @@ class MessagingTracingTest {
 
     private <C> String extract(ReceiverContext<C> context) {
       assertThat(context.getGetter().get(context.getCarrier(), "baggage")).isEqualTo("tenant=a");
+      assertThat(context.getGetter().get(context.getCarrier(), "X-B3-TraceId")).isEqualTo("a:b");
       return context.getGetter().get(context.getCarrier(), "traceparent");
     }
 
     private <C> void inject(SenderContext<C> context) {
       context.getSetter().set(context.getCarrier(), "baggage", "tenant=a");
+      context.getSetter().set(context.getCarrier(), "X-B3-TraceId", "a:b");
       context.getSetter().set(context.getCarrier(), "traceparent", context.get(String.class));
     }
 

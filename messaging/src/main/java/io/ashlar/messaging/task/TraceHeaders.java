@@ -1,0 +1,46 @@
+package io.ashlar.messaging.task;
+
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.format.Sequence;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+
+/** The headers of any propagator, such as W3C or B3, as one field of a task. */
+final class TraceHeaders {
+  private static final Set<String> OTHERS =
+      Set.of(
+          Envelope.ID,
+          Envelope.PRODUCED_AT,
+          Sequence.HEADER,
+          TaskOptions.ID,
+          TaskOptions.AT,
+          TaskOptions.DELAY,
+          TaskOptions.PRIORITY,
+          TaskOptions.TIMEOUT);
+
+  private TraceHeaders() {}
+
+  /** Returns a line {@code name:value} for each header that is not an option of the task. */
+  static String encode(Map<String, String> headers) {
+    StringJoiner lines = new StringJoiner("\n");
+    headers.forEach((name, value) -> {
+      if (!OTHERS.contains(name)) {
+        lines.add((name + ":" + value).replace('\n', ' '));
+      }
+    });
+    return lines.toString();
+  }
+
+  static Map<String, String> decode(String encoded) {
+    Map<String, String> headers = new HashMap<>();
+    for (String line : encoded.split("\n", -1)) {
+      int colon = line.indexOf(':');
+      if (colon > 0) {
+        headers.put(line.substring(0, colon), line.substring(colon + 1));
+      }
+    }
+    return headers;
+  }
+}
