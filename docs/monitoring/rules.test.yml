@@ -118,3 +118,13 @@ tests:
       - {series: ashlar_raft_leader_known, values: 1x20 0 0 0 1x40}
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS[5m])', eval_time: 5m, exp_samples: []}
+
+  - name: a loss before the first scrape alerts, but not again after a gap in the scrapes
+    interval: 15s
+    input_series:
+      - {series: ashlar_logging_lost_total, values: 40x100 _x48 40x100}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="LogLinesLost"}', value: 1}]
+      - {expr: 'count_over_time(ALERTS[30m])', eval_time: 50m, exp_samples: []}

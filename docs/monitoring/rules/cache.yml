@@ -19,7 +19,7 @@ groups:
         expr: |
           sum by (job, cache) (increase(cache_write_given_up_total[10m])) > 0
           or # a loss before the first scrape
-          sum by (job, cache) (cache_write_given_up_total unless last_over_time(cache_write_given_up_total[10m] offset 10m)) > 0
+          sum by (job, cache) (cache_write_given_up_total unless last_over_time(cache_write_given_up_total[1d] offset 10m)) > 0
         labels: {severity: page}
         annotations:
           summary: "The cache {{ $labels.cache }} has given up changes"

@@ -16,7 +16,7 @@ groups:
         expr: |
           sum by (job, instance) (increase(ashlar_coordination_locks_lost_total[10m])) > 0
           or # a loss before the first scrape
-          sum by (job, instance) (ashlar_coordination_locks_lost_total unless last_over_time(ashlar_coordination_locks_lost_total[10m] offset 10m)) > 0
+          sum by (job, instance) (ashlar_coordination_locks_lost_total unless last_over_time(ashlar_coordination_locks_lost_total[1d] offset 10m)) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has lost a lock while it held it"

@@ -16,7 +16,7 @@ groups:
         expr: |
           sum by (job, instance, level) (increase(ashlar_logging_lost_total[10m])) > 0
           or # a loss before the first scrape
-          sum by (job, instance, level) (ashlar_logging_lost_total unless last_over_time(ashlar_logging_lost_total[10m] offset 10m)) > 0
+          sum by (job, instance, level) (ashlar_logging_lost_total unless last_over_time(ashlar_logging_lost_total[1d] offset 10m)) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has lost log lines of the level {{ $labels.level }}"

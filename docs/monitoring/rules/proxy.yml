@@ -32,7 +32,7 @@ groups:
         expr: |
           sum by (job, instance) (increase(ashlar_proxy_access_log_dropped_total[10m])) > 0
           or # a loss before the first scrape
-          sum by (job, instance) (ashlar_proxy_access_log_dropped_total unless last_over_time(ashlar_proxy_access_log_dropped_total[10m] offset 10m)) > 0
+          sum by (job, instance) (ashlar_proxy_access_log_dropped_total unless last_over_time(ashlar_proxy_access_log_dropped_total[1d] offset 10m)) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has lost lines of its access log"

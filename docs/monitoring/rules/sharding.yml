@@ -7,7 +7,7 @@ groups:
         expr: |
           sum by (job, name) (increase(ashlar_sharding_sagas_stuck_total[10m])) > 0
           or # a loss before the first scrape
-          sum by (job, name) (ashlar_sharding_sagas_stuck_total unless last_over_time(ashlar_sharding_sagas_stuck_total[10m] offset 10m)) > 0
+          sum by (job, name) (ashlar_sharding_sagas_stuck_total unless last_over_time(ashlar_sharding_sagas_stuck_total[1d] offset 10m)) > 0
         labels: {severity: ticket}
         annotations:
           summary: "A saga of {{ $labels.name }} is stuck"
@@ -17,7 +17,7 @@ groups:
         expr: |
           sum by (job, name) (increase(ashlar_sharding_commits_lost_total[10m])) > 0
           or # a loss before the first scrape
-          sum by (job, name) (ashlar_sharding_commits_lost_total unless last_over_time(ashlar_sharding_commits_lost_total[10m] offset 10m)) > 0
+          sum by (job, name) (ashlar_sharding_commits_lost_total unless last_over_time(ashlar_sharding_commits_lost_total[1d] offset 10m)) > 0
         labels: {severity: page}
         annotations:
           summary: "A failover of {{ $labels.name }} may have lost commits"
