@@ -103,13 +103,21 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
   }
 
   /** Saves the page as it looks in a width and a color scheme. */
-  public void screenshot(Path file, int width, String scheme) throws IOException {
-    call(
-        "Emulation.setDeviceMetricsOverride",
-        Map.of("width", width, "height", 760, "deviceScaleFactor", 1, "mobile", false));
+  void screenshot(Path file, int width, String scheme) throws IOException {
+    resize(width, 760);
     call(
         "Emulation.setEmulatedMedia",
         Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    screenshot(file);
+  }
+
+  public void resize(int width, int height) {
+    call(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+  }
+
+  public void screenshot(Path file) throws IOException {
     Files.write(
         file,
         Base64.getDecoder()

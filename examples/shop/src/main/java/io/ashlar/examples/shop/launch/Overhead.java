@@ -22,7 +22,8 @@ import org.springframework.util.FileSystemUtils;
  * traces, compared with none of them. Two split shops take turns at the same number of orders.
  */
 public final class Overhead implements AutoCloseable {
-  private static final int WARM_UP_ORDERS = 400;
+  private static final int WARM_UP_ORDERS = 600;
+  private static final int WARM_UP_SCRAPES = 40;
   private static final int ORDERS = 200;
   private static final int ROUNDS = 7;
   private static final int CLIENTS = 8;
@@ -79,6 +80,9 @@ public final class Overhead implements AutoCloseable {
   private static void compare(Overhead with, Overhead without) throws IOException {
     System.out.println("warming up");
     with.millisPerOrder(WARM_UP_ORDERS);
+    for (int i = 0; i < WARM_UP_SCRAPES; i++) {
+      with.scrape();
+    }
     without.millisPerOrder(WARM_UP_ORDERS);
     List<Double> percents = new ArrayList<>();
     System.out.println("| round | none, ms | observed, ms | more |\n|--:|--:|--:|--:|");
@@ -115,11 +119,15 @@ public final class Overhead implements AutoCloseable {
         .join();
     Service.await("the last mail", () -> shop.standIns().mails().size() >= goal);
     if (isScraped) {
-      for (URI target : shop.metrics().values()) {
-        Http.text(target);
-      }
+      scrape();
     }
     return shop.cpuTime().minus(before).toNanos() / 1e6 / count;
+  }
+
+  private void scrape() throws IOException {
+    for (URI target : shop.metrics().values()) {
+      Http.text(target);
+    }
   }
 
   private CompletableFuture<?> orderUpTo(long goal) {

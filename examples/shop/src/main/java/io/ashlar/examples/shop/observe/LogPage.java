@@ -27,7 +27,7 @@ final class LogPage {
           "method",
           "target",
           "status");
-  private static final int MAX_VALUE_LENGTH = 240;
+  private static final int MAX_VALUE_LENGTH = 360;
   private static final String HEAD =
       """
       <!doctype html><meta charset="utf-8"><meta name="color-scheme" content="light dark"><title>Logs</title>

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.observability.ZipkinSpanExporter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler.IgnoredMeters;
+import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationPredicate;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
@@ -45,6 +48,17 @@ public class Telemetry {
     return (name, context) ->
         !(context instanceof ServerRequestObservationContext http
             && requireNonNull(http.getCarrier()).getRequestURI().startsWith("/actuator/"));
+  }
+
+  /** Boot would time every observation, but calls and messages have meters of their own. */
+  @Bean
+  DefaultMeterObservationHandler timeOnlyRequests(MeterRegistry meters) {
+    return new DefaultMeterObservationHandler(meters, IgnoredMeters.LONG_TASK_TIMER) {
+      @Override
+      public boolean supportsContext(Observation.Context context) {
+        return context instanceof ServerRequestObservationContext;
+      }
+    };
   }
 
   @Bean

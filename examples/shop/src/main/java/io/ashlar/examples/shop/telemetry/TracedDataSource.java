@@ -11,6 +11,8 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +21,15 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
- * Creates spans for the wait at the pool, for prepared statements and for commits. Outside of a
+ * Creates spans for a long wait at the pool, for prepared statements and for commits. Outside of a
  * sampled trace it returns the pool's own connections, so most requests pay nothing. A span has the
  * text of its statement, but never the parameters.
  */
 final class TracedDataSource extends DelegatingDataSource {
   private static final Logger LOG = LoggerFactory.getLogger(TracedDataSource.class);
+
+  /** Spans for shorter waits would be a quarter of each trace. */
+  private static final Duration MIN_WAIT = Duration.ofMillis(5);
 
   private final Supplier<Tracer> tracer;
 
@@ -38,15 +43,22 @@ final class TracedDataSource extends DelegatingDataSource {
     if (!Span.current().getSpanContext().isSampled()) {
       return borrow();
     }
-    Span span = tracer.get().spanBuilder("get connection").startSpan();
+    Instant start = Instant.now();
+    Connection connection;
     try {
-      return traced(Connection.class, borrow(), "COMMIT");
+      connection = borrow();
     } catch (SQLException e) {
-      span.setStatus(StatusCode.ERROR, String.valueOf(e.getMessage()));
+      waitSince(start).setStatus(StatusCode.ERROR, String.valueOf(e.getMessage())).end();
       throw e;
-    } finally {
-      span.end();
     }
+    if (Instant.now().isAfter(start.plus(MIN_WAIT))) {
+      waitSince(start).end();
+    }
+    return traced(Connection.class, connection, "COMMIT");
+  }
+
+  private Span waitSince(Instant start) {
+    return tracer.get().spanBuilder("get connection").setStartTimestamp(start).startSpan();
   }
 
   /** The caller of an rpc has often given up by now, so no other line would name the cause. */

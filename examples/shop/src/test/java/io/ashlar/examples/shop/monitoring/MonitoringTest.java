@@ -164,7 +164,6 @@ class MonitoringTest {
         assertThat(spanNames(trace))
             .contains(
                 "http post /api/v1/orders",
-                "get connection",
                 "insert",
                 "commit",
                 "resume pay",
@@ -172,6 +171,7 @@ class MonitoringTest {
                 "process orders",
                 "process mails"));
     assertThat(value("shop_orders_retries_total")).isPositive();
+    assertThat(metrics()).doesNotContain("ashlar_messaging_process", "shop_saga_resume");
     assertThat(
             shop.visitor()
                 .get("/actuator/prometheus", "Accept", "application/openmetrics-text")

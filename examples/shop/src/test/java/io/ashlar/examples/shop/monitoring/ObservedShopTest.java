@@ -315,12 +315,20 @@ class ObservedShopTest {
     incidents.run("load 0");
     Files.createDirectories(SCREENSHOTS);
     try (Chromium browser = new Chromium(data.resolve("browser"))) {
+      browser.resize(1_200, 2_200);
+      servers
+          .address(Observatory.JAEGER)
+          .ifPresent(jaeger -> {
+            browser.open(jaeger);
+            browser.awaitText("Jaeger");
+            browser.evaluate("localStorage.setItem('spanNameColumnWidth', '0.45')");
+          });
       for (Picture picture : PICTURES) {
         browser.open(URI.create("about:blank"));
         browser.open(picture.page());
         browser.awaitText(picture.text());
         await(() -> browser.evaluate("String(window.jQuery?.active ?? 0)"), "0"::equals);
-        browser.screenshot(SCREENSHOTS.resolve(picture.name() + ".png"), 1_200, "light");
+        browser.screenshot(SCREENSHOTS.resolve(picture.name() + ".png"));
       }
     }
   }
