@@ -14,5 +14,6 @@ management:
     enable.tasks.scheduled: false
   metrics:
     distribution.slo.http.server.requests: 5ms, 25ms, 100ms, 250ms, 1s, 5s
+    observations.ignored-meters: long-task-timer
   prometheus.metrics.export.properties: # An older Prometheus rejects a scrape with an exemplar on _count.
     "[io.prometheus.exporter.exemplarsOnAllMetricTypes]": false

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 /** The command {@code start}. */
 public final class Main {
@@ -33,7 +34,8 @@ public final class Main {
         return;
       }
       try (HistoryService service =
-          new HistoryService(Step.values()[Integer.parseInt(arguments[0])], database)) {
+          new HistoryService(
+              List.of(Step.values()).get(Integer.parseInt(arguments[0])), database)) {
         System.out.println(
             "Service:  "
                 + service.url()
