@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Set;
+import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -32,11 +33,12 @@ class AshlarObservabilityAutoConfiguration {
   static class Logs {
     @Bean
     MeterBinder ashlarLoggingMetrics() {
-      return registry -> {
-        if (LoggerFactory.getILoggerFactory().getClass().getName().equals(LOGBACK)) {
-          new LoggingMetrics().bindTo(registry);
-        }
-      };
+      return metersOf(LoggerFactory.getILoggerFactory());
+    }
+
+    /** Logback may be on the class path while SLF4J is bound to another library. */
+    static MeterBinder metersOf(ILoggerFactory loggers) {
+      return loggers.getClass().getName().equals(LOGBACK) ? new LoggingMetrics() : registry -> {};
     }
   }
 
