@@ -6,7 +6,7 @@ import io.ashlar.observability.ZipkinSpanExporter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
-import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler.IgnoredMeters;
+import io.micrometer.core.instrument.observation.MeterObservationHandler;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationPredicate;
 import io.opentelemetry.api.OpenTelemetry;
@@ -52,13 +52,31 @@ public class Telemetry {
 
   /** Boot would time every observation, but calls and messages have meters of their own. */
   @Bean
-  DefaultMeterObservationHandler timeOnlyRequests(MeterRegistry meters) {
-    return new DefaultMeterObservationHandler(meters, IgnoredMeters.LONG_TASK_TIMER) {
+  static BeanPostProcessor timeOnlyRequests() {
+    return new BeanPostProcessor() {
       @Override
-      public boolean supportsContext(Observation.Context context) {
-        return context instanceof ServerRequestObservationContext;
+      public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof DefaultMeterObservationHandler all ? new RequestTimers(all) : bean;
       }
     };
+  }
+
+  private record RequestTimers(DefaultMeterObservationHandler timers)
+      implements MeterObservationHandler<Observation.Context> {
+    @Override
+    public boolean supportsContext(Observation.Context context) {
+      return context instanceof ServerRequestObservationContext;
+    }
+
+    @Override
+    public void onStart(Observation.Context context) {
+      timers.onStart(context);
+    }
+
+    @Override
+    public void onStop(Observation.Context context) {
+      timers.onStop(context);
+    }
   }
 
   @Bean
