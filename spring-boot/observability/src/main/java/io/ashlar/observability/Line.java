@@ -18,7 +18,7 @@ record Line(ILoggingEvent event, Severity severity, long bytes) {
   private static final int EVENT_BYTES = 200;
   private static final int ENTRY_BYTES = 80;
 
-  /** Has the text of an exception, but not the objects that the exception refers to. */
+  /** An event with the text of an exception, but not the objects that the exception refers to. */
   private static final class Copy extends LoggingEvent {
     private final @Nullable IThrowableProxy failure;
 

@@ -135,7 +135,7 @@ class MonitoringTest {
         .asString()
         .contains("raft.json", "ashlar_raft_term");
     assertThat(missingIn(page.replace("status=\"5xx\"", "status=\"5\""))).isNotEmpty();
-    assertThat(missingIn(page.replace("method=\"Echo", "operation=\"Echo")))
+    assertThat(missingIn(page.replace("method=\"", "operation=\"")))
         .anyMatch(fault -> fault.endsWith("the label method"));
   }
 
