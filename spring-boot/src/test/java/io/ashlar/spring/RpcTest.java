@@ -139,6 +139,7 @@ class RpcTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Boot 3.5 has no builder for the handler.
   void callsAreObservedOnBothSidesAndLostLogLinesAreMeasured() {
     List<String> started = new CopyOnWriteArrayList<>();
     ObservationRegistry observations = ObservationRegistry.create();
