@@ -59,12 +59,14 @@ class ZipkinSpanExporterTest {
         URI.create("http://me:a%2Fb@127.0.0.1:" + server.getAddress().getPort() + "/api/v2/spans");
     Resource resource =
         Resource.getDefault().toBuilder().put("service.name", "orders").put("zone", "a").build();
+    // snippet: exporter
     exporter = ZipkinSpanExporter.create(endpoint);
     provider =
         SdkTracerProvider.builder()
             .setResource(resource)
             .addSpanProcessor(BatchSpanProcessor.builder(exporter).build())
             .build();
+    // end
     tracer = provider.get("test");
   }
 
