@@ -316,13 +316,6 @@ class ObservedShopTest {
     Files.createDirectories(SCREENSHOTS);
     try (Chromium browser = new Chromium(data.resolve("browser"))) {
       browser.resize(1_200, 2_200);
-      servers
-          .address(Observatory.JAEGER)
-          .ifPresent(jaeger -> {
-            browser.open(jaeger);
-            browser.awaitText("Jaeger");
-            browser.evaluate("localStorage.setItem('spanNameColumnWidth', '0.45')");
-          });
       for (Picture picture : PICTURES) {
         browser.open(URI.create("about:blank"));
         browser.open(picture.page());
