@@ -55,6 +55,7 @@
     <module>examples/rides</module>
     <module>examples/filesystem</module>
     <module>examples/tuning</module>
+    <module>examples/microblog</module>
   </modules>
 
   <properties>

@@ -1,0 +1,90 @@
+package io.ashlar.examples.microblog.feed;
+
+import io.ashlar.examples.microblog.platform.Broadcast;
+import io.ashlar.examples.microblog.platform.Notice;
+import io.ashlar.examples.microblog.platform.PostId;
+import io.ashlar.examples.microblog.social.Graph;
+import io.ashlar.examples.microblog.social.Posts;
+import io.ashlar.resilience.ResilienceException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers posts. Those of an author below the threshold are pushed to each follower's timeline.
+ * The others are only noted in {@link PulledAuthors}. Idempotent and thread-safe.
+ */
+public final class FanOut {
+  /** The writes in flight. More would be faster, and would delay the reads behind them. */
+  private static final int BATCH = 250;
+
+  private static final Logger LOG = LoggerFactory.getLogger(FanOut.class);
+
+  private final Graph graph;
+  private final Posts posts;
+  private final Timelines timelines;
+  private final PulledAuthors pulled;
+  private final IntSupplier threshold;
+  private final Broadcast notices;
+
+  /**
+   * Creates the fan-out.
+   *
+   * @param threshold the number of followers from which an author's posts are pulled
+   */
+  public FanOut(Graph graph, Posts posts, Timelines timelines, PulledAuthors pulled, IntSupplier threshold, Broadcast notices) {
+    this.graph = graph;
+    this.posts = posts;
+    this.timelines = timelines;
+    this.pulled = pulled;
+    this.threshold = threshold;
+    this.notices = notices;
+  }
+
+  /** Shows a new post to its author before the fan-out does. A failure only delays that. */
+  public void showToAuthor(PostId post) {
+    try {
+      timelines.pushBriefly(post.author(), post);
+    } catch (ResilienceException e) {
+      LOG.debug("{} waits for its fan-out", post, e);
+    }
+  }
+
+  /** Makes a post visible to all followers of its author. */
+  public void deliver(PostId post) throws SQLException {
+    if (graph.followerCount(post.author()) >= threshold.getAsInt()) {
+      pulled.add(post);
+      return;
+    }
+    Timeline entry = Timeline.of(post);
+    push(List.of(post.author()), entry);
+    List<String> batch;
+    String last = "";
+    do {
+      batch = graph.followers(post.author(), last, BATCH);
+      push(batch, entry);
+      last = batch.isEmpty() ? "" : batch.get(batch.size() - 1);
+    } while (batch.size() == BATCH);
+    notices.sendLater(Notice.of(Notice.Kind.DELIVERED, post));
+  }
+
+  /**
+   * Copies the earlier posts of an author to a new follower. Call it after the follower's row has
+   * committed: a concurrent post is then found by this method, by its own fan-out, or by both.
+   */
+  public void backfill(String follower, String author) throws SQLException {
+    List<PostId> newest = posts.newestOf(List.of(author), Long.MAX_VALUE, Timeline.CAPACITY + 1);
+    if (!newest.isEmpty()) {
+      push(List.of(follower), Timeline.union(List.of(new Timeline(newest, 0))));
+      notices.sendLater(Notice.of(Notice.Kind.VIEWER, follower));
+    }
+  }
+
+  private void push(List<String> users, Timeline entry) {
+    CompletableFuture.allOf(users.stream().map(user -> timelines.push(user, entry)).toArray(CompletableFuture<?>[]::new)).join();
+  }
+}

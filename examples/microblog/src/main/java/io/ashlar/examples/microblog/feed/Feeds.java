@@ -1,0 +1,123 @@
+package io.ashlar.examples.microblog.feed;
+
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.examples.microblog.platform.Caches;
+import io.ashlar.examples.microblog.platform.PostId;
+import io.ashlar.examples.microblog.social.Post;
+import io.ashlar.examples.microblog.social.Posts;
+import io.ashlar.examples.microblog.social.Viewer;
+import io.ashlar.resilience.Call;
+import io.ashlar.resilience.ResilienceException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Reads feeds, newest first. Thread-safe.
+ *
+ * <p>A page merges three sources of ids: the viewer's timeline, the authors that are pulled, and,
+ * below the timeline's floor, all authors. It then gets the posts from the cache. Unfollowed
+ * authors and deleted posts are filtered here, so that neither needs a fan-out.
+ */
+public final class Feeds {
+  /** Bounds the work for a page in which most posts are deleted. Such a page may be short. */
+  private static final int MAX_ROUNDS = 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Feeds.class);
+
+  /** A query for pulled posts. All followers of the same pulled authors share its result. */
+  private record Pull(PulledAuthors.Selection authors, long before, int count) {}
+
+  private final Timelines timelines;
+  private final PulledAuthors pulled;
+  private final Posts posts;
+  private final LocalCache<Pull, List<PostId>> pulls;
+
+  /** Creates the feeds. */
+  public Feeds(Timelines timelines, PulledAuthors pulled, Posts posts) {
+    this.timelines = timelines;
+    this.pulled = pulled;
+    this.posts = posts;
+    pulls =
+        Cache.builder()
+            .name("pulls")
+            .maximumWeight(200_000)
+            .weigher((Pull pull, List<PostId> found) -> 4 + pull.authors.names().size() + found.size())
+            .expireAfterWrite(Caches.FRESH)
+            .build((Pull pull) -> posts.newestOf(pull.authors.names(), pull.before, pull.count));
+  }
+
+  /** {@return the newest posts in a feed with ids below a bound} */
+  public PostPage newest(Viewer viewer, long before, int size) {
+    return new Reading(viewer).page(before, size);
+  }
+
+  /** The state of one request. */
+  private final class Reading {
+    private final Viewer viewer;
+    private final Timeline timeline;
+    private boolean isDegraded;
+
+    Reading(Viewer viewer) {
+      this.viewer = viewer;
+      timeline = orElse(() -> timelines.read(viewer.name()), Timeline.UNKNOWN);
+    }
+
+    PostPage page(long before, int size) {
+      List<Post> found = new ArrayList<>(size);
+      long cursor = before;
+      for (int round = 0; round < MAX_ROUNDS && found.size() < size; round++) {
+        int wanted = size - found.size();
+        List<PostId> ids = candidates(cursor, wanted + 1);
+        for (PostId id : ids.subList(0, Math.min(wanted, ids.size()))) {
+          orElse(() -> Optional.ofNullable(posts.find(id)), Optional.<Post>empty()).ifPresent(found::add);
+          cursor = id.id();
+        }
+        if (ids.size() <= wanted) {
+          return new PostPage(found, "", isDegraded);
+        }
+      }
+      return new PostPage(found, Long.toString(cursor), isDegraded);
+    }
+
+    /** Returns the newest ids below a bound: at least as many as requested, or all. */
+    private List<PostId> candidates(long before, int count) {
+      TreeSet<PostId> ids = new TreeSet<>(PostId.NEWEST_FIRST);
+      for (PostId post : timeline.posts()) {
+        if (post.id() < before && viewer.authors().contains(post.author())) {
+          ids.add(post);
+          if (ids.size() == count) {
+            break;
+          }
+        }
+      }
+      if (ids.size() < count && timeline.floor() > 0) {
+        List<String> all = List.copyOf(viewer.authors());
+        ids.addAll(orElse(() -> posts.newestOf(all, Math.min(before, timeline.floor() + 1), count), List.of()));
+      }
+      PulledAuthors.Selection authors = pulled.among(viewer.authors(), ids.size() < count ? 0 : ids.last().id());
+      if (!authors.names().isEmpty()) {
+        ids.addAll(orElse(() -> requireNonNull(pulls.get(new Pull(authors, before, count))), List.of()));
+      }
+      return List.copyOf(ids);
+    }
+
+    /** Returns the result of a store, or a substitute that marks the page as degraded. */
+    private <T> T orElse(Call<T, SQLException> source, T substitute) {
+      try {
+        return source.call();
+      } catch (SQLException | ResilienceException | CacheLoadException e) {
+        LOG.debug("the feed of {} is degraded", viewer.name(), e);
+        isDegraded = true;
+        return substitute;
+      }
+    }
+  }
+}

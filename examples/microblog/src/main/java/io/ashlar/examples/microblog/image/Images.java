@@ -1,0 +1,133 @@
+package io.ashlar.examples.microblog.image;
+
+import io.ashlar.examples.microblog.platform.Hashes;
+import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.platform.Startup;
+import io.ashlar.examples.microblog.platform.Timeouts;
+import io.ashlar.kv.Bucket;
+import io.ashlar.kv.BucketOptions;
+import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.KvStore;
+import io.ashlar.kv.SiblingBucket;
+import io.ashlar.kv.Versions;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.StatusCode;
+import java.awt.image.BufferedImage;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.stream.Stream;
+import static java.util.Objects.requireNonNullElse;
+
+/**
+ * The images, by the SHA-256 of the uploaded file. Equal uploads are stored once, and the content
+ * of an address never changes. Thread-safe.
+ */
+public final class Images implements Origin {
+  /** The limit for an uploaded file. */
+  public static final int MAX_BYTES = 5_000_000;
+
+  /** An uploaded file, which is never served. */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Original(byte[] file, Instant uploaded) {}
+
+  /** The posts, as far as they concern images. */
+  @FunctionalInterface
+  public interface References {
+    /** Returns whether a post shows an image. */
+    boolean shows(String hash) throws SQLException;
+  }
+
+  private final SiblingBucket<String, Original> originals;
+  private final Bucket<String, byte[]> sizes;
+  private final References references;
+
+  /** A decoded picture can take 100 MB. */
+  private final Bulkhead decoding;
+
+  /** Opens the images of a store. */
+  public Images(KvStore store, References references, Timeouts timeouts) {
+    this.references = references;
+    BucketOptions synced = BucketOptions.ofDefaults().withStorage(BucketStorage.SYNC);
+    originals = Startup.await("the store", () -> store.siblingBucket("originals", String.class, Original.class, synced));
+    sizes = Startup.await("the store", () -> store.bucket("sizes", String.class, byte[].class));
+    decoding = Bulkhead.builder(1).name("images").queue(8).maxWait(timeouts.lease()).build();
+  }
+
+  /** {@return the error for a file above the limit} */
+  public static RequestException tooLarge() {
+    return new RequestException(413, "The image is too large. The limit is " + MAX_BYTES / 1_000_000 + " MB.");
+  }
+
+  /** Checks and stores an upload, and returns its hash. */
+  public String store(InputStream upload) throws IOException {
+    return decoding.call(() -> {
+      byte[] file = upload.readNBytes(MAX_BYTES + 1);
+      if (file.length > MAX_BYTES) {
+        throw tooLarge();
+      }
+      BufferedImage unused = Pictures.decode(file);
+      String hash = Hashes.of(file);
+      originals.merge(hash, earlier -> new Original(file, Instant.now()));
+      return hash;
+    });
+  }
+
+  /** Stores the three sizes of an image, unless it has been collected. Idempotent. */
+  public void resize(String hash) throws IOException {
+    decoding.run(() -> {
+      if (sizes.get(key(hash, ImageSize.LARGE)) != null) {
+        return;
+      }
+      for (Original original : originals.get(hash).values().stream().limit(1).toList()) {
+        BufferedImage picture = Pictures.decode(original.file());
+        for (ImageSize size : ImageSize.values()) {
+          sizes.put(key(hash, size), Pictures.encode(picture, size));
+        }
+      }
+    });
+  }
+
+  @Override
+  public byte[] fetch(String hash, ImageSize size) {
+    try {
+      if (!references.shows(hash)) {
+        return new byte[0];
+      }
+      byte[] file = sizes.get(key(hash, size));
+      if (file == null) { // The reader is faster than the event.
+        resize(hash);
+        file = sizes.get(key(hash, size));
+      }
+      return requireNonNullElse(file, new byte[0]);
+    } catch (SQLException | IOException e) {
+      throw new RpcException(StatusCode.FAILED_PRECONDITION, Console.explain(e));
+    }
+  }
+
+  /**
+   * Deletes the images that were uploaded before a time, and that no post shows. A concurrent
+   * upload of the same file survives, because a deletion removes only the siblings that it has read.
+   */
+  public void collect(Instant uploadedBefore) throws SQLException {
+    for (var entries = originals.scan().iterator(); entries.hasNext(); ) {
+      Map.Entry<String, Versions<Original>> entry = entries.next();
+      String hash = entry.getKey();
+      if (entry.getValue().values().stream().allMatch(original -> original.uploaded.isBefore(uploadedBefore))
+          && !references.shows(hash)) {
+        // The largest size goes first, because its presence stands for all three.
+        Stream.of(ImageSize.LARGE, ImageSize.MEDIUM, ImageSize.SMALL).forEach(size -> sizes.delete(key(hash, size)));
+        originals.delete(hash, entry.getValue().context());
+      }
+    }
+  }
+
+  private static String key(String hash, ImageSize size) {
+    return hash + "/" + size;
+  }
+}

@@ -1,0 +1,123 @@
+package io.ashlar.examples.microblog.image;
+
+import io.ashlar.examples.microblog.platform.RequestException;
+import java.awt.Color;
+import java.awt.Graphics2D;
+import java.awt.image.BufferedImage;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Console;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.imageio.ImageIO;
+import javax.imageio.ImageReadParam;
+import javax.imageio.ImageReader;
+import javax.imageio.stream.ImageInputStream;
+import javax.imageio.stream.MemoryCacheImageInputStream;
+import net.coobird.thumbnailator.Thumbnails;
+import net.coobird.thumbnailator.util.exif.ExifFilterUtils;
+import net.coobird.thumbnailator.util.exif.ExifUtils;
+import net.coobird.thumbnailator.util.exif.Orientation;
+
+/** Decodes untrusted images, and encodes them again. The result has none of their metadata. */
+final class Pictures {
+  /** A small file can declare billions of pixels, so the header is checked first. */
+  static final long MAX_PIXELS = 50_000_000;
+
+  private static final int MAX_EDGE = 20_000;
+  private static final Set<String> FORMATS = Set.of("jpeg", "png", "gif");
+
+  /** The JPEG reader completes a damaged file with grey pixels, and only warns. */
+  private static final Pattern DAMAGE = Pattern.compile("(?i)truncated|premature end|corrupt jpeg data: bad");
+
+  private Pictures() {}
+
+  /** Returns the upright picture on white, or throws a {@link RequestException} with the reason. */
+  static BufferedImage decode(byte[] file) {
+    try (ImageInputStream in = new MemoryCacheImageInputStream(new ByteArrayInputStream(file))) {
+      Iterator<ImageReader> readers = ImageIO.getImageReaders(in);
+      ImageReader reader = readers.hasNext() ? readers.next() : null;
+      if (reader == null || !FORMATS.contains(reader.getFormatName().toLowerCase(Locale.ROOT))) {
+        throw new RequestException(415, "The file is no JPEG, PNG or GIF image.");
+      }
+      try {
+        reader.setInput(in);
+        return upright(onWhite(read(reader)), reader);
+      } finally {
+        reader.dispose();
+      }
+    } catch (RequestException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      throw damaged(Console.explain(e));
+    }
+  }
+
+  private static BufferedImage read(ImageReader reader) throws IOException {
+    int width = reader.getWidth(0);
+    int height = reader.getHeight(0);
+    if ((long) width * height > MAX_PIXELS || Math.max(width, height) > MAX_EDGE) {
+      throw new RequestException(
+          413,
+          "The image has %s x %s pixels. The limits are %s megapixels and %s pixels on a side."
+              .formatted(width, height, MAX_PIXELS / 1_000_000, MAX_EDGE));
+    }
+    List<String> warnings = new ArrayList<>();
+    reader.addIIOReadWarningListener((source, warning) -> warnings.add(warning));
+    // Skips pixels that the largest size does not need, which bounds the memory.
+    int step = Math.max(1, Math.max(width, height) / ImageSize.LARGE.maxEdge);
+    ImageReadParam options = reader.getDefaultReadParam();
+    options.setSourceSubsampling(step, step, 0, 0);
+    BufferedImage picture = reader.read(0, options);
+    for (String warning : warnings) {
+      if (DAMAGE.matcher(warning).find()) {
+        throw damaged(warning);
+      }
+    }
+    return picture;
+  }
+
+  private static RequestException damaged(String reason) {
+    return new RequestException(400, "The image is damaged or incomplete: " + reason);
+  }
+
+  private static BufferedImage onWhite(BufferedImage picture) {
+    BufferedImage opaque = new BufferedImage(picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_INT_RGB);
+    Graphics2D canvas = opaque.createGraphics();
+    canvas.drawImage(picture, 0, 0, Color.WHITE, null);
+    canvas.dispose();
+    return opaque;
+  }
+
+  /** A phone stores its pixels as the sensor delivers them, and the rotation as Exif metadata. */
+  private static BufferedImage upright(BufferedImage picture, ImageReader reader) {
+    try {
+      Orientation orientation = ExifUtils.getExifOrientation(reader, 0);
+      return orientation == null ? picture : ExifFilterUtils.getFilterForOrientation(orientation).apply(picture);
+    } catch (IOException | RuntimeException withoutExif) {
+      return picture;
+    }
+  }
+
+  /** Returns a JPEG file. */
+  static byte[] encode(BufferedImage picture, ImageSize size) throws IOException {
+    double scale = Math.min(1, (double) size.maxEdge / Math.max(picture.getWidth(), picture.getHeight()));
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    Thumbnails.of(picture)
+        .forceSize(scaled(picture.getWidth(), scale), scaled(picture.getHeight(), scale))
+        .imageType(BufferedImage.TYPE_INT_RGB)
+        .outputFormat("jpg")
+        .outputQuality(0.85)
+        .toOutputStream(file);
+    return file.toByteArray();
+  }
+
+  private static int scaled(int pixels, double scale) {
+    return (int) Math.max(1, Math.round(pixels * scale));
+  }
+}

@@ -1,0 +1,139 @@
+package io.ashlar.examples.microblog.lab;
+
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.Waits;
+import io.ashlar.examples.microblog.node.Instance;
+import io.ashlar.examples.microblog.platform.Timeouts;
+import java.io.Console;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Node;
+
+/** The whole system on one machine, with its load, its checker and its control room. */
+public final class Lab implements Node {
+  /** The consecutive ports that it needs, from {@code PORT} on. */
+  public static final int PORTS = Deployment.PORTS;
+
+  /** The time in which a post must reach all feeds, whichever single fault occurs. */
+  private static final Duration GRACE = Duration.ofSeconds(60);
+
+  private final Consumer<String> out;
+  private final Deployment deployment;
+  private final Population population;
+  private final Traffic traffic;
+  private final Checker checker;
+  private final Faults faults;
+  private final ControlRoom room;
+  private final Duration faultDuration;
+  private final int seed;
+  private final Random random;
+
+  /** Starts everything, and prints the progress. */
+  public Lab(Launcher launcher, Settings settings, Consumer<String> out) throws IOException {
+    this.out = out;
+    int load = settings.text("LOAD", "").equals("0") ? 0 : settings.number("LOAD", 20, 1_000);
+    int fans = settings.number("FANS", 100_000, 200_000);
+    faultDuration = settings.seconds("FAULT_SECONDS", 8);
+    seed = settings.number("SEED", 1 + new Random().nextInt(1_000_000), Integer.MAX_VALUE);
+    random = new Random(seed);
+
+    deployment = new Deployment(launcher, settings, out);
+    out.accept("Loading the sample users.");
+    Client patient = new Client(deployment.site(), settings.timeout());
+    population = new Population(deployment.settings(), fans);
+    population.load(patient);
+    traffic = new Traffic(new Client(deployment.site(), new Timeouts(settings.timeout()).lease()), population);
+    checker = new Checker(patient, Population.CHECKED, Population.CHECKING, population::tokenOf, GRACE);
+    if (load > 0) {
+      traffic.start(load);
+      checker.start();
+    }
+    faults = new Faults(deployment, population, patient, traffic, faultDuration);
+    room = new ControlRoom(deployment, faults, traffic, checker);
+  }
+
+  /** Starts the lab, and adds its commands to a prompt. */
+  public static Node start(Console console, Launcher launcher, Settings settings) throws IOException {
+    Lab lab = new Lab(launcher, settings, console::print);
+    console.add("try EXPERIMENT [TARGET]", "presses a button, such as try kill or try database db2", args -> lab.run(args.get(0), args.size() > 1 ? args.get(1) : ""));
+    console.add("break MINUTES [instances]", "injects random faults, perhaps only into instances", lab::breakAtRandom);
+    console.add("check", "reads the checker's feeds to their end", args -> lab.audit().toString());
+    console.add("threshold FOLLOWERS", "sets from where posts are pulled: 0 to infinity", args -> lab.setThreshold(args.get(0)));
+    console.add("audience FILE", "adds the benchmark's users, and writes their tokens", args -> "written " + Files.write(Path.of(args.get(0)), lab.population.loadAudience()));
+    console.print("The site: " + lab.site() + " (sign up, or log in as ada with " + Population.PASSWORD + ")");
+    console.print("Break it: " + lab.controlRoom());
+    return lab;
+  }
+
+  /** {@return the address of the site} */
+  public URI site() {
+    return deployment.site();
+  }
+
+  /** {@return the address of the control room} */
+  public URI controlRoom() {
+    return URI.create("http://localhost:" + deployment.controlPort());
+  }
+
+  /** Runs an experiment, and returns its report. The target may be empty. */
+  public String run(String experiment, String target) throws Exception {
+    return faults.prepare(Experiment.parse(experiment), target).call();
+  }
+
+  private String setThreshold(String followers) {
+    deployment.operationsOfLeader().setPullThreshold(Instance.parseThreshold(followers));
+    return "the threshold is " + followers;
+  }
+
+  /** Injects random faults, one at a time. The arguments are those of the command {@code break}. */
+  public String breakAtRandom(List<String> arguments) throws Exception {
+    boolean onlyInstances = arguments.size() > 1;
+    if (!arguments.get(0).matches("[0-9]{1,4}(\\.[0-9]+)?") || (onlyInstances && !arguments.get(1).equals("instances"))) {
+      throw new IllegalArgumentException("use break MINUTES [instances]");
+    }
+    out.accept("SEED=" + seed);
+    long start = System.nanoTime();
+    Traffic.Totals before = traffic.totals();
+    Map<String, Integer> counts = new TreeMap<>();
+    do {
+      List<Experiment> choices = new ArrayList<>(onlyInstances ? Experiment.OF_INSTANCES : List.of(Experiment.values()));
+      if (deployment.instances().size() > 3) {
+        choices.remove(Experiment.ADD);
+      }
+      Experiment experiment = choices.get(random.nextInt(choices.size()));
+      List<String> targets = experiment == Experiment.DATABASE ? Deployment.DATABASES : deployment.instances();
+      out.accept(run(experiment.id(), targets.get(random.nextInt(targets.size()))));
+      counts.merge(experiment.id(), 1, Integer::sum);
+      Waits.sleep(faultDuration.multipliedBy(50 + random.nextInt(100)).dividedBy(100));
+    } while (Waits.secondsSince(start) < 60 * Double.parseDouble(arguments.get(0)));
+    return "faults: " + counts + "\n" + traffic.totals().since(before) + "\n" + audit();
+  }
+
+  /** Returns the checker's final verdict, or throws if a post is lost or duplicated. */
+  public Ledger.Verdict audit() {
+    Ledger.Verdict verdict = checker.audit();
+    if (verdict.lost() + verdict.duplicated() > 0) {
+      throw new IllegalStateException(verdict.toString());
+    }
+    return verdict;
+  }
+
+  @Override
+  public void close() {
+    room.close();
+    checker.close();
+    traffic.close();
+    population.close();
+    deployment.close();
+  }
+}

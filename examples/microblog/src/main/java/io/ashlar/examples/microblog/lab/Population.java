@@ -1,0 +1,156 @@
+package io.ashlar.examples.microblog.lab;
+
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.microblog.platform.Resources;
+import io.ashlar.examples.microblog.platform.Shards;
+import io.ashlar.examples.microblog.platform.Startup;
+import io.ashlar.examples.microblog.platform.Timeouts;
+import io.ashlar.examples.microblog.social.Accounts;
+import io.ashlar.examples.microblog.social.Sessions;
+import io.ashlar.kv.KvClient;
+import io.ashlar.network.Cluster;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The sample users. Accounts and follows are loaded in bulk, and posts go through the site. Loading
+ * again changes nothing.
+ */
+final class Population implements AutoCloseable {
+  static final String PASSWORD = "ashlar-demo";
+  static final String CELEBRITY = "celebrity";
+  static final List<String> PEOPLE = List.of("ada", "barbara", "edsger", "grace", "leslie", "nancy");
+
+  /** The accounts of the steady load. */
+  static final List<String> BOTS = numbered(Accounts.BOT, 20);
+
+  /** The checker's authors. The last one has enough followers to be pulled. */
+  static final List<String> CHECKED = numbered(Accounts.BOT + "author-", 5);
+
+  static final List<String> CHECKING = numbered(Accounts.BOT + "reader-", 3);
+  static final List<String> SAYINGS = Resources.text(Population.class, "sayings.txt").lines().toList();
+
+  private record Edge(String follower, String followee) {}
+
+  private final Shards shards;
+  private final KvClient store;
+  private final Sessions sessions;
+  private final Map<String, String> tokens = new ConcurrentHashMap<>();
+  private final int fans;
+
+  Population(Settings settings, int fans) {
+    this.fans = fans;
+    shards = new Shards(settings);
+    store = KvClient.builder(Cluster.ofClient(settings.text("MEMBERS"))).timeout(new Timeouts(settings.timeout()).read()).build();
+    sessions = new Sessions(store, notice -> {});
+  }
+
+  private static List<String> numbered(String prefix, int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(n -> prefix + n).toList();
+  }
+
+  /** Returns the token of a session, which is opened without a password. */
+  String tokenOf(String user) {
+    return tokens.computeIfAbsent(user, absent -> Startup.await("the store", () -> sessions.open(user)));
+  }
+
+  /** Returns the fan that a push reaches last. */
+  String lastFan() {
+    return Collections.max(numbered("fan-", fans));
+  }
+
+  int fans() {
+    return fans;
+  }
+
+  void load(Client client) {
+    List<String> known = Stream.concat(PEOPLE.stream(), Stream.of(CELEBRITY)).toList();
+    List<String> crowd = numbered("fan-", fans);
+    addUsers(known, Accounts.hash(PASSWORD));
+    addUsers(Stream.of(BOTS, CHECKED, CHECKING, crowd).flatMap(List::stream).toList(), "");
+    follow(
+        Stream.of(
+                edges(PEOPLE, known),
+                edges(BOTS, BOTS),
+                edges(BOTS, known),
+                edges(CHECKING, CHECKED),
+                edges(crowd, List.of(CELEBRITY)),
+                edges(crowd.subList(0, Math.max(1, fans / 10)), CHECKED.subList(4, 5)))
+            .flatMap(edges -> edges)
+            .toList());
+    for (int i = 0; i < 14; i++) {
+      String token = tokenOf(known.get(i % known.size()));
+      String text = SAYINGS.get(i);
+      String key = "sample-" + i;
+      byte[] image = i % 6 == 0 ? Landscapes.draw(i) : null;
+      Client.insist(() -> image == null ? client.post(token, "/posts", "text", text, "key", key) : client.upload(token, text, key, image));
+    }
+  }
+
+  /**
+   * Adds the users of the benchmark: 1,000 readers, each of whom follows 20 of 200 writers and the
+   * celebrity, and 1,000 other followers of one columnist. Returns a line with name and token for
+   * each user that the benchmark needs.
+   */
+  List<String> loadAudience() {
+    List<String> readers = numbered("reader-", 1_000);
+    List<String> writers = numbered("writer-", 200);
+    List<String> subscribers = numbered("subscriber-", 1_000);
+    List<String> all = Stream.of(readers, writers, subscribers, List.of("the-columnist")).flatMap(List::stream).toList();
+    addUsers(all, "");
+    List<Edge> edges = new ArrayList<>();
+    for (int reader = 0; reader < readers.size(); reader++) {
+      List<String> shuffled = new ArrayList<>(writers);
+      Collections.shuffle(shuffled, new Random(reader));
+      edges(List.of(readers.get(reader)), shuffled.subList(0, 20)).forEach(edges::add);
+    }
+    edges(readers, List.of(CELEBRITY)).forEach(edges::add);
+    edges(subscribers, List.of("the-columnist")).forEach(edges::add);
+    follow(edges);
+    return Stream.concat(all.stream(), Stream.of(CELEBRITY)).map(user -> user + " " + tokenOf(user)).toList();
+  }
+
+  private static Stream<Edge> edges(List<String> followers, List<String> followees) {
+    return followers.stream().flatMap(from -> followees.stream().filter(to -> !to.equals(from)).map(to -> new Edge(from, to)));
+  }
+
+  private void addUsers(List<String> names, String password) {
+    insert("users (name, password)", names, name -> name, name -> password);
+  }
+
+  private void follow(List<Edge> edges) {
+    insert("following", edges, Edge::follower, Edge::followee);
+    insert("followers", edges, Edge::followee, Edge::follower);
+    String count =
+        "UPDATE users SET followers = n FROM (SELECT followee, count(*) n FROM followers GROUP BY followee) counts WHERE name = followee";
+    for (String shard : shards.names()) {
+      Startup.await(shard, () -> shards.onShard(shard, transaction -> transaction.sql().update(count) | transaction.sql().update("ANALYZE users, following, followers")));
+    }
+  }
+
+  /** Inserts rows of two columns, with one statement for each shard. The first is the shard key. */
+  private <T> void insert(String table, List<T> rows, Function<T, String> first, Function<T, String> second) {
+    String insert = "INSERT INTO " + table + " SELECT * FROM unnest(?, ?) ON CONFLICT DO NOTHING";
+    Map<String, List<T>> byShard =
+        rows.stream().collect(Collectors.groupingBy(row -> Startup.await("the shards", () -> shards.shardOf(first.apply(row)))));
+    byShard.forEach(
+        (shard, own) ->
+            Startup.await(
+                shard,
+                () -> shards.onShard(shard, transaction -> transaction.sql().update(insert, own.stream().map(first).toList(), own.stream().map(second).toList()))));
+  }
+
+  @Override
+  public void close() {
+    store.close();
+    shards.close();
+  }
+}

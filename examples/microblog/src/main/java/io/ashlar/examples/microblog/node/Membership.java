@@ -1,0 +1,76 @@
+package io.ashlar.examples.microblog.node;
+
+import io.ashlar.coordination.CoordinationOptions;
+import io.ashlar.coordination.raft.RaftCoordinator;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.microblog.platform.Startup;
+import io.ashlar.examples.microblog.platform.Timeouts;
+import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.KvNode;
+import io.ashlar.kv.coordinator.Coordinator;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Transport;
+import io.ashlar.network.peer.PeerStatus;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.NodeStatus;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.resilience.breaker.CircuitBreaker;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** An instance's node of the store and its member of the Raft group, which share one port. */
+final class Membership implements AutoCloseable {
+  final RaftNode raft;
+  final KvNode store;
+  final ReplicatedMap map;
+  final Coordinator coordinator;
+
+  private final Transport transport;
+  private final Peers peers;
+
+  /** Waits until the group has a leader. */
+  Membership(Cluster cluster, Settings settings, Firewall firewall) {
+    transport = firewall.guard(TcpTransport.builder().name("peers").build());
+    peers = Peers.builder(cluster).transport(transport).build();
+    MapStateMachine state = new MapStateMachine();
+    Timeouts timeouts = new Timeouts(settings.timeout());
+    String founders = settings.text("FOUNDERS", String.join(",", cluster.members().keySet()));
+    raft = RaftNode.builder(peers).stateMachine(state).founders(founders.split(" *, *")).timeout(timeouts.lease()).serveClients().build();
+    store = KvNode.builder(peers).partitions(64).storeMemoryBytes(32 << 20).timeout(timeouts.read()).serveClients().build();
+    map = ReplicatedMap.of(raft, state);
+    Startup.await("the Raft group", raft::awaitLeader);
+    coordinator = RaftCoordinator.of(map, options(timeouts));
+  }
+
+  static CoordinationOptions options(Timeouts timeouts) {
+    return CoordinationOptions.ofDefaults().withTimeout(timeouts.lease()).withTimeToLive(timeouts.lease());
+  }
+
+  Operations.Status status(List<CircuitBreaker> breakers, int pullThreshold) {
+    NodeStatus member = raft.status();
+    ClusterStatus cluster = store.status();
+    return new Operations.Status(
+        member.leader().orElse(""),
+        member.term(),
+        member.isVoter() && cluster.isHealthy(),
+        store.state(),
+        cluster.nodes().stream().filter(node -> node.name().equals(store.name())).mapToInt(ClusterStatus.Node::partitions).sum(),
+        peers.status().stream().filter(peer -> !peer.connected()).map(PeerStatus::name).toList(),
+        breakers.stream().collect(Collectors.toMap(CircuitBreaker::name, CircuitBreaker::state)),
+        pullThreshold);
+  }
+
+  /** Does not wait for a majority, which the last instance would not get. Its leases expire. */
+  @Override
+  public void close() {
+    store.close();
+    map.close();
+    raft.close();
+    coordinator.close();
+    peers.close();
+    transport.close();
+  }
+}

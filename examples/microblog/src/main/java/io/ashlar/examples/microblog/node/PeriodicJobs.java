@@ -1,0 +1,41 @@
+package io.ashlar.examples.microblog.node;
+
+import io.ashlar.examples.microblog.platform.Events;
+import io.ashlar.examples.microblog.platform.Shards;
+import io.ashlar.examples.microblog.platform.Telemetry;
+import io.ashlar.examples.microblog.web.Services;
+import io.ashlar.raft.LeaderTask;
+import java.io.Console;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The work that only the Raft leader does. Each job is harmless if two leaders overlap. */
+record PeriodicJobs(Services services, Shards shards, Events events) implements LeaderTask {
+  private static final Logger LOG = LoggerFactory.getLogger(PeriodicJobs.class);
+  private static final Duration PERIOD = Duration.ofSeconds(5);
+  private static final Duration COLLECTION = Duration.ofHours(1);
+
+  @Override
+  public void run(long token) throws InterruptedException {
+    for (long round = 1; ; round++) {
+      attempt("count the trends", services.trends()::refresh);
+      for (String shard : shards.names()) {
+        attempt("fill the gaps of " + shard, () -> events.fillGaps(shard));
+      }
+      if (round % COLLECTION.dividedBy(PERIOD) == 0) {
+        attempt("collect images", () -> services.images().collect(Instant.now().minus(COLLECTION)));
+      }
+      Thread.sleep(PERIOD.toMillis());
+    }
+  }
+
+  private static void attempt(String job, Telemetry.Work work) {
+    try {
+      work.run();
+    } catch (Exception e) {
+      LOG.warn("cannot {}: {}", job, Console.explain(e));
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.ashlar.examples.microblog.platform;
+
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.ResilienceException;
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.inbox.Inbox;
+import io.ashlar.messaging.metrics.MessagingMetrics;
+import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.resilience.retry.Backoff;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Carries events from a transaction to their handler. Each shard has its own outbox, topics and
+ * inboxes, so a database that is down delays only its own users. Images have separate topics, so
+ * that no fan-out waits for them. Thread-safe.
+ */
+public final class Events implements AutoCloseable {
+  private static final int PARTITIONS = 6;
+  private static final String GROUP = "microblog";
+
+  /** The reaction to all events. After an exception, the event is retried until it succeeds. */
+  @FunctionalInterface
+  public interface Handler {
+    /** Handles an event. */
+    void handle(Event event) throws Exception;
+  }
+
+  /**
+   * The events of one shard that are not handled yet.
+   *
+   * @param outbox committed, and not sent
+   * @param broker sent, and not received; -1 if the broker does not respond
+   * @param retrying received, and waiting for another attempt
+   */
+  public record Lag(String shard, long outbox, long broker, long retrying) {}
+
+  private final Shards shards;
+  private final Bus bus;
+  private final Telemetry telemetry;
+  private final Map<String, Outbox> outboxes = new HashMap<>();
+  private final Map<String, List<Inbox>> inboxes = new ConcurrentHashMap<>();
+
+  /** Waits for the broker, and starts the relays. Takes over the bus. */
+  public Events(Shards shards, Bus bus, Telemetry telemetry) {
+    this.shards = shards;
+    this.bus = bus;
+    this.telemetry = telemetry;
+    for (String shard : shards.names()) {
+      Outbox outbox = Startup.await("the broker and " + shard, () -> openOutbox(shard));
+      outboxes.put(shard, outbox);
+      telemetry.bind(MessagingMetrics.of(outbox));
+    }
+  }
+
+  private Outbox openOutbox(String shard) {
+    topicsOf(shard).forEach(topic -> bus.createTopic(topic, PARTITIONS));
+    // An instance sends its own events immediately. It polls for those of a dead instance.
+    return Outbox.builder(shards.pool(shard), bus).name(shard).pollInterval(Duration.ofMillis(500)).build();
+  }
+
+  private static List<String> topicsOf(String shard) {
+    return List.of("feed-" + shard, "images-" + shard);
+  }
+
+  /** Writes an event, which is handled if and only if the transaction commits. */
+  public void publish(Shards.Transaction transaction, Event event) {
+    String topic = topicsOf(transaction.shard()).get(event instanceof Event.Uploaded ? 1 : 0);
+    outbox(transaction.shard())
+        .send(transaction.sql().connection(), topic, event.key(), event, telemetry.traceHeaders());
+  }
+
+  /** Joins the consumer group of each topic. */
+  public void consume(Handler handler) {
+    for (String shard : shards.names()) {
+      inboxes.put(
+          shard,
+          topicsOf(shard).stream()
+              .map(topic -> Startup.await(shard, () -> openInbox(shard, topic, handler)))
+              .toList());
+      inboxes(shard).forEach(inbox -> telemetry.bind(MessagingMetrics.of(inbox)));
+    }
+  }
+
+  private Inbox openInbox(String shard, String topic, Handler handler) {
+    return Inbox.builder(shards.pool(shard), bus, topic, GROUP + "-" + topic)
+        // A handler fails only while another server is down, so it never makes a dead letter.
+        .maxAttempts(Integer.MAX_VALUE)
+        .backoff(Backoff.equalJitter(Duration.ofMillis(200), Duration.ofSeconds(3)))
+        .shutdownTimeout(Duration.ofSeconds(2))
+        .build(
+            Event.class,
+            (connection, message) ->
+                telemetry.inSpan(
+                    Telemetry.Source.MESSAGE,
+                    message.payload().getClass().getSimpleName(),
+                    message.headers()::get,
+                    () -> handler.handle(message.payload())));
+  }
+
+  /** Sends the events again that the broker has lost, for example in a power loss. */
+  public void fillGaps(String shard) {
+    inboxes(shard).forEach(inbox -> inbox.gaps().forEach(outbox(shard)::resend));
+  }
+
+  /** {@return the lag of all instances together; queries the shard and the broker} */
+  public Lag lag(String shard) {
+    return new Lag(
+        shard,
+        outbox(shard).backlog().messages(),
+        lagAtBroker(shard),
+        inboxes(shard).stream().mapToLong(inbox -> inbox.backlog().stored()).sum());
+  }
+
+  private long lagAtBroker(String shard) {
+    try {
+      return Deadline.after(Duration.ofMillis(300)).call(() -> inboxes(shard).stream().mapToLong(Inbox::lag).sum());
+    } catch (ResilienceException brokerIsDown) {
+      return -1;
+    }
+  }
+
+  private Outbox outbox(String shard) {
+    return requireNonNull(outboxes.get(shard), shard);
+  }
+
+  private List<Inbox> inboxes(String shard) {
+    return inboxes.getOrDefault(shard, List.of());
+  }
+
+  @Override
+  public void close() {
+    inboxes.values().forEach(ofShard -> ofShard.forEach(Inbox::close));
+    outboxes.values().forEach(Outbox::close);
+    bus.close();
+  }
+}

@@ -1,0 +1,35 @@
+package io.ashlar.examples.microblog.platform;
+
+import io.javalin.Javalin;
+import io.javalin.compression.CompressionStrategy;
+import io.javalin.config.JavalinConfig;
+import java.util.Map;
+import java.util.function.Consumer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** The options that all HTTP servers of this application share. */
+public final class Servers {
+  private static final Map<String, String> TYPES = Map.of("css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+
+  private Servers() {}
+
+  /** {@return a server that does not listen yet} */
+  public static Javalin create(Consumer<JavalinConfig> routes) {
+    return Javalin.create(config -> {
+      config.startup.showJavalinBanner = false;
+      config.startup.showOldJavalinVersionWarning = false;
+      config.startup.startupWatcherEnabled = false;
+      config.http.compressionStrategy = CompressionStrategy.NONE;
+      routes.accept(config);
+    });
+  }
+
+  /** Serves some files in the package of a class below {@code /assets}. */
+  public static void addFiles(JavalinConfig config, Class<?> owner, String... names) {
+    for (String name : names) {
+      byte[] content = Resources.text(owner, name).getBytes(UTF_8);
+      String type = TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8";
+      config.routes.get("/assets/" + name, http -> http.contentType(type).header("Cache-Control", "max-age=60").result(content));
+    }
+  }
+}

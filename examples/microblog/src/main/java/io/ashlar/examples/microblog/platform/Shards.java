@@ -1,0 +1,129 @@
+package io.ashlar.examples.microblog.platform;
+
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.messaging.schema.Schema;
+import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.sharding.ShardedDataSource;
+import io.ashlar.sharding.ShardedDataSourceBuilder;
+import io.ashlar.sharding.metrics.ShardingMetrics;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The databases. Queries go through a {@link ShardedDataSource}. A transaction uses the pool of its
+ * user's shard, because each shard has an outbox of its own. Thread-safe.
+ */
+public final class Shards implements MeterBinder, AutoCloseable {
+  /** A transaction on one shard. */
+  public record Transaction(String shard, Sql sql) {}
+
+  /** The statements of a transaction. */
+  @FunctionalInterface
+  public interface Work<T> {
+    /** Runs them. An exception rolls them back. */
+    T run(Transaction transaction) throws SQLException;
+  }
+
+  private final Map<String, GuardedPool> pools = new LinkedHashMap<>();
+  private final ShardedDataSource sharded;
+
+  /** Waits for the databases in {@code DATABASES}, and creates their tables. */
+  public Shards(Settings settings) {
+    ShardedDataSourceBuilder builder =
+        ShardedDataSource.builder()
+            .name("microblog")
+            .table("users", "name")
+            .table("posts", "author")
+            .table("comments", "author")
+            .table("following", "follower")
+            .table("followers", "followee")
+            .table("likes", "liker")
+            .table("likers", "author");
+    for (String url : settings.text("DATABASES").split("\\s+", -1)) {
+      if (!url.startsWith("jdbc:postgresql:")) {
+        throw new IllegalArgumentException(
+            "DATABASES must be URLs that begin with jdbc:postgresql:, separated by spaces");
+      }
+      String name = "db" + (pools.size() + 1);
+      GuardedPool pool = new GuardedPool(name, url, new Timeouts(settings.timeout()));
+      pools.put(name, pool);
+      builder.shard(name, pool);
+      Startup.await(name, () -> onShard(name, Shards::createTables));
+      Startup.await(name, () -> installMessaging(pool));
+    }
+    sharded = Startup.await("the shards", builder::build);
+  }
+
+  private static boolean createTables(Transaction transaction) throws SQLException {
+    Sql sql = transaction.sql();
+    sql.list("SELECT pg_advisory_xact_lock(hashtext('microblog'))", row -> true);
+    return sql.list("SELECT to_regclass('users') IS NULL", row -> row.getBoolean(1)).get(0)
+        && sql.update(Resources.text(Shards.class, "schema.sql"));
+  }
+
+  private static boolean installMessaging(DataSource pool) {
+    Schema.install(pool);
+    return true;
+  }
+
+  /** Runs a query on the shards that its keys select, or on all of them. */
+  public <T> List<T> query(String sql, Sql.Row<T> row, Object... parameters) throws SQLException {
+    try (Connection connection = sharded.getConnection()) {
+      return new Sql(connection).list(sql, row, parameters);
+    }
+  }
+
+  /** Runs a transaction on the shard of a user. */
+  public <T> T inTransaction(String user, Work<T> work) throws SQLException {
+    return onShard(shardOf(user), work);
+  }
+
+  /** Runs a transaction on a shard. */
+  public <T> T onShard(String shard, Work<T> work) throws SQLException {
+    // The pool rolls back a connection that returns without a commit.
+    try (Connection connection = pool(shard).getConnection()) {
+      connection.setAutoCommit(false);
+      T result = work.run(new Transaction(shard, new Sql(connection)));
+      connection.commit();
+      return result;
+    }
+  }
+
+  /** {@return the name of the shard with a user's rows} */
+  public String shardOf(String user) throws SQLException {
+    return sharded.shardOf("users", user);
+  }
+
+  /** {@return the names of the shards} */
+  public List<String> names() {
+    return List.copyOf(pools.keySet());
+  }
+
+  DataSource pool(String shard) {
+    return requireNonNull(pools.get(shard));
+  }
+
+  /** {@return the breaker of each shard} */
+  public List<CircuitBreaker> breakers() {
+    return pools.values().stream().map(GuardedPool::breaker).toList();
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    ShardingMetrics.of(sharded).bindTo(registry);
+    pools.values().forEach(pool -> pool.setMetricRegistry(registry));
+  }
+
+  @Override
+  public void close() {
+    sharded.close();
+    pools.values().forEach(GuardedPool::close);
+  }
+}

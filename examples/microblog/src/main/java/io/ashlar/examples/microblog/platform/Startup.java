@@ -1,0 +1,29 @@
+package io.ashlar.examples.microblog.platform;
+
+import io.ashlar.examples.launcher.Waits;
+import java.io.Console;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits for the servers that a process needs, because processes may start in any order. */
+public final class Startup {
+  private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
+
+  private Startup() {}
+
+  /** Repeats a step until it succeeds, and logs each failure. A wrong argument is not retried. */
+  public static <T> T await(String server, Callable<T> step) {
+    while (true) {
+      try {
+        return step.call();
+      } catch (IllegalArgumentException e) {
+        throw e;
+      } catch (Exception e) {
+        LOG.warn("waiting for {}: {}", server, Console.explain(e));
+        Waits.sleep(Duration.ofMillis(500));
+      }
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.ashlar.examples.microblog.social;
+
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.platform.Shards;
+import io.ashlar.examples.microblog.platform.Timeouts;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Pattern;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Names and passwords. A name never changes, so it serves as the shard key. Thread-safe. */
+public final class Accounts {
+  /** Begins the names of the accounts that generate load. Search does not list their posts. */
+  public static final String BOT = "bot-";
+
+  /** Names with a hyphen are reserved for generated accounts. */
+  private static final Pattern NEW_NAME = Pattern.compile("[a-z0-9_]{3,20}");
+
+  private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{3,20}");
+  private static final int BCRYPT_COST = 10;
+  private static final int BCRYPT_MAX_BYTES = 71;
+
+  private final Shards shards;
+
+  /** A hash takes a core for about 0.1 s, so a flood of logins must not get all cores. */
+  private final Bulkhead hashing;
+
+  /** Creates the accounts on some shards. */
+  public Accounts(Shards shards, Timeouts timeouts) {
+    this.shards = shards;
+    hashing = Bulkhead.builder(1).name("passwords").queue(16).maxWait(timeouts.lease()).build();
+  }
+
+  /** {@return whether an account could have this name} */
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /** {@return a salted bcrypt hash} */
+  public static String hash(String password) {
+    return BCrypt.withDefaults().hashToString(BCRYPT_COST, password.toCharArray());
+  }
+
+  /** Creates an account, or throws a {@link RequestException} with the reason. */
+  public void create(String name, String password) throws SQLException {
+    if (!NEW_NAME.matcher(name).matches()) {
+      throw new RequestException(400, "A name has 3 to 20 letters from a to z, digits or underscores.");
+    } else if (password.length() < 8 || isTooLong(password)) {
+      throw new RequestException(400, "A password has at least 8 characters and at most " + BCRYPT_MAX_BYTES + " bytes.");
+    }
+    String hash = hashing.call(() -> hash(password));
+    String insert = "INSERT INTO users (name, password) VALUES (?, ?) ON CONFLICT DO NOTHING";
+    if (!shards.inTransaction(name, transaction -> transaction.sql().update(insert, name, hash))) {
+      throw new RequestException(409, "The name " + name + " is taken.");
+    }
+  }
+
+  /** Throws a {@link RequestException} unless the password is that of the account. */
+  public void verify(String name, String password) throws SQLException {
+    // Names are public, so the faster response for an unknown one reveals nothing.
+    List<String> hashes =
+        isName(name) && !isTooLong(password)
+            ? shards.query("SELECT password FROM users WHERE name = ? AND password <> ''", row -> row.getString(1), name)
+            : List.of();
+    if (hashes.isEmpty()
+        || !hashing.call(() -> BCrypt.verifyer().verify(password.toCharArray(), hashes.get(0)).verified)) {
+      throw new RequestException(401, "The name or the password is wrong.");
+    }
+  }
+
+  private static boolean isTooLong(String password) {
+    return password.getBytes(UTF_8).length > BCRYPT_MAX_BYTES;
+  }
+
+  /** {@return up to ten names that begin with a prefix; asks all shards} */
+  public List<String> search(String prefix) throws SQLException {
+    if (!NEW_NAME.matcher(prefix).matches()) {
+      return List.of();
+    }
+    return shards.query(
+        "SELECT name FROM users WHERE name >= ? AND name LIKE ? AND name NOT LIKE '%-%' ORDER BY name LIMIT 10",
+        row -> row.getString(1), prefix, prefix.replace("_", "\\_") + "%");
+  }
+}

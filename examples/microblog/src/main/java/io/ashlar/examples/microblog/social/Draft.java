@@ -1,0 +1,32 @@
+package io.ashlar.examples.microblog.social;
+
+import io.ashlar.examples.microblog.platform.RequestException;
+import java.util.regex.Pattern;
+
+/**
+ * The text of a new post or comment.
+ *
+ * @param request the client's idempotency key: a retry with the same key has no further effect
+ */
+public record Draft(String text, String request) {
+  private static final int MAX_LENGTH = 280;
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+  private static final Pattern REQUEST = Pattern.compile("[\\w-]{1,64}");
+
+  /** Normalizes the text, or throws a {@link RequestException} with the reason. */
+  public Draft {
+    text = text.replace("\r\n", "\n").strip();
+    int length = text.codePointCount(0, text.length());
+    if (length > MAX_LENGTH) {
+      throw new RequestException(400, "The text has " + length + " characters, and the limit is " + MAX_LENGTH + ".");
+    } else if (CONTROL.matcher(text).find()) {
+      throw new RequestException(400, "The text contains a control character.");
+    } else if (!REQUEST.matcher(request).matches()) {
+      throw new RequestException(400, "The field key has up to 64 letters, digits, hyphens or underscores.");
+    }
+  }
+
+  static RequestException keyInUse() {
+    return new RequestException(409, "This form was already sent with other content. Reload the page.");
+  }
+}

@@ -1,0 +1,172 @@
+package io.ashlar.examples.microblog.social;
+
+import io.ashlar.cache.CacheMetrics;
+import io.ashlar.cache.protection.GuardedCache;
+import io.ashlar.examples.microblog.platform.Broadcast;
+import io.ashlar.examples.microblog.platform.Caches;
+import io.ashlar.examples.microblog.platform.Event;
+import io.ashlar.examples.microblog.platform.Events;
+import io.ashlar.examples.microblog.platform.Notice;
+import io.ashlar.examples.microblog.platform.PostId;
+import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.platform.Shards;
+import io.ashlar.examples.microblog.platform.Sql;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes, reads and searches posts. All rows of a post are on its author's shard. Thread-safe. */
+public final class Posts implements MeterBinder {
+  private static final String SELECT = "SELECT " + Post.COLUMNS + " FROM posts ";
+
+  private final Shards shards;
+  private final Events events;
+  private final Broadcast notices;
+  private final LongSupplier ids;
+  private final GuardedCache<PostId, Post> cache;
+
+  /** Creates the posts, whose ids come from a Snowflake generator. */
+  @SuppressWarnings("NullAway") // It does not see that a loader may return null.
+  public Posts(Shards shards, Events events, Broadcast notices, LongSupplier ids) {
+    this.shards = shards;
+    this.events = events;
+    this.notices = notices;
+    this.ids = ids;
+    cache = Caches.of("posts", 50_000, this::load);
+    notices.listen(this::onNotice);
+  }
+
+  /**
+   * Commits a post together with its events. From then on, it will reach all followers.
+   *
+   * @param image the hash of a stored image, or empty
+   * @return the new post, or that of an earlier request with the same key
+   */
+  public PostId create(String author, Draft draft, String image) throws SQLException {
+    if (draft.text().isEmpty() && image.isEmpty()) {
+      throw new RequestException(400, "A post needs a text or an image.");
+    }
+    PostId post = new PostId(author, ids.getAsLong());
+    return shards.inTransaction(
+        author,
+        transaction -> {
+          String insert =
+              "INSERT INTO posts (author, id, request, body, image, listed) VALUES (?, ?, ?, ?, ?, ?)"
+                  + " ON CONFLICT (author, request) DO NOTHING";
+          boolean isListed = !author.startsWith(Accounts.BOT);
+          if (!transaction.sql().update(insert, author, post.id(), draft.request(), draft.text(), image, isListed)) {
+            return earlier(transaction.sql(), author, draft, image);
+          }
+          if (!image.isEmpty()) {
+            events.publish(transaction, new Event.Uploaded(image));
+          }
+          events.publish(transaction, new Event.Posted(post));
+          return post;
+        });
+  }
+
+  private static PostId earlier(Sql sql, String author, Draft draft, String image) throws SQLException {
+    Post post = sql.list(SELECT + "WHERE author = ? AND request = ?", Post::read, author, draft.request()).get(0);
+    if (!post.isDeleted() && !(post.text().equals(draft.text()) && post.image().equals(image))) {
+      throw Draft.keyInUse();
+    }
+    return post.key();
+  }
+
+  /** Deletes a post with its comments. Timelines keep its id, which readers skip. */
+  public void delete(PostId post) throws SQLException {
+    shards.inTransaction(
+        post.author(),
+        transaction -> {
+          Sql sql = transaction.sql();
+          Object[] key = {post.author(), post.id()};
+          List<Post> found = sql.list(SELECT + "WHERE author = ? AND id = ? FOR UPDATE", Post::read, key);
+          if (found.isEmpty()) {
+            throw RequestException.notFound("post");
+          }
+          sql.update("UPDATE posts SET deleted = true, listed = false, body = '', image = '' WHERE author = ? AND id = ?", key);
+          sql.update("DELETE FROM comments WHERE author = ? AND post = ?", key);
+          events.publish(transaction, new Event.Deleted(post, found.get(0).image()));
+          return true;
+        });
+    notices.send(Notice.of(Notice.Kind.POST, post));
+  }
+
+  /** {@return a post from the cache, or null if it is deleted or has never existed} */
+  public @Nullable Post find(PostId key) {
+    Post post = cache.get(key);
+    return post == null || post.isDeleted() ? null : post;
+  }
+
+  /** {@return a post that must exist} */
+  public Post get(PostId key) {
+    Post post = find(key);
+    if (post == null) {
+      throw RequestException.notFound("post");
+    }
+    return post;
+  }
+
+  private @Nullable Post load(PostId key) throws SQLException {
+    List<Post> found = shards.query(SELECT + "WHERE author = ? AND id = ?", Post::read, key.author(), key.id());
+    return found.isEmpty() ? null : found.get(0);
+  }
+
+  /** {@return the newest posts of some authors with ids below a bound} */
+  public List<PostId> newestOf(List<String> authors, long before, int count) throws SQLException {
+    return shards.query(
+        "SELECT author, id FROM posts WHERE author = ANY(?) AND id < ? AND NOT deleted ORDER BY id DESC LIMIT ?",
+        row -> new PostId(row.getString(1), row.getLong(2)), authors, before, count);
+  }
+
+  /** {@return the newest posts of one author with ids below a bound} */
+  public List<Post> of(String author, long before, int count) throws SQLException {
+    return shards.query(
+        SELECT + "WHERE author = ? AND id < ? AND NOT deleted ORDER BY id DESC LIMIT ?", Post::read, author, before, count);
+  }
+
+  /** {@return the newest posts that contain all words, of which there may be none; asks all shards} */
+  public List<Post> search(String words, long before, int count) throws SQLException {
+    String newest = " id < ? AND listed ORDER BY id DESC LIMIT ?";
+    if (words.isEmpty()) {
+      return shards.query(SELECT + "WHERE" + newest, Post::read, before, count);
+    }
+    String matches = "WHERE to_tsvector('simple', body) @@ plainto_tsquery('simple', ?) AND";
+    return shards.query(SELECT + matches + newest, Post::read, words, before, count);
+  }
+
+  /** Returns whether a post shows an image. Fails only if the answer depends on a failed shard. */
+  public boolean shows(String image) throws SQLException {
+    String query = "SELECT 1 FROM posts WHERE image = ? AND image <> '' LIMIT 1";
+    SQLException failure = null;
+    for (String shard : shards.names()) {
+      try {
+        if (!shards.onShard(shard, transaction -> transaction.sql().list(query, row -> true, image)).isEmpty()) {
+          return true;
+        }
+      } catch (SQLException e) {
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return false;
+  }
+
+  private void onNotice(Notice notice) {
+    switch (notice.kind()) {
+      case POST -> cache.invalidate(new PostId(notice.key(), notice.id()));
+      case EVERYTHING -> cache.invalidateAll();
+      default -> {}
+    }
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    new CacheMetrics(cache).bindTo(registry);
+  }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.examples.microblog.social;
+
+import io.ashlar.examples.microblog.platform.Mirror;
+import io.ashlar.raft.map.KeyValue;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** The most frequent hashtags. The leader counts them, and all instances read its result. */
+public final class Trends {
+  /** A hashtag within a text. */
+  public static final Pattern TAG = Pattern.compile("(?<!\\w)#[\\p{L}\\p{N}_]{1,40}");
+
+  private static final String KEY = "tags";
+
+  private final Posts posts;
+  private final Mirror shared;
+
+  /** Creates the trends, which are stored in the Raft group. */
+  public Trends(Posts posts, Mirror shared) {
+    this.posts = posts;
+    this.shared = shared;
+  }
+
+  /** {@return up to six tags without their {@code #}, the most frequent first} */
+  public List<String> tags() {
+    KeyValue entry = shared.get(KEY);
+    return entry == null ? List.of() : new String(entry.value(), UTF_8).lines().toList();
+  }
+
+  /** Counts the tags of the newest posts. A former leader needs no fencing: the next count wins. */
+  public void refresh() throws SQLException {
+    Map<String, Long> counts =
+        posts.search("", Long.MAX_VALUE, 300).stream()
+            .flatMap(post -> TAG.matcher(post.text()).results())
+            .map(tag -> tag.group().substring(1).toLowerCase(Locale.ROOT))
+            .collect(Collectors.groupingBy(tag -> tag, TreeMap::new, Collectors.counting()));
+    List<String> top =
+        counts.entrySet().stream()
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .limit(6)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!top.equals(tags())) {
+      shared.update(KEY, old -> String.join("\n", top).getBytes(UTF_8));
+    }
+  }
+}

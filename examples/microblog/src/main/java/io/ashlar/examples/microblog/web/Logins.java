@@ -1,0 +1,85 @@
+package io.ashlar.examples.microblog.web;
+
+import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.social.Accounts;
+import io.ashlar.examples.microblog.social.Sessions;
+import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import static java.util.Objects.requireNonNull;
+
+/** Sign-up, login and logout: with a cookie for browsers, and with a token for other clients. */
+final class Logins {
+  private final Accounts accounts;
+  private final Sessions sessions;
+  private final Views views;
+  private final KeyedLimiter addresses =
+      KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 30)).name("logins").build();
+  private final KeyedLimiter guesses =
+      KeyedLimiter.builder(Limit.tokenBucket(Rate.of(6, Duration.ofMinutes(1)), 10)).name("guesses").build();
+
+  /** Checks or creates the credentials of a form, and returns the user. */
+  @FunctionalInterface
+  interface Admission {
+    String admit(Visit visit) throws SQLException;
+  }
+
+  Logins(Services services, Views views) {
+    accounts = services.accounts();
+    sessions = services.sessions();
+    this.views = views;
+  }
+
+  String signUp(Visit visit) throws SQLException {
+    addresses.acquire(visit.address());
+    accounts.create(nameOf(visit), visit.field("password"));
+    return nameOf(visit);
+  }
+
+  String logIn(Visit visit) throws SQLException {
+    addresses.acquire(visit.address());
+    // With the address in the key, a stranger cannot lock a user out.
+    guesses.acquire(visit.address() + " " + nameOf(visit));
+    accounts.verify(nameOf(visit), visit.field("password"));
+    return nameOf(visit);
+  }
+
+  private static String nameOf(Visit visit) {
+    return visit.field("name").strip().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns a token. It sets no cookie, so a forged request achieves nothing. */
+  void withToken(Visit visit, Admission admission) throws IOException, SQLException {
+    Views.json(visit, Map.of("token", sessions.open(admission.admit(visit))));
+  }
+
+  void withCookie(Visit visit, Admission admission) throws IOException, SQLException {
+    visit.checkCsrf();
+    try {
+      visit.setToken(sessions.open(admission.admit(visit)));
+      Views.done(visit, "/", Map.of());
+    } catch (RequestException e) {
+      visit.http.status(e.status());
+      showForm(visit, Map.of("error", requireNonNull(e.getMessage()), "typed", nameOf(visit)));
+    }
+  }
+
+  void showForm(Visit visit, Map<String, String> data) throws IOException {
+    boolean isNew = visit.http.path().startsWith("/signup");
+    views.show(visit, "login", data, Map.of("title", isNew ? "Sign up" : "Log in", "new", isNew));
+  }
+
+  void logOut(Visit visit) throws IOException {
+    visit.checkCsrf();
+    if (visit.userOrNull() != null) {
+      sessions.close(visit.token());
+    }
+    visit.becomeGuest();
+    Views.done(visit, "/", Map.of());
+  }
+}

@@ -1,0 +1,71 @@
+package io.ashlar.examples.microblog.web;
+
+import io.ashlar.examples.microblog.platform.PostId;
+import io.ashlar.examples.microblog.social.Comments;
+import io.ashlar.examples.microblog.social.Post;
+import io.ashlar.examples.microblog.social.Trends;
+import io.ashlar.examples.microblog.social.Viewer;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * A post or a comment, as a client gets it. The components are its JSON, and the other methods are
+ * for templates.
+ *
+ * @param id a string, because a JavaScript number has only 53 bits
+ */
+record PostView(String id, String author, String text, String image, int likes, int comments, boolean liked, boolean own) {
+  private static final Pattern LINK = Pattern.compile(Trends.TAG.pattern() + "|(?<!\\w)@\\w{3,20}\\b");
+
+  /** A part of a text, and its link or an empty string. Templates escape both. */
+  record Segment(String words, String link) {}
+
+  static PostView of(Post post, Viewer viewer) {
+    String author = post.key().author();
+    return new PostView(
+        Long.toString(post.id()), author, post.text(), post.image(), post.likes(), post.comments(),
+        viewer.liked().contains(post.id()), author.equals(viewer.name()));
+  }
+
+  static PostView of(Comments.Comment comment) {
+    return new PostView(Long.toString(comment.id()), comment.commenter(), comment.text(), "", 0, 0, false, false);
+  }
+
+  Name by() {
+    return new Name(author);
+  }
+
+  String path() {
+    return "/users/" + author + "/posts/" + id;
+  }
+
+  Instant time() {
+    return PostId.timeOf(Long.parseLong(id));
+  }
+
+  String age() {
+    long minutes = Duration.between(time(), Instant.now()).toMinutes();
+    if (minutes < 60) {
+      return minutes < 1 ? "now" : minutes + " min";
+    }
+    return minutes < 48 * 60 ? minutes / 60 + " h" : minutes / (24 * 60) + " days";
+  }
+
+  List<Segment> segments() {
+    List<Segment> segments = new ArrayList<>();
+    int end = 0;
+    for (Matcher link = LINK.matcher(text); link.find(); end = link.end()) {
+      String word = URLEncoder.encode(link.group().substring(1), UTF_8);
+      segments.add(new Segment(text.substring(end, link.start()), ""));
+      segments.add(new Segment(link.group(), (link.group().startsWith("#") ? "/search?q=" : "/users/") + word));
+    }
+    segments.add(new Segment(text.substring(end), ""));
+    return segments;
+  }
+}

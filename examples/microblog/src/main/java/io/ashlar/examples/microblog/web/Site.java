@@ -1,0 +1,193 @@
+package io.ashlar.examples.microblog.web;
+
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.examples.microblog.image.Images;
+import io.ashlar.examples.microblog.platform.Broadcast;
+import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.platform.Servers;
+import io.ashlar.examples.microblog.platform.Telemetry;
+import io.ashlar.examples.microblog.platform.Timeouts;
+import io.ashlar.resilience.ResilienceException;
+import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.metrics.ResilienceMetrics;
+import io.ashlar.resilience.shedding.Criticality;
+import io.ashlar.resilience.shedding.LoadShedder;
+import io.javalin.Javalin;
+import io.javalin.config.JavalinConfig;
+import io.javalin.config.SizeUnit;
+import io.javalin.http.Context;
+import io.micrometer.core.instrument.Timer;
+import java.io.Console;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import static java.util.Objects.requireNonNull;
+
+/** The HTTP server of an instance: its routes, its limits, and the response to each failure. */
+public final class Site implements AutoCloseable {
+  static final int MAX_BODY_BYTES = Images.MAX_BYTES + 100_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Site.class);
+  private static final String POST = "/users/{name}/posts/{id}";
+  private static final String POLICY = "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
+  private static final Duration[] BUCKETS =
+      LongStream.of(1, 5, 10, 25, 50, 100, 250, 1_000, 5_000).mapToObj(Duration::ofMillis).toArray(Duration[]::new);
+
+  @FunctionalInterface
+  private interface Route {
+    void serve(Visit visit) throws Exception;
+  }
+
+  private final Services services;
+  private final Telemetry telemetry;
+  private final Views views;
+  private final LiveUpdates live;
+  private final LoadShedder shedder;
+  private final KeyedLimiter writes = KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 100)).name("writes").build();
+  private final Map<String, Timer> timers = new ConcurrentHashMap<>();
+  private final Javalin server;
+
+  /** Creates a server that does not listen yet. */
+  public Site(Services services, Broadcast notices, Telemetry telemetry, Timeouts timeouts, BooleanSupplier isHealthy) {
+    this.services = services;
+    this.telemetry = telemetry;
+    views = new Views(services.trends());
+    live = new LiveUpdates(services.graph());
+    notices.listen(live::onNotice);
+    shedder = LoadShedder.builder(64).name("site").queue(128).interval(timeouts.step()).maxWait(timeouts.step()).build();
+    telemetry.bind(new ResilienceMetrics().shedder(shedder).keyedLimiter(writes));
+    server =
+        Servers.create(config -> {
+          config.http.maxRequestSize = 100_000;
+          config.jetty.multipartConfig.maxTotalRequestSize(MAX_BODY_BYTES, SizeUnit.BYTES);
+          config.routes.get("/health", http -> http.status(isHealthy.getAsBoolean() ? 200 : 503));
+          config.routes.get("/metrics", http -> http.contentType("text/plain; version=0.0.4").result(telemetry.scrape()));
+          Servers.addFiles(config, Site.class, "site.css", "site.js", "icon.svg");
+          addRoutes(config);
+        });
+  }
+
+  private void addRoutes(JavalinConfig config) {
+    Pages pages = new Pages(services, views);
+    Actions actions = new Actions(services);
+    Logins logins = new Logins(services, views);
+    get(config, "/", pages::home);
+    get(config, "/search", pages::search);
+    get(config, "/users/{name}", pages::profile);
+    get(config, POST, pages::post);
+    get(config, "/live", live::open);
+    get(config, "/signup", visit -> logins.showForm(visit, Map.of()));
+    get(config, "/login", visit -> logins.showForm(visit, Map.of()));
+    post(config, "/signup", visit -> logins.withCookie(visit, logins::signUp));
+    post(config, "/login", visit -> logins.withCookie(visit, logins::logIn));
+    post(config, "/accounts", visit -> logins.withToken(visit, logins::signUp));
+    post(config, "/tokens", visit -> logins.withToken(visit, logins::logIn));
+    post(config, "/logout", logins::logOut);
+    post(config, "/posts", asUser(actions::post));
+    post(config, POST + "/delete", asUser(actions::delete));
+    post(config, POST + "/comments", asUser(actions::comment));
+    post(config, POST + "/like", asUser(actions::like));
+    post(config, POST + "/unlike", asUser(actions::unlike));
+    post(config, "/users/{name}/follow", asUser(actions::follow));
+    post(config, "/users/{name}/unfollow", asUser(actions::unfollow));
+    get(config, "/*", visit -> {
+      throw RequestException.notFound("page");
+    });
+  }
+
+  private void get(JavalinConfig config, String path, Route route) {
+    config.routes.get(path, http -> serve(http, "GET " + path, route));
+    config.routes.head(path, http -> serve(http, "HEAD " + path, route));
+  }
+
+  private void post(JavalinConfig config, String path, Route route) {
+    config.routes.post(path, http -> serve(http, "POST " + path, route));
+  }
+
+  private Route asUser(Route route) {
+    return visit -> {
+      String user = visit.user();
+      visit.checkCsrf();
+      writes.acquire(user);
+      route.serve(visit);
+    };
+  }
+
+  private void serve(Context http, String name, Route route) throws Exception {
+    long start = System.nanoTime();
+    http.header("Content-Security-Policy", POLICY).header("X-Content-Type-Options", "nosniff").header("Cache-Control", "no-store");
+    telemetry.inSpan(Telemetry.Source.REQUEST, name, http::header, () -> respond(new Visit(http), name, route));
+    timers
+        .computeIfAbsent(name + http.statusCode(), absent -> timer(name, http.statusCode()))
+        .record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
+  }
+
+  private Timer timer(String route, int status) {
+    return Timer.builder("microblog.requests")
+        .tags("route", route, "status", Integer.toString(status))
+        .serviceLevelObjectives(BUCKETS)
+        .register(telemetry.meters());
+  }
+
+  private void respond(Visit visit, String name, Route route) throws IOException {
+    try {
+      if (name.startsWith("POST")) {
+        visit.receiveForm();
+      }
+      shedder.forCriticality(Criticality.NORMAL).run(() -> {
+        visit.identify(services.sessions());
+        route.serve(visit);
+      });
+    } catch (RequestException e) {
+      fail(visit, e.status(), requireNonNull(e.getMessage()));
+    } catch (RateLimitedException e) {
+      visit.http.header("Retry-After", Long.toString(e.retryAfter().toSeconds() + 1));
+      fail(visit, 429, "That was too fast. Wait a moment, and try again.");
+    } catch (SQLException | ResilienceException | CacheLoadException e) {
+      LOG.atWarn().addKeyValue("route", name).addKeyValue("cause", Console.explain(e)).log("a part is unavailable");
+      telemetry.markFailed(e);
+      visit.http.header("Retry-After", "1");
+      fail(visit, 503, "A part of the site is unavailable. Try again in a moment.");
+    } catch (Exception e) {
+      LOG.atError().addKeyValue("route", name).setCause(e).log("a request has failed");
+      telemetry.markFailed(e);
+      fail(visit, 500, "Something went wrong on our side.");
+    }
+  }
+
+  private void fail(Visit visit, int status, String message) throws IOException {
+    visit.http.status(status);
+    views.show(visit, "error", Map.of("error", message), Map.of("title", "Error " + status));
+  }
+
+  /** Listens, and sends itself some requests, so that no user waits while classes are loaded. */
+  public void start(String host, int port) throws IOException {
+    server.start(host, port);
+    for (String type : List.of("text/html", "application/json")) {
+      HttpURLConnection request = (HttpURLConnection) URI.create("http://" + host + ":" + port + "/search").toURL().openConnection(Proxy.NO_PROXY);
+      request.setRequestProperty("Accept", type);
+      LOG.debug("warm-up: {}", request.getResponseCode());
+      request.disconnect();
+    }
+  }
+
+  @Override
+  public void close() {
+    live.close();
+    server.stop();
+  }
+}

@@ -1,0 +1,158 @@
+package io.ashlar.examples.microblog.web;
+
+import io.ashlar.examples.microblog.image.Images;
+import io.ashlar.examples.microblog.platform.Hashes;
+import io.ashlar.examples.microblog.platform.PostId;
+import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.social.Accounts;
+import io.ashlar.examples.microblog.social.Draft;
+import io.ashlar.examples.microblog.social.Sessions;
+import io.javalin.http.Context;
+import io.javalin.http.Cookie;
+import io.javalin.http.SameSite;
+import java.io.Console;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+/**
+ * One request with its user. Confined to the request's thread.
+ *
+ * <p>A browser has a secret in a cookie, also before it logs in. Each of its forms must repeat a
+ * hash of that secret, which another site cannot know: that prevents CSRF. Other clients send their
+ * token in the header {@code Authorization}, which a browser never adds by itself.
+ */
+final class Visit {
+  private static final String COOKIE = "microblog";
+  private static final String GUEST = "guest-";
+  private static final String BEARER = "Bearer ";
+  private static final Pattern TOKEN = Pattern.compile("(guest-)?[0-9a-f]{48}");
+
+  final Context http;
+  private final boolean hasBearer;
+  private String token;
+  private @Nullable String user;
+
+  Visit(Context http) {
+    this.http = http;
+    String authorization = header("Authorization");
+    hasBearer = authorization.startsWith(BEARER);
+    String given = hasBearer ? authorization.substring(BEARER.length()) : http.cookie(COOKIE);
+    token = given != null && TOKEN.matcher(given).matches() ? given : "";
+  }
+
+  void identify(Sessions sessions) {
+    user = token.isEmpty() || token.startsWith(GUEST) ? null : sessions.userOf(token);
+  }
+
+  @Nullable String userOrNull() {
+    return user;
+  }
+
+  String user() {
+    if (user == null) {
+      throw new RequestException(401, "Log in first.");
+    }
+    return user;
+  }
+
+  String token() {
+    return token;
+  }
+
+  /** Sets the browser's secret. A login always gets a new one, which prevents session fixation. */
+  void setToken(String next) {
+    token = next;
+    int seconds = (int) Sessions.LIFETIME.toSeconds();
+    boolean isSecure = header("X-Forwarded-Proto").equals("https");
+    http.cookie(new Cookie(COOKIE, next, "/", seconds, isSecure, true, null, SameSite.LAX));
+  }
+
+  void becomeGuest() {
+    setToken(GUEST + Sessions.newToken());
+  }
+
+  String csrf() {
+    if (token.isEmpty()) {
+      becomeGuest();
+    }
+    return Hashes.of(("csrf " + token).getBytes(UTF_8));
+  }
+
+  void checkCsrf() {
+    if (!hasBearer && (token.isEmpty() || !MessageDigest.isEqual(csrf().getBytes(UTF_8), field("csrf").getBytes(UTF_8)))) {
+      throw new RequestException(403, "This form has expired, or comes from another site. Reload the page.");
+    }
+  }
+
+  /** Receives the whole body, so that a slow upload holds no permit of the load shedder. */
+  void receiveForm() throws IOException {
+    if (http.req().getContentLengthLong() > Site.MAX_BODY_BYTES) {
+      // A browser reads the response only after it has sent everything. The proxy bounds that.
+      http.bodyInputStream().transferTo(OutputStream.nullOutputStream());
+      throw Images.tooLarge();
+    }
+    try {
+      Object unused = http.formParamMap();
+    } catch (Exception e) { // Javalin throws checked exceptions without declaring them.
+      throw Console.explain(e).contains("exceeded") ? Images.tooLarge() : new RequestException(400, "The form is malformed or too long.");
+    }
+  }
+
+  String field(String name) {
+    return requireNonNullElse(http.formParam(name), "");
+  }
+
+  String query(String name) {
+    return requireNonNullElse(http.queryParam(name), "").strip();
+  }
+
+  String header(String name) {
+    return requireNonNullElse(http.header(name), "");
+  }
+
+  /** Returns the client's address. The proxy removes a client's own claim from the header. */
+  String address() {
+    String forwarded = header("X-Forwarded-For");
+    return forwarded.isEmpty() ? http.ip() : forwarded.substring(forwarded.lastIndexOf(',') + 1).strip();
+  }
+
+  boolean wantsJson() {
+    return header("Accept").contains("application/json");
+  }
+
+  /** Returns the text and the idempotency key of a form. Without a key, a retry posts again. */
+  Draft draft() {
+    return new Draft(field("text"), field("key").isEmpty() ? UUID.randomUUID().toString() : field("key"));
+  }
+
+  String nameInPath() {
+    String name = http.pathParam("name").toLowerCase(Locale.ROOT);
+    if (!Accounts.isName(name)) {
+      throw RequestException.notFound("user");
+    }
+    return name;
+  }
+
+  PostId postInPath() {
+    try {
+      return new PostId(nameInPath(), Long.parseLong(http.pathParam("id")));
+    } catch (NumberFormatException e) {
+      throw RequestException.notFound("post");
+    }
+  }
+
+  int pageSize() {
+    String size = query("size");
+    if (!size.isEmpty() && !size.matches("[1-9][0-9]?|100")) {
+      throw new RequestException(400, "The size of a page is from 1 to 100.");
+    }
+    return size.isEmpty() ? 20 : Integer.parseInt(size);
+  }
+}

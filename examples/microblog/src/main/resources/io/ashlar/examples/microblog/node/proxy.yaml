@@ -1,0 +1,27 @@
+# Gateway replaces the words with a dollar sign.
+listen: "$LISTEN"
+admin: none
+metrics: "$METRICS"
+warmUp: 0s
+threads: 1
+drainTimeout: 1s
+traceSampling: $SAMPLING
+# Far above the limit for an image, so that the application can explain that limit.
+maxBodySize: 64MiB
+clusters:
+  web:
+    source: registry
+    connectTimeout: $STEP
+    # After this time, a read is sent to another instance.
+    responseTimeout: $READ
+    check: {path: /health, interval: 1s, timeout: $STEP, rise: 1, fall: 2}
+    ejection: {duration: 3s}
+  edge:
+    endpoints: ["$EDGE"]
+routes:
+  - {path: /metrics, respond: 404}
+  - {path: /images/, cluster: edge}
+  - {path: /live, timeout: none, cluster: web}
+  # A request with a body is not retried, so it gets more time.
+  - {headers: {Content-Type: '*'}, responseTimeout: $TOTAL, cluster: web}
+  - {cluster: web}
