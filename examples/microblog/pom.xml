@@ -19,6 +19,8 @@
     <jmustache.version>1.16</jmustache.version>
     <micrometer-tracing.version>1.7.3</micrometer-tracing.version>
     <thumbnailator.version>0.4.20</thumbnailator.version>
+    <zipkin.version>3.5.1</zipkin.version>
+    <zipkin-reporter.version>3.5.3</zipkin-reporter.version>
   </properties>
 
   <dependencies>
@@ -50,6 +52,11 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-messaging</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-observability</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -119,6 +126,16 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-tracing-bridge-otel</artifactId>
       <version>${micrometer-tracing.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.zipkin.reporter2</groupId>
+      <artifactId>zipkin-sender-urlconnection</artifactId>
+      <version>${zipkin-reporter.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.zipkin.zipkin2</groupId>
+      <artifactId>zipkin</artifactId>
+      <version>${zipkin.version}</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

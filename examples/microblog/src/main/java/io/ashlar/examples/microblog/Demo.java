@@ -1,10 +1,10 @@
 package io.ashlar.examples.microblog;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.NodeMain;
 import io.ashlar.examples.microblog.lab.Lab;
 import io.ashlar.examples.microblog.node.Gateway;
 import io.ashlar.examples.microblog.node.Instance;
-import java.io.Console;
 
 /** Starts the whole system with a prompt, or one of its processes for a separate host. */
 public final class Demo {

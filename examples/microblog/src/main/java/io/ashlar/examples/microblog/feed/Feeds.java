@@ -35,6 +35,11 @@ public final class Feeds {
   /** A query for pulled posts. All followers of the same pulled authors share its result. */
   private record Pull(PulledAuthors.Selection authors, long before, int count) {}
 
+  @FunctionalInterface
+  private interface Source<T> {
+    T read() throws SQLException;
+  }
+
   private final Timelines timelines;
   private final PulledAuthors pulled;
   private final Posts posts;
@@ -110,9 +115,9 @@ public final class Feeds {
     }
 
     /** Returns the result of a store, or a substitute that marks the page as degraded. */
-    private <T> T orElse(Call<T, SQLException> source, T substitute) {
+    private <T> T orElse(Source<T> source, T substitute) {
       try {
-        return source.call();
+        return source.read();
       } catch (SQLException | ResilienceException | CacheLoadException e) {
         LOG.debug("the feed of {} is degraded", viewer.name(), e);
         isDegraded = true;

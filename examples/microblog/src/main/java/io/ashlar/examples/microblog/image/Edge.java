@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.image;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheMetrics;
@@ -8,7 +9,6 @@ import io.ashlar.examples.microblog.platform.Notice;
 import io.javalin.http.Context;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.io.Console;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;

@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.image;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.Hashes;
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.platform.Startup;
@@ -14,7 +15,6 @@ import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import java.awt.image.BufferedImage;
-import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package io.ashlar.examples.microblog.image;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.RequestException;
 import java.awt.Color;
 import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.Console;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.lab;
 
+import io.ashlar.examples.launcher.Console;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.samskivert.mustache.Mustache;
 import io.ashlar.examples.microblog.node.Instance;
@@ -11,7 +12,6 @@ import io.ashlar.examples.microblog.platform.Servers;
 import io.ashlar.examples.microblog.web.Site;
 import io.javalin.Javalin;
 import io.javalin.http.Context;
-import java.io.Console;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.ashlar.examples.microblog.lab;
 
+import io.ashlar.examples.launcher.Console;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Waits;
-import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Deque;

@@ -1,11 +1,12 @@
 package io.ashlar.examples.microblog.lab;
 
+import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.platform.Timeouts;
-import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Node;
 
 /** The whole system on one machine, with its load, its checker and its control room. */
 public final class Lab implements Node {
@@ -27,8 +27,9 @@ public final class Lab implements Node {
   /** The time in which a post must reach all feeds, whichever single fault occurs. */
   private static final Duration GRACE = Duration.ofSeconds(60);
 
+  final Deployment deployment;
+
   private final Consumer<String> out;
-  private final Deployment deployment;
   private final Population population;
   private final Traffic traffic;
   private final Checker checker;

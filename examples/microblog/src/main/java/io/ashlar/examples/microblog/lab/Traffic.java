@@ -1,7 +1,7 @@
 package io.ashlar.examples.microblog.lab;
 
+import io.ashlar.examples.launcher.Console;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.Console;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

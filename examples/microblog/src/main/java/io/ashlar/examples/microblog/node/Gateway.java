@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.node;
 
+import io.ashlar.coordination.Coordinator;
+import io.ashlar.examples.launcher.Node;
 import io.ashlar.coordination.Registration;
 import io.ashlar.coordination.ServiceRegistry;
 import io.ashlar.coordination.raft.RaftCoordinator;
@@ -11,7 +13,6 @@ import io.ashlar.examples.microblog.platform.Resources;
 import io.ashlar.examples.microblog.platform.Servers;
 import io.ashlar.examples.microblog.platform.Telemetry;
 import io.ashlar.examples.microblog.platform.Timeouts;
-import io.ashlar.kv.coordinator.Coordinator;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.proxy.ProxyConfig;
 import io.ashlar.loadbalancer.proxy.ReverseProxy;
@@ -25,7 +26,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Node;
 
 /** The process that browsers reach: Ashlar's proxy, and the edge cache for images. */
 public final class Gateway implements Node {
@@ -62,7 +62,7 @@ public final class Gateway implements Node {
         Servers.create(config -> {
               config.routes.get("/metrics", http -> http.result(telemetry.scrape()));
               config.routes.head("/images/*", edge::serve);
-              config.routes.get("/images/*", http -> telemetry.inSpan(Telemetry.Source.REQUEST, "GET /images", http::header, () -> edge.serve(http)));
+              config.routes.get("/images/*", http -> telemetry.inSpan("GET /images", http, () -> edge.serve(http)));
             })
             .start(host, port + 1);
     purges =

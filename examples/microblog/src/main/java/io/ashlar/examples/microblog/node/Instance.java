@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.node;
 
+import io.ashlar.examples.launcher.Node;
 import io.ashlar.coordination.ConfigKey;
 import io.ashlar.coordination.ConfigOptions;
 import io.ashlar.coordination.ConfigStore;
@@ -51,7 +52,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.stream.Node;
 import java.util.stream.Stream;
 import static java.util.Objects.requireNonNull;
 
@@ -215,7 +215,8 @@ public final class Instance implements Node {
     Registration unused = membership.coordinator.registry().register(service, Endpoint.of(name, host, port));
   }
 
-  Services services() {
+  /** {@return the parts behind the site} */
+  public Services services() {
     return services;
   }
 

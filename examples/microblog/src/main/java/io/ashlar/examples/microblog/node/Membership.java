@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.node;
 
+import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.examples.launcher.Settings;
@@ -7,7 +8,6 @@ import io.ashlar.examples.microblog.platform.Startup;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvNode;
-import io.ashlar.kv.coordinator.Coordinator;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;

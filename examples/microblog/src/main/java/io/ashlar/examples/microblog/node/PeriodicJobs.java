@@ -1,11 +1,11 @@
 package io.ashlar.examples.microblog.node;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.Events;
 import io.ashlar.examples.microblog.platform.Shards;
 import io.ashlar.examples.microblog.platform.Telemetry;
 import io.ashlar.examples.microblog.web.Services;
 import io.ashlar.raft.LeaderTask;
-import java.io.Console;
 import java.time.Duration;
 import java.time.Instant;
 import org.slf4j.Logger;

@@ -66,7 +66,7 @@ public final class Broadcast implements AutoCloseable {
             new Recipient(client, client.service(Notice.Receiver.class), new AtomicBoolean(haveMissed)));
       }
     }
-    for (Endpoint endpoint : recipients.keySet()) {
+    for (Endpoint endpoint : List.copyOf(recipients.keySet())) {
       if (!endpoints.contains(endpoint)) {
         upkeep.execute(requireNonNull(recipients.remove(endpoint)).client::close);
       }

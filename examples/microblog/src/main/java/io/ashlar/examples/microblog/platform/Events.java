@@ -60,7 +60,7 @@ public final class Events implements AutoCloseable {
   private Outbox openOutbox(String shard) {
     topicsOf(shard).forEach(topic -> bus.createTopic(topic, PARTITIONS));
     // An instance sends its own events immediately. It polls for those of a dead instance.
-    return Outbox.builder(shards.pool(shard), bus).name(shard).pollInterval(Duration.ofMillis(500)).build();
+    return Outbox.builder(shards.pool(shard), bus).name(shard).tracing(telemetry.messaging()).pollInterval(Duration.ofMillis(500)).build();
   }
 
   private static List<String> topicsOf(String shard) {
@@ -71,7 +71,7 @@ public final class Events implements AutoCloseable {
   public void publish(Shards.Transaction transaction, Event event) {
     String topic = topicsOf(transaction.shard()).get(event instanceof Event.Uploaded ? 1 : 0);
     outbox(transaction.shard())
-        .send(transaction.sql().connection(), topic, event.key(), event, telemetry.traceHeaders());
+        .send(transaction.sql().connection(), topic, event.key(), event);
   }
 
   /** Joins the consumer group of each topic. */
@@ -92,14 +92,8 @@ public final class Events implements AutoCloseable {
         .maxAttempts(Integer.MAX_VALUE)
         .backoff(Backoff.equalJitter(Duration.ofMillis(200), Duration.ofSeconds(3)))
         .shutdownTimeout(Duration.ofSeconds(2))
-        .build(
-            Event.class,
-            (connection, message) ->
-                telemetry.inSpan(
-                    Telemetry.Source.MESSAGE,
-                    message.payload().getClass().getSimpleName(),
-                    message.headers()::get,
-                    () -> handler.handle(message.payload())));
+        .tracing(telemetry.messaging())
+        .build(Event.class, (connection, message) -> handler.handle(message.payload()));
   }
 
   /** Sends the events again that the broker has lost, for example in a power loss. */

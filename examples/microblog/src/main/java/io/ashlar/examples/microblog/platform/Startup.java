@@ -1,7 +1,7 @@
 package io.ashlar.examples.microblog.platform;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Waits;
-import java.io.Console;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;

@@ -1,5 +1,16 @@
 package io.ashlar.examples.microblog.platform;
 
+import io.ashlar.messaging.Tracing;
+import io.ashlar.messaging.metrics.MessagingTracing;
+import io.ashlar.observability.LoggingMetrics;
+import io.ashlar.observability.ZipkinSpanExporter;
+import io.javalin.http.Context;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.tracing.otel.bridge.EventPublishingContextWrapper;
+import io.opentelemetry.context.ContextStorage;
+import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import java.net.URI;
 import io.micrometer.tracing.Span;
 import org.slf4j.MDC;
 import io.ashlar.examples.launcher.Settings;
@@ -8,6 +19,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -37,14 +49,6 @@ import org.jspecify.annotations.Nullable;
  * is in each log line either way. Thread-safe.
  */
 public final class Telemetry implements AutoCloseable {
-  /** The origin of a span's work. */
-  public enum Source {
-    /** An HTTP request. */
-    REQUEST,
-    /** A message from the broker. */
-    MESSAGE
-  }
-
   /** The work within a span. */
   @FunctionalInterface
   public interface Work {
@@ -52,11 +56,15 @@ public final class Telemetry implements AutoCloseable {
     void run() throws Exception;
   }
 
+  private static final Slf4JEventListener LOGGING = new Slf4JEventListener();
+
+  static {
+    ContextStorage.addWrapper(new EventPublishingContextWrapper(LOGGING::onEvent));
+  }
+
   private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final ObservationRegistry observations = ObservationRegistry.create();
   private final SdkTracerProvider spans;
-  private final OtelTracer tracer;
-  private final OtelPropagator propagator;
 
   /** Creates the registries of the process {@code NODE}. */
   public Telemetry(Settings settings) {
@@ -66,12 +74,13 @@ public final class Telemetry implements AutoCloseable {
             .setSampler(Sampler.parentBased(Sampler.alwaysOff()))
             .setResource(Resource.builder().put("service.name", settings.text("NODE")).build());
     String zipkin = settings.text("ZIPKIN_URL", "");
-    //ZIPKIN
+    if (!zipkin.isEmpty()) {
+      builder.addSpanProcessor(BatchSpanProcessor.builder(ZipkinSpanExporter.create(URI.create(zipkin))).build());
+    }
     spans = builder.build();
     Tracer otel = spans.get("microblog");
-    Slf4JEventListener logging = new Slf4JEventListener();
-    tracer = new OtelTracer(otel, new OtelCurrentTraceContext(), logging::onEvent);
-    propagator = new OtelPropagator(ContextPropagators.create(W3CTraceContextPropagator.getInstance()), otel);
+    OtelTracer tracer = new OtelTracer(otel, new OtelCurrentTraceContext(), LOGGING::onEvent);
+    OtelPropagator propagator = new OtelPropagator(ContextPropagators.create(W3CTraceContextPropagator.getInstance()), otel);
     observations
         .observationConfig()
         .observationHandler(
@@ -79,7 +88,7 @@ public final class Telemetry implements AutoCloseable {
                 new PropagatingSenderTracingObservationHandler<>(tracer, propagator),
                 new PropagatingReceiverTracingObservationHandler<>(tracer, propagator),
                 new DefaultTracingObservationHandler(tracer)));
-    bind(new JvmMemoryMetrics(), new ProcessorMetrics());
+    bind(new JvmMemoryMetrics(), new ProcessorMetrics(), new LoggingMetrics());
   }
 
   /** {@return the registry for meters} */
@@ -102,43 +111,24 @@ public final class Telemetry implements AutoCloseable {
     return new RpcTracing(observations);
   }
 
-  /** Does some work in a span, whose parent is in the header {@code traceparent}. */
-  @SuppressWarnings("try")
-  public void inSpan(Source source, String name, Function<String, @Nullable String> headers, Work work)
-      throws Exception {
-    Span span =
-        propagator
-            .extract(headers, (carrier, key) -> carrier.apply(key))
-            .name(name)
-            .kind(source == Source.REQUEST ? Span.Kind.SERVER : Span.Kind.CONSUMER)
-            .start();
-    try (var scope = tracer.withSpan(span);
-        var logged = MDC.putCloseable("trace_id", span.context().traceId())) {
-      work.run();
-    } catch (Exception e) {
-      span.error(e);
-      throw e;
-    } finally {
-      span.end();
-    }
+  /** {@return the tracing that carries traces through the outbox and the broker} */
+  Tracing messaging() {
+    return new MessagingTracing(observations);
+  }
+
+  /** Serves a request in a span, whose parent is in the header {@code traceparent}. */
+  public void inSpan(String route, Context http, Work work) throws Exception {
+    ReceiverContext<Context> request = new ReceiverContext<>(Context::header, Kind.SERVER);
+    request.setCarrier(http);
+    Observation.createNotStarted(route, () -> request, observations).contextualName(route).observeChecked((Observation.CheckedRunnable<Exception>) work::run);
   }
 
   /** Marks the current span as failed, for an exception that does not leave it. */
   public void markFailed(Exception failure) {
-    Span span = tracer.currentSpan();
-    if (span != null) {
-      span.error(failure);
+    Observation current = observations.getCurrentObservation();
+    if (current != null) {
+      current.error(failure);
     }
-  }
-
-  /** {@return the headers that continue the current trace} */
-  Map<String, String> traceHeaders() {
-    Map<String, String> headers = new HashMap<>();
-    Span span = tracer.currentSpan();
-    if (span != null) {
-      propagator.inject(span.context(), headers, (carrier, key, value) -> headers.put(key, value));
-    }
-    return headers;
   }
 
   @Override

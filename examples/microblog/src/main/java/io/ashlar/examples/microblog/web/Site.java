@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.web;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.platform.Broadcast;
@@ -20,7 +21,6 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.config.SizeUnit;
 import io.javalin.http.Context;
 import io.micrometer.core.instrument.Timer;
-import java.io.Console;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -130,7 +130,7 @@ public final class Site implements AutoCloseable {
   private void serve(Context http, String name, Route route) throws Exception {
     long start = System.nanoTime();
     http.header("Content-Security-Policy", POLICY).header("X-Content-Type-Options", "nosniff").header("Cache-Control", "no-store");
-    telemetry.inSpan(Telemetry.Source.REQUEST, name, http::header, () -> respond(new Visit(http), name, route));
+    telemetry.inSpan(name, http, () -> respond(new Visit(http), name, route));
     timers
         .computeIfAbsent(name + http.statusCode(), absent -> timer(name, http.statusCode()))
         .record(System.nanoTime() - start, TimeUnit.NANOSECONDS);

@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.web;
 
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.platform.Hashes;
 import io.ashlar.examples.microblog.platform.PostId;
@@ -10,7 +11,6 @@ import io.ashlar.examples.microblog.social.Sessions;
 import io.javalin.http.Context;
 import io.javalin.http.Cookie;
 import io.javalin.http.SameSite;
-import java.io.Console;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;

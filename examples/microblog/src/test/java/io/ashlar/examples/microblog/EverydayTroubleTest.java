@@ -1,0 +1,226 @@
+package io.ashlar.examples.microblog;
+
+import static io.ashlar.examples.microblog.RunningSite.eventually;
+import io.ashlar.examples.microblog.RunningSite.User;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.microblog.image.Images;
+import io.ashlar.examples.microblog.lab.Landscapes;
+import io.ashlar.examples.microblog.node.Instance;
+import io.ashlar.examples.microblog.node.Operations;
+import io.ashlar.examples.microblog.platform.Hashes;
+import io.ashlar.examples.microblog.platform.Shards;
+import io.ashlar.kv.Bucket;
+import java.net.CookieManager;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Attacks, mistakes and uploads, as a browser or a script sends them. */
+@ExtendWith(RunningSite.Shared.class)
+class EverydayTroubleTest {
+  /** A client with cookies, which follows no redirects. */
+  private static final class Browser {
+    final CookieManager cookies = new CookieManager();
+    final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(cookies).build();
+    final URI site;
+
+    Browser(URI site) {
+      this.site = site;
+    }
+
+    HttpResponse<String> get(String path, String... headers) {
+      HttpRequest.Builder request = HttpRequest.newBuilder(site.resolve(path));
+      return send(headers.length == 0 ? request : request.headers(headers));
+    }
+
+    HttpResponse<String> post(String path, String form) {
+      return post(path, "application/x-www-form-urlencoded", form);
+    }
+
+    HttpResponse<String> post(String path, String type, String body) {
+      return send(HttpRequest.newBuilder(site.resolve(path)).header("Content-Type", type).POST(HttpRequest.BodyPublishers.ofString(body)));
+    }
+
+    /** Sends a form with the CSRF token of the site's own pages. */
+    HttpResponse<String> submit(String path, String form) {
+      Matcher token = Pattern.compile("name=\"csrf\" value=\"(\\w+)\"").matcher(get("/login").body());
+      assertThat(token.find()).isTrue();
+      return post(path, form + "&csrf=" + token.group(1));
+    }
+
+    HttpResponse<String> send(HttpRequest.Builder request) {
+      return http.sendAsync(request.timeout(Duration.ofMinutes(2)).build(), HttpResponse.BodyHandlers.ofString()).join();
+    }
+
+    String cookie() {
+      return cookies.getCookieStore().getCookies().get(0).getValue();
+    }
+  }
+
+  @Test
+  void sessionGetsANewSecretAtTheLoginAndEndsAtTheLogout(RunningSite site) {
+    Browser browser = new Browser(site.url);
+    assertThat(browser.get("/").body()).contains("Sign up", "The newest posts");
+    String guest = browser.cookie();
+
+    HttpResponse<String> signUp = browser.submit("/signup", "name=Mallory&password=correct+horse");
+    String session = browser.cookie();
+
+    assertThat(signUp.statusCode()).isEqualTo(303);
+    assertThat(signUp.headers().firstValue("Set-Cookie").orElseThrow()).contains("HttpOnly", "SameSite=Lax");
+    assertThat(session).isNotEqualTo(guest);
+    assertThat(browser.get("/").body()).contains("What is new, mallory?");
+    assertThat(browser.submit("/logout", "").statusCode()).isEqualTo(303);
+    assertThatThrownBy(site.client.get(session, "/")::join).hasMessageContaining("401");
+    assertThat(browser.submit("/signup", "name=mallory&password=another+one").body()).contains("is taken");
+    assertThat(browser.submit("/login", "name=mallory&password=wrong+horse").statusCode()).isEqualTo(401);
+    assertThat(browser.submit("/login", "name=mallory&password=correct+horse").statusCode()).isEqualTo(303);
+    assertThat(site.client.post("", "/tokens", "name", "mallory", "password", "correct horse").join().has("token")).isTrue();
+  }
+
+  @Test
+  void formsOfOtherSitesAreRejectedAndOutputIsEscaped(RunningSite site) throws SQLException {
+    Browser browser = new Browser(site.url);
+    User victim = site.signUp("victim");
+    assertThat(browser.post("/login", "name=" + victim.name() + "&password=a+password").statusCode()).isEqualTo(403);
+    browser.submit("/login", "name=" + victim.name() + "&password=a+password");
+    String attack = "<script>alert(1)</script>\" onx=\" #tag @ada";
+    String post = victim.post(attack);
+    assertThat(browser.submit(post + "/comments", "text=" + URLEncoder.encode(attack, UTF_8)).statusCode()).isEqualTo(303);
+
+    for (String path : List.of("/posts", "/logout", post + "/delete", post + "/like", post + "/comments", "/users/ada/follow")) {
+      assertThat(browser.post(path, "text=forged&csrf=0").statusCode()).as(path).isEqualTo(403);
+    }
+    for (String path : List.of("/", "/?order=ranked", post, "/users/" + victim.name(), "/search?size=1&q=" + URLEncoder.encode(attack, UTF_8))) {
+      HttpResponse<String> page = browser.get(path);
+      assertThat(page.body()).as(path).contains("&lt;script&gt;", "href=\"/users/ada\"").doesNotContain("<script>alert", "\" onx");
+      assertThat(page.headers().firstValue("Content-Security-Policy")).isPresent();
+    }
+  }
+
+  @Test
+  void mistakesGetTheirReason(RunningSite site) throws SQLException {
+    User ada = site.signUp("ada");
+    String foreign = site.signUp("bob").post("mine");
+    Map<String, Runnable> mistakes = new LinkedHashMap<>();
+    mistakes.put("limit is 280", () -> ada.post("x".repeat(281)));
+    mistakes.put("needs a text or an image", () -> ada.post(" \n"));
+    mistakes.put("comment needs a text", () -> ada.send(foreign + "/comments"));
+    mistakes.put("control character", () -> ada.post("a\0b"));
+    mistakes.put("The field key", () -> ada.send("/posts", "text", "a", "key", "a b"));
+    mistakes.put("Only its author", () -> ada.send(foreign + "/delete"));
+    mistakes.put("This post does not exist", () -> ada.send("/users/" + ada.name() + "/posts/1/delete"));
+    mistakes.put("404", () -> ada.send("/users/ada/posts/99999999999999999999/like"));
+    mistakes.put("This user does not exist", () -> ada.send("/users/nobody/follow"));
+    mistakes.put("This user", () -> ada.get("/users/a%20b"));
+    mistakes.put("This page does not exist", () -> ada.get("/no/such/page"));
+    mistakes.put("always in your feed", () -> ada.send("/users/" + ada.name() + "/follow"));
+    mistakes.put("cursor is invalid", () -> ada.get("/?cursor=x"));
+    mistakes.put("from 1 to 100", () -> ada.get("/?size=0"));
+    mistakes.put("newest or ranked", () -> ada.get("/?order=best"));
+    mistakes.put("text/event-stream", () -> ada.get("/live"));
+    mistakes.put("3 to 20 letters", () -> ada.send("/accounts", "name", "bot-1", "password", "a password"));
+    mistakes.put("at least 8", () -> ada.send("/accounts", "name", "carol", "password", "short"));
+    mistakes.put("71 bytes", () -> ada.send("/accounts", "name", "carol", "password", "ü".repeat(40)));
+
+    mistakes.forEach((reason, request) -> assertThatThrownBy(request::run).as(reason).hasMessageContaining(reason));
+    assertThat(ada.get(ada.post("😀".repeat(280))).at("/post/text").asText()).isEqualTo("😀".repeat(280));
+    assertThat(new Browser(site.url).post("/posts", "multipart/form-data; boundary=b", "--b\r\nnonsense").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void passwordsCannotBeGuessedQuickly(RunningSite site) {
+    Browser attacker = new Browser(site.direct);
+    HttpRequest.Builder guess =
+        HttpRequest.newBuilder(site.direct.resolve("/tokens"))
+            .headers("X-Forwarded-For", "192.0.2.1", "Content-Type", "application/x-www-form-urlencoded")
+            .POST(HttpRequest.BodyPublishers.ofString("name=nobody&password=guess"));
+
+    eventually(() -> assertThat(attacker.send(guess).headers().firstValue("Retry-After")).isPresent());
+  }
+
+  @Test
+  void imageIsStoredOnceServedInThreeSizesAndGoneWithItsLastPost(RunningSite site) throws Exception {
+    User ada = site.signUp("ada");
+    byte[] file = Landscapes.draw(1);
+    Browser browser = new Browser(site.url);
+
+    JsonNode first = site.client.upload(ada.token(), "", "k1", file).join();
+    JsonNode second = site.client.upload(ada.token(), "again", "k2", file).join();
+
+    String hash = Hashes.of(file);
+    String folder = "/images/" + hash;
+    assertThat(List.of(first, second)).allMatch(reply -> reply.get("image").asText().equals(hash));
+    Bucket<String, byte[]> sizes = site.store.bucket("sizes", String.class, byte[].class);
+    eventually(() -> assertThat(sizes.get(hash + "/LARGE")).as("the event resizes it before any request").isNotNull());
+    for (var size : Map.of("small", 240, "medium", 720, "large", 1_000).entrySet()) {
+      assertThat(ImageIO.read(site.url.resolve(folder + "/" + size.getKey() + ".jpg").toURL()).getWidth()).isEqualTo(size.getValue());
+    }
+    assertThat(browser.get(folder + "/small.jpg", "If-None-Match", '"' + hash + '"').statusCode()).isEqualTo(304);
+    assertThat(browser.get(folder + "/original.jpg").statusCode()).isEqualTo(404);
+
+    ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asText() + "/delete");
+    site.services.images().collect(Instant.MAX);
+    site.rpc.service(Operations.class).purgeImages();
+    assertThat(browser.get(folder + "/small.jpg").statusCode()).isEqualTo(200);
+
+    ada.send("/users/" + ada.name() + "/posts/" + second.get("id").asText() + "/delete");
+    eventually(() -> assertThat(browser.get(folder + "/small.jpg").statusCode()).isEqualTo(404));
+    site.services.images().collect(Instant.EPOCH);
+    assertThat(sizes.get(hash + "/SMALL")).as("a recent upload may still get its post").isNotNull();
+    site.services.images().collect(Instant.MAX);
+    assertThat(sizes.get(hash + "/SMALL")).isNull();
+  }
+
+  @Test
+  void oversizedAndMalformedUploadsAreExplainedAndPostNothing(RunningSite site) throws SQLException {
+    User ada = site.signUp("ada");
+    Map<String, byte[]> uploads =
+        Map.of(
+            "413 {\"error\":\"The image is too large. The limit is 5 MB", new byte[8_000_000],
+            "The limit is 5 MB", new byte[Images.MAX_BYTES + 1],
+            "no JPEG, PNG or GIF", "<svg onload='alert(1)'/>".getBytes(UTF_8),
+            "415", new byte[0],
+            "damaged or incomplete", Arrays.copyOf(Landscapes.draw(2), 5_000));
+
+    uploads.forEach((reason, file) -> assertThatThrownBy(site.client.upload(ada.token(), "text", "k", file)::join).hasMessageContaining(reason));
+    assertThat(ada.feed()).isEmpty();
+  }
+
+  @Test
+  void metersAreServedOnlyBehindTheProxy(RunningSite site) {
+    assertThat(new Browser(site.url).get("/metrics").statusCode()).isEqualTo(404);
+    assertThat(new Browser(site.direct).get("/metrics").body())
+        .contains("microblog_requests_seconds_bucket", "ashlar_raft_", "ashlar_kv_", "ashlar_messaging_", "ashlar_sharding_", "ashlar_resilience_", "cache_guard", "hikaricp_");
+    assertThat(site.rpc.service(Operations.class).lag("db1").broker()).isNotNegative();
+  }
+
+  @Test
+  void wrongSettingsAreNamed() {
+    Settings settings = Settings.none().with("NODE", "n1").with("MEMBERS", "n1=a:1,n2=b:1").with("DIRECTORY", "unused");
+
+    assertThatThrownBy(() -> new Instance(settings)).hasMessageContaining("KAFKA is not set");
+    assertThatThrownBy(() -> new Instance(settings.with("PULL_THRESHOLD", "-1"))).hasMessageContaining("or infinity");
+    assertThatThrownBy(() -> new Instance(settings.with("TIMEOUT_SECONDS", 1))).hasMessageContaining("at least 3");
+    assertThatThrownBy(() -> new Shards(settings.with("DATABASES", "postgres://db"))).hasMessageContaining("jdbc:postgresql:");
+    assertThat(Instance.parseThreshold("infinity")).isEqualTo(Integer.MAX_VALUE);
+  }
+}

@@ -1,0 +1,147 @@
+package io.ashlar.examples.microblog;
+
+import org.junit.jupiter.api.Assumptions;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.microblog.lab.Client;
+import io.ashlar.examples.microblog.node.Gateway;
+import io.ashlar.examples.microblog.node.Instance;
+import io.ashlar.examples.microblog.web.Services;
+import io.ashlar.kv.KvClient;
+import io.ashlar.network.Cluster;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.testkit.postgres.PostgresServer;
+import java.io.IOException;
+import java.net.URI;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The site in this JVM: one instance and its gateway, on two databases of one server. A single
+ * instance needs no Kafka. The tests share it, and each has its own users.
+ */
+public final class RunningSite implements AutoCloseable {
+  /** Starts the site for the first test that has it as a parameter. */
+  public static final class Shared implements ParameterResolver {
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+      return parameter.getParameter().getType() == RunningSite.class;
+    }
+
+    @Override
+    public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+      PostgresServer.missing().ifPresent(Assumptions::abort);
+      return context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).getOrComputeIfAbsent(RunningSite.class);
+    }
+  }
+
+  /** A user who is logged in. Each method waits for its response. */
+  public record User(String name, String token, Client client) {
+    public JsonNode get(String path) {
+      return client.get(token, path).join();
+    }
+
+    public JsonNode send(String path, String... fields) {
+      return client.post(token, path, fields).join();
+    }
+
+    /** Posts a text, and returns the path of the post. */
+    public String post(String text) {
+      return "/users/" + name + "/posts/" + send("/posts", "text", text).get("id").asText();
+    }
+
+    /** Follows a user, and waits until that user's shard knows it. */
+    public void follow(User other) {
+      send("/users/" + other.name + "/follow");
+      eventually(() -> assertThat(get("/users/" + other.name).get("followers").findValuesAsText("name")).contains(name));
+    }
+
+    /** Returns the texts on the first page of the feed. */
+    public List<String> feed() {
+      return get("/").findValuesAsText("text");
+    }
+
+    /** Returns the texts on all pages of a list, and runs an action between the pages. */
+    public List<String> readAll(String path, Runnable between) {
+      List<String> texts = new ArrayList<>();
+      String cursor = "";
+      do {
+        JsonNode page = get(path + "&cursor=" + cursor);
+        assertThat(page.get("degraded").asBoolean()).isFalse();
+        texts.addAll(page.findValuesAsText("text"));
+        cursor = page.get("next").asText();
+        between.run();
+      } while (!cursor.isEmpty());
+      return texts;
+    }
+  }
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  public final URI url;
+
+  /** The instance without its proxy. */
+  public final URI direct;
+
+  public final Client client;
+  public final Services services;
+  public final KvClient store;
+  public final RpcClient rpc;
+
+  private final Launcher files = new Launcher(Settings.none());
+  private final Instance instance;
+  private final Gateway gateway;
+  private final AtomicInteger users = new AtomicInteger();
+
+  RunningSite() throws IOException {
+    int port = Ports.findFree(7);
+    PostgresServer postgres = PostgresServer.shared();
+    Settings settings =
+        Settings.none()
+            .with("MEMBERS", "n1=127.0.0.1:" + (port + 6))
+            .with("DATABASES", postgres.createDatabase() + " " + postgres.createDatabase())
+            .with("DIRECTORY", files.directory())
+            .with("PULL_THRESHOLD", 3)
+            .with("TIMEOUT_SECONDS", 300);
+    instance = new Instance(settings.with("NODE", "n1").with("PORT", port + 4));
+    gateway = new Gateway(settings.with("NODE", "gateway").with("PORT", port));
+    url = URI.create("http://127.0.0.1:" + port);
+    direct = URI.create("http://127.0.0.1:" + (port + 4));
+    client = new Client(url, PATIENCE);
+    services = instance.services();
+    store = KvClient.builder(Cluster.ofClient(settings.text("MEMBERS"))).timeout(Duration.ofMinutes(1)).build();
+    rpc = RpcClient.builder().address("127.0.0.1", port + 5).timeout(PATIENCE).build();
+    Client.insist(() -> client.get("", "/search"));
+  }
+
+  /** Creates a user, whose name begins with the given one. It bypasses the limit for sign-ups. */
+  public User signUp(String name) throws SQLException {
+    String unique = name + "_" + users.incrementAndGet();
+    services.accounts().create(unique, "a password");
+    return new User(unique, services.sessions().open(unique), client);
+  }
+
+  public static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(25)).untilAsserted(assertion);
+  }
+
+  @Override
+  public void close() {
+    rpc.close();
+    store.close();
+    gateway.close();
+    instance.close();
+    files.close();
+  }
+}

@@ -1,0 +1,27 @@
+package io.ashlar.examples.microblog.lab;
+
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Ports;
+import io.ashlar.examples.launcher.Settings;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Thirty minutes of random faults. The first ten are the availability row of the benchmark. */
+@Tag("soak")
+class RandomFaultsTest {
+  @Test
+  void noAcknowledgedPostIsLostOrDuplicated() throws Exception {
+    Settings settings = Settings.ofEnvironment().with("PORT", Ports.findFree(Lab.PORTS));
+    try (Launcher launcher = new Launcher(settings);
+        Lab lab = new Lab(launcher, settings, System.out::println)) {
+      System.out.println(lab.breakAtRandom(List.of("10", "instances")));
+      System.out.println(lab.breakAtRandom(List.of("20")));
+
+      Ledger.Verdict verdict = lab.audit();
+      assertThat(verdict.acknowledged()).isGreaterThan(1_000);
+      assertThat(verdict.lost() + verdict.duplicated()).isZero();
+    }
+  }
+}
