@@ -765,6 +765,17 @@ kv:
     failed:
       - {kind: absolute, floor: 0.5, target: 0}
 
+microblog:
+  timelines:
+    rate:
+      - {kind: absolute, floor: 1500, target: 5000}
+  fan-out:
+    p99:
+      - {kind: absolute, floor: 500, target: 100}
+  celebrity:
+    slowdown:
+      - {kind: absolute, floor: 2, target: 1.1}
+
 shop:
   pages:
     rate:

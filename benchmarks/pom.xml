@@ -501,6 +501,7 @@
             <exclude>io/ashlar/benchmarks/suites/sharding/*.class</exclude>
             <!-- Drives the start scripts of the examples; each case checks its own work. -->
             <exclude>io/ashlar/benchmarks/suites/examples/*.class</exclude>
+            <exclude>io/ashlar/benchmarks/suites/microblog/*.class</exclude>
             <exclude>io/ashlar/benchmarks/suites/shop/*.class</exclude>
             <!-- Needs nginx, wrk and h2load. -->
             <exclude>io/ashlar/benchmarks/suites/site/*.class</exclude>

@@ -6,7 +6,6 @@
   <!-- The outboxes, the inboxes and the breakers report the same outages in fewer lines. -->
   <logger name="org.apache.kafka" level="ERROR"/>
   <logger name="com.zaxxer.hikari" level="ERROR"/>
-  <logger name="io.ashlar.cache.protection" level="ERROR"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
   <root level="${LOG_LEVEL:-INFO}">
     <appender-ref ref="JSON"/>

@@ -24,6 +24,7 @@ import io.ashlar.benchmarks.suites.loadbalancer.LoadBalancerSuite;
 import io.ashlar.benchmarks.suites.log.LogSuite;
 import io.ashlar.benchmarks.suites.lsm.LsmSuite;
 import io.ashlar.benchmarks.suites.messaging.MessagingSuite;
+import io.ashlar.benchmarks.suites.microblog.MicroblogSuite;
 import io.ashlar.benchmarks.suites.proxy.ProxySuite;
 import io.ashlar.benchmarks.suites.raft.RaftSuite;
 import io.ashlar.benchmarks.suites.resilience.ResilienceSuite;
@@ -91,6 +92,7 @@ public final class Bench {
         CoordinationSuite.suite(versions),
         MessagingSuite.suite(versions),
         ShardingSuite.suite(versions),
+        MicroblogSuite.suite(installation.target().resolve("../../examples").normalize()),
         ShopSuite.suite());
   }
 

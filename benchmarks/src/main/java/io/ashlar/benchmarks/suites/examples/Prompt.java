@@ -4,35 +4,41 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A process whose output is read line by line. It is ended after five minutes at the latest. */
-final class Prompt implements AutoCloseable {
+/** A process whose output is read line by line. By default it is ended after five minutes. */
+public final class Prompt implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final Process process;
   private final BufferedReader output;
   private final StringBuilder printed = new StringBuilder();
 
   Prompt(ProcessBuilder builder) throws IOException {
+    this(builder, Duration.ofMinutes(5));
+  }
+
+  /** Starts a process that is ended after some time at the latest. */
+  public Prompt(ProcessBuilder builder, Duration limit) throws IOException {
     process = builder.redirectErrorStream(true).start();
     output = process.inputReader(UTF_8);
-    CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES).execute(process::destroyForcibly);
+    CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS).execute(process::destroyForcibly);
   }
 
   double secondsSinceStart() {
     return ExampleCase.secondsSince(startNanos);
   }
 
-  Prompt type(String command) throws IOException {
+  public Prompt type(String command) throws IOException {
     process.outputWriter(UTF_8).append(command).append('\n').flush();
     return this;
   }
 
   /** Returns the next line that contains a pattern, or throws if the process reports an error. */
-  Matcher await(String pattern) throws IOException {
+  public Matcher await(String pattern) throws IOException {
     for (String line = output.readLine(); line != null; line = output.readLine()) {
       printed.append('\n').append(line);
       Matcher matcher = Pattern.compile(pattern).matcher(line);
@@ -46,7 +52,7 @@ final class Prompt implements AutoCloseable {
   }
 
   /** Returns the number that the first group of a pattern matches. */
-  double awaitNumber(String pattern) throws IOException {
+  public double awaitNumber(String pattern) throws IOException {
     return Double.parseDouble(await(pattern).group(1).replace(",", ""));
   }
 

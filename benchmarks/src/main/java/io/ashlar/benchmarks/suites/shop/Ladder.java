@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Finds the highest rate at which 99 % of the requests succeed within a time. Not thread-safe. */
-final class Ladder {
+public final class Ladder {
   private static final double FACTOR = 1.15;
   private static final int MAX_STEPS = 30;
 
   /** Runs a load at one rate. */
-  interface Step {
+  public interface Step {
     Lines.Result run(double perSecond) throws IOException, InterruptedException;
   }
 
@@ -18,14 +18,14 @@ final class Ladder {
   private final Step step;
   private double rate;
 
-  Ladder(double firstRate, double maxMillis, Step step) {
+  public Ladder(double firstRate, double maxMillis, Step step) {
     this.rate = firstRate;
     this.maxMillis = maxMillis;
     this.step = step;
   }
 
   /** Keeps the load near the limit, which rises while the JIT compiler works. */
-  void warmUp(Duration time) throws IOException, InterruptedException {
+  public void warmUp(Duration time) throws IOException, InterruptedException {
     long begin = System.nanoTime();
     while (System.nanoTime() - begin < time.toNanos()) {
       Lines.Result result = step.run(rate);
@@ -34,7 +34,7 @@ final class Ladder {
   }
 
   /** Moves from the previous result until the outcome changes, and returns the achieved rate. */
-  double climb() throws IOException, InterruptedException {
+  public double climb() throws IOException, InterruptedException {
     double best = 0;
     boolean hasFailed = false;
     for (int steps = 0; steps < MAX_STEPS; steps++) {

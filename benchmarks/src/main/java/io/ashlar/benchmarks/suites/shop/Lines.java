@@ -27,26 +27,26 @@ import javax.net.ssl.SSLSocket;
  * An open-loop load of different HTTP/1.1 requests. A request that is due takes the next free
  * connection, and its latency counts from the time at which it was due.
  */
-record Lines(SocketFactory sockets, int port) {
+public record Lines(SocketFactory sockets, int port) {
   /** The latency of a request that was shed or got a wrong response. */
   private static final long FAILED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  record Reply(int status, String body) {}
+  public record Reply(int status, String body) {}
 
   /** The sorted latencies of a load, and the time until its last response. */
   @SuppressWarnings("ArrayRecordComponent")
-  record Result(long[] nanos, long failed, double seconds) {
-    double millis(int percentile) {
+  public record Result(long[] nanos, long failed, double seconds) {
+    public double millis(int percentile) {
       return nanos[(int) Math.ceil(nanos.length * percentile / 100.0) - 1] / 1e6;
     }
 
-    double perSecond() {
+    public double perSecond() {
       return (nanos.length - failed) / seconds;
     }
   }
 
   /** Returns a request; each header ends with CRLF, and the body is ASCII. */
-  static String request(String method, String path, String headers, String json) {
+  public static String request(String method, String path, String headers, String json) {
     String content =
         json.isEmpty()
             ? ""
@@ -61,13 +61,13 @@ record Lines(SocketFactory sockets, int port) {
         + json;
   }
 
-  Reply call(String request) throws IOException {
+  public Reply call(String request) throws IOException {
     try (Line line = new Line(connect())) {
       return line.call(request);
     }
   }
 
-  Result run(
+  public Result run(
       int connections,
       double perSecond,
       int count,

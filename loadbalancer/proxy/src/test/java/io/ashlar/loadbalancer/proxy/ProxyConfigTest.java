@@ -120,6 +120,8 @@ class ProxyConfigTest {
           | | {path: /a, exactPath: /b, cluster: a} | cannot be combined
           | | {cluster: a}, {path: /a, cluster: a} | routes[1] can never match
           | | {host: '*.example', cluster: a}, {host: a.example, respond: 404} | routes[1] can never match
+          | | {method: [GET, POST], cluster: a}, {method: post, respond: 405} | routes[1] can never match
+          | | {method: 'GET POST', cluster: a} | routes[0].method
           | | {clusters: {a: 0}} | above 0
           | | {cluster: a, respond: 200} | exactly one of
           | | {cluster: a, stripPrefix: true} | needs a path

@@ -22,6 +22,6 @@ routes:
   - {path: /metrics, respond: 404}
   - {path: /images/, cluster: edge}
   - {path: /live, timeout: none, cluster: web}
-  # A request with a body is not retried, so it gets more time.
-  - {headers: {Content-Type: '*'}, responseTimeout: $TOTAL, cluster: web}
+  # A write is not retried, so it gets more time.
+  - {method: POST, responseTimeout: $TOTAL, cluster: web}
   - {cluster: web}

@@ -119,6 +119,7 @@ final class RouteParser {
         section.is("host", "") ? List.of() : section.list("host", RouteParser::host),
         section.parsed(isExact ? "exactPath" : "path", RouteParser::path),
         isExact,
+        section.list("method", name -> Values.token(name).toUpperCase(Locale.ROOT)),
         section.map(
             "headers", name -> Values.token(name).toLowerCase(Locale.ROOT), RouteParser::bytes));
   }

@@ -16,15 +16,17 @@ import org.jspecify.annotations.Nullable;
  * @param hosts names in lower case, or wildcards such as {@code *.example}; empty for all hosts
  * @param path in {@linkplain RequestTarget#normalPath normal form}
  * @param isExact false if the paths below it match, too
+ * @param methods in upper case; empty for all methods
  * @param headers the required values by lower-case name; {@value #ANY} for any value
  */
 public record RouteMatch(
-    List<String> hosts, String path, boolean isExact, Map<String, String> headers) {
+    List<String> hosts, String path, boolean isExact, List<String> methods, Map<String, String> headers) {
   static final String ANY = "*";
 
   public boolean matches(RequestHead request, String host, String normalPath) {
     return matchesPath(normalPath)
         && (hosts.isEmpty() || matchesHost(host))
+        && (methods.isEmpty() || methods.contains(request.method()))
         && (headers.isEmpty() || matchesHeaders(request.headers()));
   }
 
@@ -72,6 +74,7 @@ public record RouteMatch(
         && (hosts.isEmpty()
             || (!other.hosts.isEmpty() && other.hosts.stream().allMatch(this::matchesHost)))
         && (!isExact || other.isExact)
+        && (methods.isEmpty() || (!other.methods.isEmpty() && methods.containsAll(other.methods)))
         && headers.entrySet().stream()
             .allMatch(own -> accepts(own.getValue(), other.headers.get(own.getKey())));
   }
@@ -82,7 +85,8 @@ public record RouteMatch(
         new String(path.getBytes(ISO_8859_1), UTF_8)
             + (isExact ? "" : path.endsWith("/") ? "**" : "/**");
     // Values are left out, because they may be secrets.
-    return (hosts.isEmpty() ? "" : String.join(", ", hosts) + " ")
+    return (methods.isEmpty() ? "" : String.join(", ", methods) + " ")
+        + (hosts.isEmpty() ? "" : String.join(", ", hosts) + " ")
         + shown
         + (headers.isEmpty() ? "" : " with " + String.join(", ", headers.keySet()));
   }

@@ -1,0 +1,160 @@
+package io.ashlar.benchmarks.suites.microblog;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import io.ashlar.benchmarks.harness.Case;
+import io.ashlar.benchmarks.harness.Measurement;
+import io.ashlar.benchmarks.harness.MeasurementException;
+import io.ashlar.benchmarks.harness.Metric;
+import io.ashlar.benchmarks.harness.Round;
+import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Suite;
+import io.ashlar.benchmarks.suites.microblog.Microblog.Author;
+import io.ashlar.benchmarks.suites.shop.Ladder;
+
+/**
+ * The example microblog under an open-loop load. All cases and rounds use one start of its
+ * processes, so the intervals show the noise of the machine, but not the differences between starts.
+ */
+public final class MicroblogSuite {
+  private static final String NAME = "microblog";
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  /** One round of a case. */
+  interface Workload {
+    Map<String, Double> measure() throws IOException, InterruptedException;
+  }
+
+  /** Prepares a case. */
+  private interface Setup {
+    Workload prepare(Microblog site) throws IOException, InterruptedException;
+  }
+
+  private final Path start;
+
+  /** Confined to the thread of the engine. */
+  private @Nullable Microblog running;
+
+  private MicroblogSuite(Path start) {
+    this.start = start;
+  }
+
+  /**
+   * Returns the suite.
+   *
+   * @param examples the folder with the examples
+   */
+  public static Suite suite(Path examples) {
+    MicroblogSuite suite = new MicroblogSuite(examples.resolve("microblog/start"));
+    List<Metric> rate = List.of(Metric.higherIsBetter("rate", "requests/s"));
+    Metric p99 = Metric.lowerIsBetter("p99", "ms");
+    List<Metric> ofCelebrity = List.of(Metric.lowerIsBetter("slowdown", "x"), p99, Metric.lowerIsBetter("quiet-p99", "ms"), Metric.lowerIsBetter("celebrity", "ms"));
+    List<Case> cases =
+        List.of(
+            suite.new SiteCase("timelines", "first pages of feeds at a p99 of 50 ms", rate, site -> timelines(site, "5000")),
+            suite.new SiteCase("fan-out", "a post in the feeds of 1,000 followers", List.of(p99, Metric.lowerIsBetter("p50", "ms")), MicroblogSuite::fanOut),
+            suite.new SiteCase("celebrity", "other posts while the celebrity posts", ofCelebrity, site -> celebrity(site, "5000", 20, 20)),
+            suite.new SiteCase("pure-push", "the same if all posts are pushed", ofCelebrity, site -> celebrity(site, "infinity", 6, 1)),
+            suite.new SiteCase("pure-pull", "first pages if all posts are pulled", rate, site -> timelines(site, "0")));
+    return new Suite(NAME, "the example microblog with all its processes and its load on one machine", cases, "timelines", Set.of());
+  }
+
+  static Workload timelines(Microblog site, String threshold) throws IOException, InterruptedException {
+    site.setThreshold(threshold);
+    site.postAsEachWriter();
+    Ladder ladder = new Ladder(1_000, 50, site::readTimelines);
+    ladder.warmUp(Duration.ofSeconds(16));
+    return () -> Map.of("rate", ladder.climb());
+  }
+
+  static Workload fanOut(Microblog site) throws IOException {
+    site.setThreshold("5000");
+    return () -> {
+      List<double[]> millis = site.deliver(List.of(new Author("the-columnist", 100, Duration.ofMillis(250), Duration.ZERO)));
+      site.checkSubscribers();
+      return Map.of("p99", percentile(millis, 99), "p50", percentile(millis, 50));
+    };
+  }
+
+  /** Ten writers post once a second each: first alone, and then beside the celebrity. */
+  static Workload celebrity(Microblog site, String threshold, int seconds, int famousPosts) throws IOException {
+    site.setThreshold(threshold);
+    List<Author> others = IntStream.rangeClosed(1, 10).mapToObj(n -> new Author("writer-" + n, seconds, SECOND, Duration.ofMillis(100L * n))).toList();
+    // Its interval is no multiple of theirs, so that its posts meet theirs in every phase.
+    Author famous = new Author("celebrity", famousPosts, Duration.ofMillis(1_007), Duration.ZERO);
+    return () -> {
+      double quiet = percentile(site.deliver(others), 99);
+      List<double[]> all = site.deliver(Stream.concat(others.stream(), Stream.of(famous)).toList());
+      double busy = percentile(all.subList(0, others.size()), 99);
+      return Map.of("slowdown", busy / quiet, "p99", busy, "quiet-p99", quiet, "celebrity", percentile(all.subList(others.size(), all.size()), 50));
+    };
+  }
+
+  private static double percentile(List<double[]> millis, int percent) {
+    double[] sorted = millis.stream().flatMapToDouble(Arrays::stream).sorted().toArray();
+    return sorted[(int) Math.ceil(sorted.length * percent / 100.0) - 1];
+  }
+
+  private final class SiteCase implements Case {
+    private final String name;
+    private final String title;
+    private final List<Metric> metrics;
+    private final Setup setup;
+    private @Nullable Workload workload;
+
+    SiteCase(String name, String title, List<Metric> metrics, Setup setup) {
+      this.name = name;
+      this.title = title;
+      this.metrics = metrics;
+      this.setup = setup;
+    }
+
+    @Override
+    public String suite() {
+      return NAME;
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public String title() {
+      return title;
+    }
+
+    @Override
+    public List<Subject> subjects() {
+      return List.of(Subject.ours("ashlar", "the microblog", "this checkout"));
+    }
+
+    @Override
+    public List<Metric> metrics() {
+      return metrics;
+    }
+
+    @Override
+    public Measurement measure(Subject subject, Round round) throws InterruptedException {
+      try {
+        if (running == null) {
+          running = new Microblog(start, round.session().jdk(), round.session().scratch());
+        }
+        if (workload == null) {
+          workload = setup.prepare(running);
+        }
+        return Measurement.of(workload.measure());
+      } catch (IOException e) {
+        throw new MeasurementException("the microblog has failed: " + e, e);
+      }
+    }
+  }
+}

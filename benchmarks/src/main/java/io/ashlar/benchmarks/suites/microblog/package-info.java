@@ -1,0 +1,5 @@
+/** The suite {@code microblog}. */
+@NullMarked
+package io.ashlar.benchmarks.suites.microblog;
+
+import org.jspecify.annotations.NullMarked;
