@@ -69,9 +69,9 @@ public final class Inbox implements AutoCloseable {
     parkedKeys = new ParkedKeys(group);
     gaps = new Gaps(group);
     Intake intake = new Intake(group, options.maxBatch, handling, () -> isClosed);
-    repairs = new Repairs(group, options.retention, intake);
+    repairs = new Repairs(group, options.retention, options.pollInterval, intake);
     for (int i = 0; i < RETRIERS; i++) {
-      retriers.add(new Retrier(group, i, options.maxBatch, handling).loop());
+      retriers.add(new Retrier(group, i, options.maxBatch, options.pollInterval, handling).loop());
     }
     for (int i = 0; i < options.concurrency; i++) {
       members.add(new Member(group, i, bus, options.idHeader, intake));

@@ -36,6 +36,7 @@ public final class InboxBuilder {
   Duration timeout = Watchdog.DEFAULT_TIMEOUT;
   Duration retention = Duration.ofDays(7);
   Duration shutdownTimeout = Duration.ofSeconds(30);
+  Duration pollInterval = Duration.ofMillis(200);
 
   InboxBuilder(DataSource dataSource, Bus bus, String topic, String group) {
     this.database = new Database(dataSource);
@@ -186,6 +187,18 @@ public final class InboxBuilder {
    */
   public InboxBuilder retention(Duration retention) {
     this.retention = Checks.time("retention", retention);
+    return this;
+  }
+
+  /**
+   * Sets how often the inbox queries its database for due retries and for closed gaps. A longer
+   * interval makes an idle inbox cheaper and delays retries. New messages never wait for it.
+   *
+   * @param interval at least 1 ms; 200 ms by default
+   * @return this builder
+   */
+  public InboxBuilder pollInterval(Duration interval) {
+    pollInterval = Checks.time("pollInterval", interval);
     return this;
   }
 

@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 /** The thread that reports gaps, releases the messages behind closed ones, and deletes old ids. */
 final class Repairs implements Loop.Step {
   private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
 
   private final Group group;
   private final Duration retention;
+  private final Duration pollInterval;
   private final Intake intake;
   private final KnownIds knownIds;
   private final Gaps gaps;
@@ -28,9 +28,10 @@ final class Repairs implements Loop.Step {
   private Deadline nextPurge = Waits.passed();
   private List<Gap> reported = List.of();
 
-  Repairs(Group group, Duration retention, Intake intake) {
+  Repairs(Group group, Duration retention, Duration pollInterval, Intake intake) {
     this.group = group;
     this.retention = retention;
+    this.pollInterval = pollInterval;
     this.intake = intake;
     knownIds = new KnownIds(group);
     gaps = new Gaps(group);
@@ -47,7 +48,7 @@ final class Repairs implements Loop.Step {
     if (nextPurge.hasPassed() && !knownIds.purge(retention)) {
       nextPurge = Waits.after(Collections.min(List.of(PURGE_INTERVAL, retention)));
     }
-    return hasReleased ? 0 : POLL_INTERVAL.toNanos();
+    return hasReleased ? 0 : pollInterval.toNanos();
   }
 
   /** Returns whether a gap had closed. */

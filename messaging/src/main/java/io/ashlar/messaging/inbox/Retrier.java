@@ -32,12 +32,12 @@ final class Retrier implements Loop.Step {
 
   private @Nullable Throwable thrown;
 
-  Retrier(Group group, int index, int maxBatch, Handling<?> handling) {
+  Retrier(Group group, int index, int maxBatch, Duration interval, Handling<?> handling) {
     this.group = group;
     this.maxBatch = Math.min(maxBatch, MAX_BATCH);
     this.handling = handling;
     // The first thread does the work. The others only help while it is busy or hangs.
-    pollInterval = index == 0 ? Duration.ofMillis(200) : Duration.ofSeconds(2);
+    pollInterval = index == 0 ? interval : interval.multipliedBy(10);
     nextLimit = this.maxBatch;
     parkedKeys = new ParkedKeys(group);
     knownIds = new KnownIds(group);

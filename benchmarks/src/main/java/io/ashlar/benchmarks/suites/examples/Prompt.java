@@ -25,7 +25,8 @@ public final class Prompt implements AutoCloseable {
   public Prompt(ProcessBuilder builder, Duration limit) throws IOException {
     process = builder.redirectErrorStream(true).start();
     output = process.inputReader(UTF_8);
-    CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS).execute(process::destroyForcibly);
+    CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
+        .execute(process::destroyForcibly);
   }
 
   double secondsSinceStart() {

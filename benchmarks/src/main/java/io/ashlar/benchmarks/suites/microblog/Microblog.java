@@ -1,6 +1,10 @@
 package io.ashlar.benchmarks.suites.microblog;
 
-import javax.net.SocketFactory;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.benchmarks.harness.MeasurementException;
+import io.ashlar.benchmarks.suites.examples.Prompt;
+import io.ashlar.benchmarks.suites.shop.Lines;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -25,10 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.ashlar.benchmarks.harness.MeasurementException;
-import io.ashlar.benchmarks.suites.examples.Prompt;
-import io.ashlar.benchmarks.suites.shop.Lines;
+import javax.net.SocketFactory;
 
 /** A microblog that its script {@code start} runs, and the requests of its users. */
 final class Microblog {
@@ -56,8 +57,9 @@ final class Microblog {
     lines = new Lines(SocketFactory.getDefault(), port);
     Path file = Files.createDirectories(scratch).resolve("microblog-tokens").toAbsolutePath();
     prompt.type("audience " + file).await("written");
-    Files.readAllLines(file).forEach(line -> tokens.put(line.split(" ", 2)[0], line.split(" ", 2)[1]));
-    for (int i = 0; i < 10; i++) {
+    Files.readAllLines(file)
+        .forEach(line -> tokens.put(line.split(" ", 2)[0], line.split(" ", 2)[1]));
+    for (int i = 0; i < 4; i++) {
       postAsEachWriter();
     }
   }
@@ -65,7 +67,10 @@ final class Microblog {
   /** Waits for the delivery of each post, which also warms the write path up. */
   void postAsEachWriter() throws IOException, InterruptedException {
     for (int first = 1; first <= WRITERS; first += 20) {
-      deliver(IntStream.range(first, first + 20).mapToObj(n -> new Author("writer-" + n, 1, Duration.ZERO, Duration.ZERO)).toList());
+      deliver(
+          IntStream.range(first, first + 20)
+              .mapToObj(n -> new Author("writer-" + n, 1, Duration.ZERO, Duration.ZERO))
+              .toList());
     }
   }
 
@@ -73,14 +78,19 @@ final class Microblog {
     prompt.type("threshold " + followers).await("the threshold is");
   }
 
-  /** Reads first pages for two seconds. One request in 200 is a post to 100 followers. */
+  /** Reads first pages for two seconds. Twice a second, a request is a post to 100 followers. */
   Lines.Result readTimelines(double perSecond) throws IOException, InterruptedException {
     return lines.run(
         32,
         perSecond,
         (int) (2 * perSecond),
-        i -> i % 200 == 199 ? post("writer-" + any(WRITERS)) : feedOf("reader-" + any(READERS)),
-        reply -> reply.status() == 200 && (!reply.body().startsWith("{\"posts") || isFullPage(reply.body())));
+        i ->
+            i % (int) (perSecond / 2) == (int) (perSecond / 4)
+                ? post("writer-" + any(WRITERS))
+                : feedOf("reader-" + any(READERS)),
+        reply ->
+            reply.status() == 200
+                && (!reply.body().startsWith("{\"posts") || isFullPage(reply.body())));
   }
 
   private static boolean isFullPage(String body) {
@@ -104,7 +114,10 @@ final class Microblog {
     AtomicLong begin = new AtomicLong();
     CyclicBarrier allListen = new CyclicBarrier(authors.size(), () -> begin.set(System.nanoTime()));
     try {
-      List<Future<double[]>> running = authors.stream().map(author -> threads.submit(() -> deliver(author, allListen, begin))).toList();
+      List<Future<double[]>> running =
+          authors.stream()
+              .map(author -> threads.submit(() -> deliver(author, allListen, begin)))
+              .toList();
       List<double[]> millis = new ArrayList<>();
       for (Future<double[]> one : running) {
         millis.add(one.get());
@@ -118,11 +131,17 @@ final class Microblog {
   }
 
   /** The author's own stream announces a post when a majority has it for every follower. */
-  private double[] deliver(Author author, CyclicBarrier allListen, AtomicLong begin) throws Exception {
+  private double[] deliver(Author author, CyclicBarrier allListen, AtomicLong begin)
+      throws Exception {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(120_000);
-      socket.getOutputStream().write(Lines.request("GET", "/live", headers(author.name, "text/event-stream"), "").getBytes(UTF_8));
-      BufferedReader events = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      socket
+          .getOutputStream()
+          .write(
+              Lines.request("GET", "/live", headers(author.name, "text/event-stream"), "")
+                  .getBytes(UTF_8));
+      BufferedReader events =
+          new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
       awaitEvent(events, 0);
       allListen.await(2, TimeUnit.MINUTES);
       double[] millis = new double[author.posts];
@@ -147,8 +166,21 @@ final class Microblog {
 
   /** Checks that an announcement is true: all followers have the columnist's newest post. */
   void checkSubscribers() throws IOException, InterruptedException {
-    long newest = idIn(lines.call(Lines.request("GET", "/users/the-columnist?size=1", headers("the-columnist", "application/json"), "")));
-    Lines.Result result = lines.run(8, 1_000, READERS, i -> feedOf("subscriber-" + (i + 1)), reply -> reply.body().contains("\"" + newest + "\""));
+    long newest =
+        idIn(
+            lines.call(
+                Lines.request(
+                    "GET",
+                    "/users/the-columnist?size=1",
+                    headers("the-columnist", "application/json"),
+                    "")));
+    Lines.Result result =
+        lines.run(
+            8,
+            1_000,
+            READERS,
+            i -> feedOf("subscriber-" + (i + 1)),
+            reply -> reply.body().contains("\"" + newest + "\""));
     if (result.failed() > 0) {
       throw new MeasurementException(result.failed() + " followers lack an announced post");
     }
@@ -167,7 +199,10 @@ final class Microblog {
   }
 
   private String post(String user) {
-    String form = "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " + TEXT.length() + "\r\n";
+    String form =
+        "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: "
+            + TEXT.length()
+            + "\r\n";
     return Lines.request("POST", "/posts", headers(user, "application/json") + form, "") + TEXT;
   }
 

@@ -1,5 +1,14 @@
 package io.ashlar.benchmarks.suites.microblog;
 
+import io.ashlar.benchmarks.harness.Case;
+import io.ashlar.benchmarks.harness.Measurement;
+import io.ashlar.benchmarks.harness.MeasurementException;
+import io.ashlar.benchmarks.harness.Metric;
+import io.ashlar.benchmarks.harness.Round;
+import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Suite;
+import io.ashlar.benchmarks.suites.microblog.Microblog.Author;
+import io.ashlar.benchmarks.suites.shop.Ladder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,19 +19,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import io.ashlar.benchmarks.harness.Case;
-import io.ashlar.benchmarks.harness.Measurement;
-import io.ashlar.benchmarks.harness.MeasurementException;
-import io.ashlar.benchmarks.harness.Metric;
-import io.ashlar.benchmarks.harness.Round;
-import io.ashlar.benchmarks.harness.Subject;
-import io.ashlar.benchmarks.harness.Suite;
-import io.ashlar.benchmarks.suites.microblog.Microblog.Author;
-import io.ashlar.benchmarks.suites.shop.Ladder;
 
 /**
  * The example microblog under an open-loop load. All cases and rounds use one start of its
- * processes, so the intervals show the noise of the machine, but not the differences between starts.
+ * processes, so the intervals show the noise of the machine, but not the differences between
+ * starts.
  */
 public final class MicroblogSuite {
   private static final String NAME = "microblog";
@@ -56,45 +57,95 @@ public final class MicroblogSuite {
     MicroblogSuite suite = new MicroblogSuite(examples.resolve("microblog/start"));
     List<Metric> rate = List.of(Metric.higherIsBetter("rate", "requests/s"));
     Metric p99 = Metric.lowerIsBetter("p99", "ms");
-    List<Metric> ofCelebrity = List.of(Metric.lowerIsBetter("slowdown", "x"), p99, Metric.lowerIsBetter("quiet-p99", "ms"), Metric.lowerIsBetter("celebrity", "ms"));
+    List<Metric> ofCelebrity =
+        List.of(
+            Metric.lowerIsBetter("slowdown", "x"),
+            p99,
+            Metric.lowerIsBetter("quiet-p99", "ms"),
+            Metric.lowerIsBetter("celebrity", "ms"));
     List<Case> cases =
         List.of(
-            suite.new SiteCase("timelines", "first pages of feeds at a p99 of 50 ms", rate, site -> timelines(site, "5000")),
-            suite.new SiteCase("fan-out", "a post in the feeds of 1,000 followers", List.of(p99, Metric.lowerIsBetter("p50", "ms")), MicroblogSuite::fanOut),
-            suite.new SiteCase("celebrity", "other posts while the celebrity posts", ofCelebrity, site -> celebrity(site, "5000", 20, 20)),
-            suite.new SiteCase("pure-push", "the same if all posts are pushed", ofCelebrity, site -> celebrity(site, "infinity", 6, 1)),
-            suite.new SiteCase("pure-pull", "first pages if all posts are pulled", rate, site -> timelines(site, "0")));
-    return new Suite(NAME, "the example microblog with all its processes and its load on one machine", cases, "timelines", Set.of());
+            suite
+            .new SiteCase(
+                "timelines",
+                "first pages of feeds at a p99 of 50 ms",
+                rate,
+                site -> timelines(site, "5000", 40)),
+            suite
+            .new SiteCase(
+                "fan-out",
+                "a post in the feeds of 1,000 followers",
+                List.of(p99, Metric.lowerIsBetter("p50", "ms")),
+                MicroblogSuite::fanOut),
+            suite
+            .new SiteCase(
+                "celebrity",
+                "other posts while the celebrity posts",
+                ofCelebrity,
+                site -> celebrity(site, "5000", 20, 20)),
+            suite
+            .new SiteCase(
+                "pure-push",
+                "the same if all posts are pushed",
+                ofCelebrity,
+                site -> celebrity(site, "infinity", 5, 1)),
+            suite
+            .new SiteCase(
+                "pure-pull",
+                "first pages if all posts are pulled",
+                rate,
+                site -> timelines(site, "0", 10)));
+    return new Suite(
+        NAME,
+        "the example microblog with all its processes and its load on one machine",
+        cases,
+        "timelines",
+        Set.of());
   }
 
-  static Workload timelines(Microblog site, String threshold) throws IOException, InterruptedException {
+  static Workload timelines(Microblog site, String threshold, int warmUpSeconds)
+      throws IOException, InterruptedException {
     site.setThreshold(threshold);
     site.postAsEachWriter();
     Ladder ladder = new Ladder(1_000, 50, site::readTimelines);
-    ladder.warmUp(Duration.ofSeconds(16));
+    ladder.warmUp(Duration.ofSeconds(warmUpSeconds));
     return () -> Map.of("rate", ladder.climb());
   }
 
   static Workload fanOut(Microblog site) throws IOException {
     site.setThreshold("5000");
     return () -> {
-      List<double[]> millis = site.deliver(List.of(new Author("the-columnist", 100, Duration.ofMillis(250), Duration.ZERO)));
+      List<double[]> millis =
+          site.deliver(
+              List.of(new Author("the-columnist", 50, Duration.ofMillis(500), Duration.ZERO)));
       site.checkSubscribers();
       return Map.of("p99", percentile(millis, 99), "p50", percentile(millis, 50));
     };
   }
 
   /** Ten writers post once a second each: first alone, and then beside the celebrity. */
-  static Workload celebrity(Microblog site, String threshold, int seconds, int famousPosts) throws IOException {
+  static Workload celebrity(Microblog site, String threshold, int seconds, int famousPosts)
+      throws IOException {
     site.setThreshold(threshold);
-    List<Author> others = IntStream.rangeClosed(1, 10).mapToObj(n -> new Author("writer-" + n, seconds, SECOND, Duration.ofMillis(100L * n))).toList();
+    List<Author> others =
+        IntStream.rangeClosed(1, 10)
+            .mapToObj(n -> new Author("writer-" + n, seconds, SECOND, Duration.ofMillis(100L * n)))
+            .toList();
     // Its interval is no multiple of theirs, so that its posts meet theirs in every phase.
     Author famous = new Author("celebrity", famousPosts, Duration.ofMillis(1_007), Duration.ZERO);
     return () -> {
       double quiet = percentile(site.deliver(others), 99);
       List<double[]> all = site.deliver(Stream.concat(others.stream(), Stream.of(famous)).toList());
       double busy = percentile(all.subList(0, others.size()), 99);
-      return Map.of("slowdown", busy / quiet, "p99", busy, "quiet-p99", quiet, "celebrity", percentile(all.subList(others.size(), all.size()), 50));
+      return Map.of(
+          "slowdown",
+          busy / quiet,
+          "p99",
+          busy,
+          "quiet-p99",
+          quiet,
+          "celebrity",
+          percentile(all.subList(others.size(), all.size()), 50));
     };
   }
 

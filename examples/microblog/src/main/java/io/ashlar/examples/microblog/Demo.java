@@ -2,6 +2,7 @@ package io.ashlar.examples.microblog;
 
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.NodeMain;
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.lab.Lab;
 import io.ashlar.examples.microblog.node.Gateway;
 import io.ashlar.examples.microblog.node.Instance;
@@ -13,17 +14,27 @@ public final class Demo {
   /**
    * Runs the example.
    *
-   * @param arguments {@code instance}, {@code gateway}, or those of {@link Console#launch}
+   * @param arguments {@code instance}, {@code gateway}, or a command of the prompt
    */
   public static void main(String[] arguments) {
     System.setProperty("java.awt.headless", "true");
+    String level = Settings.ofEnvironment().text("LOG_LEVEL", "INFO");
+    if (!level.matches("(?i)error|warn|info|debug")) { // Logback would take it as DEBUG.
+      exit("LOG_LEVEL=" + level + " must be ERROR, WARN, INFO or DEBUG");
+    }
     switch (arguments.length == 0 ? "" : arguments[0]) {
       case "instance" -> NodeMain.run(Instance.class);
       case "gateway" -> NodeMain.run(Gateway.class);
-      default -> {
+      case "", "try", "break", "check" -> {
         System.getProperties().putIfAbsent("logback.configurationFile", "logback-prompt.xml");
         Console.launch(Lab::start, arguments);
       }
+      default -> exit("use start [instance | gateway | try EXPERIMENT | break MINUTES | check]");
     }
+  }
+
+  private static void exit(String mistake) {
+    System.err.println("error: " + mistake);
+    System.exit(2);
   }
 }

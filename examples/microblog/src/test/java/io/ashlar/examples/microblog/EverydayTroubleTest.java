@@ -1,11 +1,16 @@
 package io.ashlar.examples.microblog;
 
 import static io.ashlar.examples.microblog.RunningSite.eventually;
-import io.ashlar.examples.microblog.RunningSite.User;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.microblog.RunningSite.User;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.lab.Landscapes;
+import io.ashlar.examples.microblog.node.Gateway;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.node.Operations;
 import io.ashlar.examples.microblog.platform.Hashes;
@@ -29,9 +34,6 @@ import java.util.regex.Pattern;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Attacks, mistakes and uploads, as a browser or a script sends them. */
 @ExtendWith(RunningSite.Shared.class)
@@ -39,7 +41,8 @@ class EverydayTroubleTest {
   /** A client with cookies, which follows no redirects. */
   private static final class Browser {
     final CookieManager cookies = new CookieManager();
-    final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(cookies).build();
+    final HttpClient http =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(cookies).build();
     final URI site;
 
     Browser(URI site) {
@@ -56,18 +59,24 @@ class EverydayTroubleTest {
     }
 
     HttpResponse<String> post(String path, String type, String body) {
-      return send(HttpRequest.newBuilder(site.resolve(path)).header("Content-Type", type).POST(HttpRequest.BodyPublishers.ofString(body)));
+      return send(
+          HttpRequest.newBuilder(site.resolve(path))
+              .header("Content-Type", type)
+              .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
     /** Sends a form with the CSRF token of the site's own pages. */
     HttpResponse<String> submit(String path, String form) {
-      Matcher token = Pattern.compile("name=\"csrf\" value=\"(\\w+)\"").matcher(get("/login").body());
+      Matcher token =
+          Pattern.compile("name=\"csrf\" value=\"(\\w+)\"").matcher(get("/login").body());
       assertThat(token.find()).isTrue();
       return post(path, form + "&csrf=" + token.group(1));
     }
 
     HttpResponse<String> send(HttpRequest.Builder request) {
-      return http.sendAsync(request.timeout(Duration.ofMinutes(2)).build(), HttpResponse.BodyHandlers.ofString()).join();
+      return http.sendAsync(
+              request.timeout(Duration.ofMinutes(2)).build(), HttpResponse.BodyHandlers.ofString())
+          .join();
     }
 
     String cookie() {
@@ -85,33 +94,64 @@ class EverydayTroubleTest {
     String session = browser.cookie();
 
     assertThat(signUp.statusCode()).isEqualTo(303);
-    assertThat(signUp.headers().firstValue("Set-Cookie").orElseThrow()).contains("HttpOnly", "SameSite=Lax");
+    assertThat(signUp.headers().firstValue("Set-Cookie").orElseThrow())
+        .contains("HttpOnly", "SameSite=Lax");
     assertThat(session).isNotEqualTo(guest);
     assertThat(browser.get("/").body()).contains("What is new, mallory?");
     assertThat(browser.submit("/logout", "").statusCode()).isEqualTo(303);
     assertThatThrownBy(site.client.get(session, "/")::join).hasMessageContaining("401");
-    assertThat(browser.submit("/signup", "name=mallory&password=another+one").body()).contains("is taken");
-    assertThat(browser.submit("/login", "name=mallory&password=wrong+horse").statusCode()).isEqualTo(401);
-    assertThat(browser.submit("/login", "name=mallory&password=correct+horse").statusCode()).isEqualTo(303);
-    assertThat(site.client.post("", "/tokens", "name", "mallory", "password", "correct horse").join().has("token")).isTrue();
+    assertThat(browser.submit("/signup", "name=mallory&password=another+one").body())
+        .contains("is taken");
+    assertThat(browser.submit("/login", "name=mallory&password=wrong+horse").statusCode())
+        .isEqualTo(401);
+    assertThat(browser.submit("/login", "name=mallory&password=correct+horse").statusCode())
+        .isEqualTo(303);
+    assertThat(
+            site.client
+                .post("", "/tokens", "name", "mallory", "password", "correct horse")
+                .join()
+                .has("token"))
+        .isTrue();
   }
 
   @Test
   void formsOfOtherSitesAreRejectedAndOutputIsEscaped(RunningSite site) throws SQLException {
     Browser browser = new Browser(site.url);
     User victim = site.signUp("victim");
-    assertThat(browser.post("/login", "name=" + victim.name() + "&password=a+password").statusCode()).isEqualTo(403);
+    assertThat(
+            browser.post("/login", "name=" + victim.name() + "&password=a+password").statusCode())
+        .isEqualTo(403);
     browser.submit("/login", "name=" + victim.name() + "&password=a+password");
     String attack = "<script>alert(1)</script>\" onx=\" #tag @ada";
     String post = victim.post(attack);
-    assertThat(browser.submit(post + "/comments", "text=" + URLEncoder.encode(attack, UTF_8)).statusCode()).isEqualTo(303);
+    assertThat(
+            browser
+                .submit(post + "/comments", "text=" + URLEncoder.encode(attack, UTF_8))
+                .statusCode())
+        .isEqualTo(303);
 
-    for (String path : List.of("/posts", "/logout", post + "/delete", post + "/like", post + "/comments", "/users/ada/follow")) {
+    for (String path :
+        List.of(
+            "/posts",
+            "/logout",
+            post + "/delete",
+            post + "/like",
+            post + "/comments",
+            "/users/ada/follow")) {
       assertThat(browser.post(path, "text=forged&csrf=0").statusCode()).as(path).isEqualTo(403);
     }
-    for (String path : List.of("/", "/?order=ranked", post, "/users/" + victim.name(), "/search?size=1&q=" + URLEncoder.encode(attack, UTF_8))) {
+    for (String path :
+        List.of(
+            "/",
+            "/?order=ranked",
+            post,
+            "/users/" + victim.name(),
+            "/search?size=1&q=" + URLEncoder.encode(attack, UTF_8))) {
       HttpResponse<String> page = browser.get(path);
-      assertThat(page.body()).as(path).contains("&lt;script&gt;", "href=\"/users/ada\"").doesNotContain("<script>alert", "\" onx");
+      assertThat(page.body())
+          .as(path)
+          .contains("&lt;script&gt;", "href=\"/users/ada\"")
+          .doesNotContain("<script>alert", "\" onx");
       assertThat(page.headers().firstValue("Content-Security-Policy")).isPresent();
     }
   }
@@ -127,7 +167,8 @@ class EverydayTroubleTest {
     mistakes.put("control character", () -> ada.post("a\0b"));
     mistakes.put("The field key", () -> ada.send("/posts", "text", "a", "key", "a b"));
     mistakes.put("Only its author", () -> ada.send(foreign + "/delete"));
-    mistakes.put("This post does not exist", () -> ada.send("/users/" + ada.name() + "/posts/1/delete"));
+    mistakes.put(
+        "This post does not exist", () -> ada.send("/users/" + ada.name() + "/posts/1/delete"));
     mistakes.put("404", () -> ada.send("/users/ada/posts/99999999999999999999/like"));
     mistakes.put("This user does not exist", () -> ada.send("/users/nobody/follow"));
     mistakes.put("This user", () -> ada.get("/users/a%20b"));
@@ -137,13 +178,24 @@ class EverydayTroubleTest {
     mistakes.put("from 1 to 100", () -> ada.get("/?size=0"));
     mistakes.put("newest or ranked", () -> ada.get("/?order=best"));
     mistakes.put("text/event-stream", () -> ada.get("/live"));
-    mistakes.put("3 to 20 letters", () -> ada.send("/accounts", "name", "bot-1", "password", "a password"));
+    mistakes.put(
+        "3 to 20 letters", () -> ada.send("/accounts", "name", "bot-1", "password", "a password"));
     mistakes.put("at least 8", () -> ada.send("/accounts", "name", "carol", "password", "short"));
-    mistakes.put("71 bytes", () -> ada.send("/accounts", "name", "carol", "password", "ü".repeat(40)));
+    mistakes.put(
+        "71 bytes", () -> ada.send("/accounts", "name", "carol", "password", "ü".repeat(40)));
 
-    mistakes.forEach((reason, request) -> assertThatThrownBy(request::run).as(reason).hasMessageContaining(reason));
-    assertThat(ada.get(ada.post("😀".repeat(280))).at("/post/text").asText()).isEqualTo("😀".repeat(280));
-    assertThat(new Browser(site.url).post("/posts", "multipart/form-data; boundary=b", "--b\r\nnonsense").statusCode()).isEqualTo(400);
+    mistakes.forEach((reason, request) ->
+        assertThatThrownBy(request::run).as(reason).hasMessageContaining(reason));
+    assertThat(ada.get(ada.post("😀".repeat(280))).at("/post/text").asText())
+        .isEqualTo("😀".repeat(280));
+    assertThat(new Browser(site.url).post("/tokens", "name=ada&password=100%sure").body())
+        .contains("%25");
+    assertThat(new Browser(site.url).get(ada.post("#ที่นี่")).body()).contains(">#ที่นี่</a>");
+    assertThat(
+            new Browser(site.url)
+                .post("/posts", "multipart/form-data; boundary=b", "--b\r\nnonsense")
+                .statusCode())
+        .isEqualTo(400);
   }
 
   @Test
@@ -151,14 +203,17 @@ class EverydayTroubleTest {
     Browser attacker = new Browser(site.direct);
     HttpRequest.Builder guess =
         HttpRequest.newBuilder(site.direct.resolve("/tokens"))
-            .headers("X-Forwarded-For", "192.0.2.1", "Content-Type", "application/x-www-form-urlencoded")
+            .headers(
+                "X-Forwarded-For", "192.0.2.1", "Content-Type", "application/x-www-form-urlencoded")
             .POST(HttpRequest.BodyPublishers.ofString("name=nobody&password=guess"));
 
-    eventually(() -> assertThat(attacker.send(guess).headers().firstValue("Retry-After")).isPresent());
+    eventually(
+        () -> assertThat(attacker.send(guess).headers().firstValue("Retry-After")).isPresent());
   }
 
   @Test
-  void imageIsStoredOnceServedInThreeSizesAndGoneWithItsLastPost(RunningSite site) throws Exception {
+  void imageIsStoredOnceServedInThreeSizesAndGoneWithItsLastPost(RunningSite site)
+      throws Exception {
     User ada = site.signUp("ada");
     byte[] file = Landscapes.draw(1);
     Browser browser = new Browser(site.url);
@@ -170,11 +225,18 @@ class EverydayTroubleTest {
     String folder = "/images/" + hash;
     assertThat(List.of(first, second)).allMatch(reply -> reply.get("image").asText().equals(hash));
     Bucket<String, byte[]> sizes = site.store.bucket("sizes", String.class, byte[].class);
-    eventually(() -> assertThat(sizes.get(hash + "/LARGE")).as("the event resizes it before any request").isNotNull());
+    eventually(() ->
+        assertThat(sizes.get(hash + "/LARGE"))
+            .as("the event resizes it before any request")
+            .isNotNull());
     for (var size : Map.of("small", 240, "medium", 720, "large", 1_000).entrySet()) {
-      assertThat(ImageIO.read(site.url.resolve(folder + "/" + size.getKey() + ".jpg").toURL()).getWidth()).isEqualTo(size.getValue());
+      assertThat(
+              ImageIO.read(site.url.resolve(folder + "/" + size.getKey() + ".jpg").toURL())
+                  .getWidth())
+          .isEqualTo(size.getValue());
     }
-    assertThat(browser.get(folder + "/small.jpg", "If-None-Match", '"' + hash + '"').statusCode()).isEqualTo(304);
+    assertThat(browser.get(folder + "/small.jpg", "If-None-Match", '"' + hash + '"').statusCode())
+        .isEqualTo(304);
     assertThat(browser.get(folder + "/original.jpg").statusCode()).isEqualTo(404);
 
     ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asText() + "/delete");
@@ -191,7 +253,8 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void oversizedAndMalformedUploadsAreExplainedAndPostNothing(RunningSite site) throws SQLException {
+  void oversizedAndMalformedUploadsAreExplainedAndPostNothing(RunningSite site)
+      throws SQLException {
     User ada = site.signUp("ada");
     Map<String, byte[]> uploads =
         Map.of(
@@ -201,7 +264,9 @@ class EverydayTroubleTest {
             "415", new byte[0],
             "damaged or incomplete", Arrays.copyOf(Landscapes.draw(2), 5_000));
 
-    uploads.forEach((reason, file) -> assertThatThrownBy(site.client.upload(ada.token(), "text", "k", file)::join).hasMessageContaining(reason));
+    uploads.forEach((reason, file) ->
+        assertThatThrownBy(site.client.upload(ada.token(), "text", "k", file)::join)
+            .hasMessageContaining(reason));
     assertThat(ada.feed()).isEmpty();
   }
 
@@ -209,18 +274,39 @@ class EverydayTroubleTest {
   void metersAreServedOnlyBehindTheProxy(RunningSite site) {
     assertThat(new Browser(site.url).get("/metrics").statusCode()).isEqualTo(404);
     assertThat(new Browser(site.direct).get("/metrics").body())
-        .contains("microblog_requests_seconds_bucket", "ashlar_raft_", "ashlar_kv_", "ashlar_messaging_", "ashlar_sharding_", "ashlar_resilience_", "cache_guard", "hikaricp_");
+        .contains(
+            "microblog_requests_seconds_bucket",
+            "ashlar_raft_",
+            "ashlar_kv_",
+            "ashlar_messaging_",
+            "ashlar_sharding_",
+            "ashlar_resilience_",
+            "cache_guard",
+            "hikaricp_");
     assertThat(site.rpc.service(Operations.class).lag("db1").broker()).isNotNegative();
   }
 
   @Test
-  void wrongSettingsAreNamed() {
-    Settings settings = Settings.none().with("NODE", "n1").with("MEMBERS", "n1=a:1,n2=b:1").with("DIRECTORY", "unused");
+  void wrongSettingsAreNamed(RunningSite site) {
+    Settings settings =
+        Settings.none()
+            .with("NODE", "n1")
+            .with("MEMBERS", "n1=a:1,n2=b:1")
+            .with("DIRECTORY", "unused");
 
     assertThatThrownBy(() -> new Instance(settings)).hasMessageContaining("KAFKA is not set");
-    assertThatThrownBy(() -> new Instance(settings.with("PULL_THRESHOLD", "-1"))).hasMessageContaining("or infinity");
-    assertThatThrownBy(() -> new Instance(settings.with("TIMEOUT_SECONDS", 1))).hasMessageContaining("at least 3");
-    assertThatThrownBy(() -> new Shards(settings.with("DATABASES", "postgres://db"))).hasMessageContaining("jdbc:postgresql:");
+    assertThatThrownBy(() -> new Instance(settings.with("PULL_THRESHOLD", "-1")))
+        .hasMessageContaining("or infinity");
+    assertThatThrownBy(() -> new Instance(settings.with("TIMEOUT_SECONDS", 1)))
+        .hasMessageContaining("at least 3");
+    assertThatThrownBy(() -> new Shards(settings.with("DATABASES", "postgres://db")))
+        .hasMessageContaining("jdbc:postgresql:");
+    assertThatThrownBy(() -> new Gateway(settings.with("TRACE_SAMPLING", 10)))
+        .hasMessage("TRACE_SAMPLING=10 must be from 0 to 1");
+    assertThatThrownBy(() ->
+            new Shards(
+                settings.with("DATABASES", site.databases.get(1) + " " + site.databases.get(0))))
+        .hasMessageStartingWith("DATABASES must list db1, db2");
     assertThat(Instance.parseThreshold("infinity")).isEqualTo(Integer.MAX_VALUE);
   }
 }

@@ -1,8 +1,12 @@
 package io.ashlar.examples.microblog;
 
 import static io.ashlar.examples.microblog.RunningSite.eventually;
-import io.ashlar.examples.microblog.RunningSite.User;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.examples.microblog.RunningSite.User;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,9 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The site as its users see it, through the proxy and the JSON API. */
 @ExtendWith(RunningSite.Shared.class)
@@ -34,7 +35,8 @@ class MicroblogExampleTest {
     assertThat(ada.feed()).as("an author reads her own write").containsExactly("Hello, Bob");
     eventually(() -> assertThat(bob.feed()).containsExactly("Hello, Bob"));
     assertThat(eve.feed()).isEmpty();
-    assertThat(bob.get("/users/" + bob.name()).get("following").findValuesAsText("name")).containsExactly(ada.name());
+    assertThat(bob.get("/users/" + bob.name()).get("following").findValuesAsText("name"))
+        .containsExactly(ada.name());
   }
 
   @Test
@@ -46,7 +48,8 @@ class MicroblogExampleTest {
 
     assertThat(retry).isEqualTo(first);
     assertThat(ada.feed()).containsExactly("once");
-    assertThatThrownBy(() -> ada.send("/posts", "text", "other", "key", "k1")).hasMessageContaining("409");
+    assertThatThrownBy(() -> ada.send("/posts", "text", "other", "key", "k1"))
+        .hasMessageContaining("409");
 
     ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asText() + "/delete");
     ada.send("/posts", "text", "once", "key", "k1");
@@ -68,8 +71,13 @@ class MicroblogExampleTest {
     assertThat(page.at("/post/liked").asBoolean()).isTrue();
     assertThat(page.at("/post/comments").asInt()).isEqualTo(2);
     assertThat(page.at("/replies/0/text").asText()).isEqualTo("Again");
-    assertThat(bob.get(post + "?cursor=" + page.get("next").asText()).get("replies").findValuesAsText("text")).containsExactly("Done");
-    assertThatThrownBy(() -> bob.send(post + "/comments", "text", "Other", "key", "k1")).hasMessageContaining("409");
+    assertThat(
+            bob.get(post + "?cursor=" + page.get("next").asText())
+                .get("replies")
+                .findValuesAsText("text"))
+        .containsExactly("Done");
+    assertThatThrownBy(() -> bob.send(post + "/comments", "text", "Other", "key", "k1"))
+        .hasMessageContaining("409");
     eventually(() -> assertThat(bob.get(post).at("/post/likes").asInt()).isEqualTo(1));
     bob.send(post + "/unlike");
     eventually(() -> assertThat(bob.get(post).at("/post/likes").asInt()).isZero());
@@ -77,14 +85,22 @@ class MicroblogExampleTest {
 
   @Test
   void searchFindsWordsAndPeopleOnAllShards(RunningSite site) throws SQLException {
-    List<User> authors = List.of(site.signUp("quokka"), site.signUp("quokka"), site.signUp("quokka"));
+    List<User> authors =
+        List.of(site.signUp("quokka"), site.signUp("quokka"), site.signUp("quokka"));
     authors.forEach(author -> author.post("A Wombat sleeps, says " + author.name() + " #zoo"));
     User reader = authors.get(0);
     reader.send(reader.post("A deleted wombat sleeps") + "/delete");
 
-    assertThat(reader.readAll("/search?q=sleeps+wombat&size=2", () -> {})).hasSize(3).doesNotHaveDuplicates();
+    assertThat(reader.readAll("/search?q=sleeps+wombat&size=2", () -> {}))
+        .hasSize(3)
+        .doesNotHaveDuplicates();
     assertThat(reader.get("/search?q=@Quok").get("people")).hasSize(3);
-    assertThat(reader.get("/search?q=" + URLEncoder.encode("'; DROP TABLE posts; -- & |", UTF_8)).get("degraded").asBoolean()).isFalse();
+    assertThat(
+            reader
+                .get("/search?q=" + URLEncoder.encode("'; DROP TABLE posts; -- & |", UTF_8))
+                .get("degraded")
+                .asBoolean())
+        .isFalse();
     site.services.trends().refresh();
     eventually(() -> assertThat(site.services.trends().tags()).contains("zoo"));
   }
@@ -94,8 +110,16 @@ class MicroblogExampleTest {
     User ada = site.signUp("ada");
     User bob = site.signUp("bob");
     HttpRequest live =
-        HttpRequest.newBuilder(site.url.resolve("/live")).header("Accept", "text/event-stream").header("Authorization", "Bearer " + bob.token()).build();
-    try (Stream<String> stream = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build().send(live, HttpResponse.BodyHandlers.ofLines()).body()) {
+        HttpRequest.newBuilder(site.url.resolve("/live"))
+            .header("Accept", "text/event-stream")
+            .header("Authorization", "Bearer " + bob.token())
+            .build();
+    try (Stream<String> stream =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .build()
+            .send(live, HttpResponse.BodyHandlers.ofLines())
+            .body()) {
       Iterator<String> lines = stream.iterator();
       assertThat(lines.next()).isEqualTo("event: feed");
 
@@ -103,12 +127,19 @@ class MicroblogExampleTest {
       ada.post("News");
 
       // Each event makes a browser read its feed. After some event, the post must be there.
-      assertThat(CompletableFuture.runAsync(() -> {
-        boolean hasArrived = false;
-        while (!hasArrived) {
-          hasArrived = lines.next().startsWith("data: ") && bob.feed().contains("News");
-        }
-      })).succeedsWithin(Duration.ofMinutes(2));
+      assertThat(
+              CompletableFuture.runAsync(() -> {
+                boolean hasArrived = false;
+                while (!hasArrived) {
+                  hasArrived = lines.next().startsWith("data: ") && bob.feed().contains("News");
+                }
+              }))
+          .succeedsWithin(Duration.ofMinutes(2));
+
+      bob.send("/logout");
+      assertThat(CompletableFuture.runAsync(() -> lines.forEachRemaining(line -> {})))
+          .as("the stream ends with its session")
+          .succeedsWithin(Duration.ofMinutes(2));
     }
   }
 }

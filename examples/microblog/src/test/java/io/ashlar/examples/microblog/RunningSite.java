@@ -1,6 +1,7 @@
 package io.ashlar.examples.microblog;
 
-import org.junit.jupiter.api.Assumptions;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Ports;
@@ -22,10 +23,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The site in this JVM: one instance and its gateway, on two databases of one server. A single
@@ -42,7 +43,10 @@ public final class RunningSite implements AutoCloseable {
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
       PostgresServer.missing().ifPresent(Assumptions::abort);
-      return context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).getOrComputeIfAbsent(RunningSite.class);
+      return context
+          .getRoot()
+          .getStore(ExtensionContext.Namespace.GLOBAL)
+          .getOrComputeIfAbsent(RunningSite.class);
     }
   }
 
@@ -64,7 +68,9 @@ public final class RunningSite implements AutoCloseable {
     /** Follows a user, and waits until that user's shard knows it. */
     public void follow(User other) {
       send("/users/" + other.name + "/follow");
-      eventually(() -> assertThat(get("/users/" + other.name).get("followers").findValuesAsText("name")).contains(name));
+      eventually(() ->
+          assertThat(get("/users/" + other.name).get("followers").findValuesAsText("name"))
+              .contains(name));
     }
 
     /** Returns the texts on the first page of the feed. */
@@ -94,6 +100,7 @@ public final class RunningSite implements AutoCloseable {
   /** The instance without its proxy. */
   public final URI direct;
 
+  public final List<String> databases;
   public final Client client;
   public final Services services;
   public final KvClient store;
@@ -107,10 +114,11 @@ public final class RunningSite implements AutoCloseable {
   RunningSite() throws IOException {
     int port = Ports.findFree(7);
     PostgresServer postgres = PostgresServer.shared();
+    databases = List.of(postgres.createDatabase(), postgres.createDatabase());
     Settings settings =
         Settings.none()
             .with("MEMBERS", "n1=127.0.0.1:" + (port + 6))
-            .with("DATABASES", postgres.createDatabase() + " " + postgres.createDatabase())
+            .with("DATABASES", String.join(" ", databases))
             .with("DIRECTORY", files.directory())
             .with("PULL_THRESHOLD", 3)
             .with("TIMEOUT_SECONDS", 300);
@@ -120,7 +128,10 @@ public final class RunningSite implements AutoCloseable {
     direct = URI.create("http://127.0.0.1:" + (port + 4));
     client = new Client(url, PATIENCE);
     services = instance.services();
-    store = KvClient.builder(Cluster.ofClient(settings.text("MEMBERS"))).timeout(Duration.ofMinutes(1)).build();
+    store =
+        KvClient.builder(Cluster.ofClient(settings.text("MEMBERS")))
+            .timeout(Duration.ofMinutes(1))
+            .build();
     rpc = RpcClient.builder().address("127.0.0.1", port + 5).timeout(PATIENCE).build();
     Client.insist(() -> client.get("", "/search"));
   }
@@ -133,7 +144,11 @@ public final class RunningSite implements AutoCloseable {
   }
 
   public static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(25)).untilAsserted(assertion);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(25))
+        .untilAsserted(assertion);
   }
 
   @Override

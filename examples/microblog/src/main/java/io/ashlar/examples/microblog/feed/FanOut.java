@@ -9,7 +9,6 @@ import io.ashlar.resilience.ResilienceException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +35,13 @@ public final class FanOut {
    *
    * @param threshold the number of followers from which an author's posts are pulled
    */
-  public FanOut(Graph graph, Posts posts, Timelines timelines, PulledAuthors pulled, IntSupplier threshold, Broadcast notices) {
+  public FanOut(
+      Graph graph,
+      Posts posts,
+      Timelines timelines,
+      PulledAuthors pulled,
+      IntSupplier threshold,
+      Broadcast notices) {
     this.graph = graph;
     this.posts = posts;
     this.timelines = timelines;
@@ -85,6 +90,10 @@ public final class FanOut {
   }
 
   private void push(List<String> users, Timeline entry) {
-    CompletableFuture.allOf(users.stream().map(user -> timelines.push(user, entry)).toArray(CompletableFuture<?>[]::new)).join();
+    CompletableFuture.allOf(
+            users.stream()
+                .map(user -> timelines.push(user, entry))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
   }
 }

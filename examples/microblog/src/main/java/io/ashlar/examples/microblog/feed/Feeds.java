@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.feed;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.LocalCache;
@@ -8,7 +10,6 @@ import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.social.Post;
 import io.ashlar.examples.microblog.social.Posts;
 import io.ashlar.examples.microblog.social.Viewer;
-import io.ashlar.resilience.Call;
 import io.ashlar.resilience.ResilienceException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.util.Objects.requireNonNull;
 
 /**
  * Reads feeds, newest first. Thread-safe.
@@ -54,7 +54,8 @@ public final class Feeds {
         Cache.builder()
             .name("pulls")
             .maximumWeight(200_000)
-            .weigher((Pull pull, List<PostId> found) -> 4 + pull.authors.names().size() + found.size())
+            .weigher(
+                (Pull pull, List<PostId> found) -> 4 + pull.authors.names().size() + found.size())
             .expireAfterWrite(Caches.FRESH)
             .build((Pull pull) -> posts.newestOf(pull.authors.names(), pull.before, pull.count));
   }
@@ -82,7 +83,8 @@ public final class Feeds {
         int wanted = size - found.size();
         List<PostId> ids = candidates(cursor, wanted + 1);
         for (PostId id : ids.subList(0, Math.min(wanted, ids.size()))) {
-          orElse(() -> Optional.ofNullable(posts.find(id)), Optional.<Post>empty()).ifPresent(found::add);
+          orElse(() -> Optional.ofNullable(posts.find(id)), Optional.<Post>empty())
+              .ifPresent(found::add);
           cursor = id.id();
         }
         if (ids.size() <= wanted) {
@@ -105,11 +107,16 @@ public final class Feeds {
       }
       if (ids.size() < count && timeline.floor() > 0) {
         List<String> all = List.copyOf(viewer.authors());
-        ids.addAll(orElse(() -> posts.newestOf(all, Math.min(before, timeline.floor() + 1), count), List.of()));
+        ids.addAll(
+            orElse(
+                () -> posts.newestOf(all, Math.min(before, timeline.floor() + 1), count),
+                List.of()));
       }
-      PulledAuthors.Selection authors = pulled.among(viewer.authors(), ids.size() < count ? 0 : ids.last().id());
+      PulledAuthors.Selection authors =
+          pulled.among(viewer.authors(), ids.size() < count ? 0 : ids.last().id());
       if (!authors.names().isEmpty()) {
-        ids.addAll(orElse(() -> requireNonNull(pulls.get(new Pull(authors, before, count))), List.of()));
+        ids.addAll(
+            orElse(() -> requireNonNull(pulls.get(new Pull(authors, before, count))), List.of()));
       }
       return List.copyOf(ids);
     }

@@ -28,7 +28,8 @@ public record PostPage(List<Post> posts, String next, boolean isDegraded) {
     try {
       return cursor.isEmpty() ? Long.MAX_VALUE : Long.parseLong(cursor);
     } catch (NumberFormatException e) {
-      throw new RequestException(400, "The cursor is invalid. Pass the value of next, with the same order.");
+      throw new RequestException(
+          400, "The cursor is invalid. Pass the value of next, with the same order.");
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.feed;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.examples.microblog.platform.Mirror;
 import io.ashlar.examples.microblog.platform.Notice;
 import io.ashlar.examples.microblog.platform.PostId;
@@ -10,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import static java.util.Objects.requireNonNull;
 
 /**
  * The authors with posts that were not pushed, each with the newest id of those posts. Thread-safe.
@@ -34,12 +35,16 @@ public final class PulledAuthors {
   /** Creates the record. Each instance passes itself a notice when its copy changes. */
   public PulledAuthors(Mirror mirror, Consumer<Notice> local) {
     this.mirror = mirror;
-    mirror.listen(
-        author -> local.accept(new Notice(Notice.Kind.DELIVERED, author, idOf(requireNonNull(mirror.get(author)).value()))));
+    mirror.listen(author ->
+        local.accept(
+            new Notice(
+                Notice.Kind.DELIVERED, author, idOf(requireNonNull(mirror.get(author)).value()))));
   }
 
   void add(PostId post) {
-    mirror.update(post.author(), old -> ByteBuffer.allocate(Long.BYTES).putLong(Math.max(idOf(old), post.id())).array());
+    mirror.update(
+        post.author(),
+        old -> ByteBuffer.allocate(Long.BYTES).putLong(Math.max(idOf(old), post.id())).array());
   }
 
   /** Selects the authors with pulled posts whose ids exceed a bound. */

@@ -36,7 +36,8 @@ public final class Ranking {
     Set<Long> shown = new LinkedHashSet<>(numbers.subList(1, numbers.size()));
     long before = numbers.get(0);
     // A smaller page than before must not shrink the window below the posts that were shown.
-    PostPage window = source.newest(before, Math.min(Math.max(PAGES * size, shown.size() + 1), 1_000));
+    PostPage window =
+        source.newest(before, Math.min(Math.max(PAGES * size, shown.size() + 1), 1_000));
     List<Post> remaining =
         window.posts().stream()
             .filter(post -> !shown.contains(post.id()))
@@ -48,7 +49,8 @@ public final class Ranking {
     if (remaining.size() <= size && window.next().isEmpty()) {
       return new PostPage(page, "", window.isDegraded());
     }
-    long bound = remaining.size() > size ? window.posts().get(0).id() + 1 : PostPage.parse(window.next());
+    long bound =
+        remaining.size() > size ? window.posts().get(0).id() + 1 : PostPage.parse(window.next());
     String next =
         Stream.concat(Stream.of(bound), shown.stream().filter(id -> id < bound))
             .map(String::valueOf)

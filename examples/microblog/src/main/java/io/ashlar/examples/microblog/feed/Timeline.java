@@ -13,7 +13,7 @@ import java.util.List;
  * @param floor posts with this id or a lower one may have been dropped, and must be pulled
  */
 public record Timeline(List<PostId> posts, long floor) {
-  static final int CAPACITY = 200;
+  static final int CAPACITY = 100;
 
   /** Stands for a timeline that cannot be read: all posts must be pulled. */
   static final Timeline UNKNOWN = new Timeline(List.of(), Long.MAX_VALUE - 1);

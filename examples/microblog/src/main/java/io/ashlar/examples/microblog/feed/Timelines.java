@@ -1,8 +1,7 @@
 package io.ashlar.examples.microblog.feed;
 
-import io.ashlar.examples.microblog.platform.PostId;
-import java.util.stream.Stream;
 import io.ashlar.examples.microblog.platform.Breakers;
+import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.platform.Startup;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.KvStore;
@@ -10,10 +9,10 @@ import io.ashlar.kv.SiblingBucket;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.breaker.CircuitBreaker;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * The timelines of all users, in a sibling bucket. Thread-safe.
@@ -24,7 +23,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * timeline even if its user never returns.
  */
 public final class Timelines {
-  private static final int COMPACT_EVERY = 16;
+  private static final int COMPACT_EVERY = 8;
 
   private final SiblingBucket<String, Timeline> bucket;
   private final CircuitBreaker breaker = Breakers.named("timelines");
@@ -33,7 +32,9 @@ public final class Timelines {
   /** Opens the timelines of a store. */
   public Timelines(KvStore store, Timeouts timeouts) {
     this.timeouts = timeouts;
-    bucket = Startup.await("the store", () -> store.siblingBucket("timelines", String.class, Timeline.class));
+    bucket =
+        Startup.await(
+            "the store", () -> store.siblingBucket("timelines", String.class, Timeline.class));
   }
 
   /** {@return the breaker of the calls for which a user waits} */
@@ -65,6 +66,7 @@ public final class Timelines {
     }
     return bucket
         .getAsync(user)
-        .thenCompose(read -> bucket.putAsync(user, unionWith(read.values(), posts), read.context()));
+        .thenCompose(
+            read -> bucket.putAsync(user, unionWith(read.values(), posts), read.context()));
   }
 }

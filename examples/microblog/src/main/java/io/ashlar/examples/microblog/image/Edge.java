@@ -1,10 +1,12 @@
 package io.ashlar.examples.microblog.image;
 
-import io.ashlar.examples.launcher.Console;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LocalCache;
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.Notice;
 import io.javalin.http.Context;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,7 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.util.Objects.requireNonNull;
 
 /**
  * The cache in front of the images, as in a CDN. Concurrent requests for an absent image collapse
@@ -26,7 +27,8 @@ public final class Edge implements MeterBinder {
   /** Limits the effect of a lost purge. Browsers keep an image for the same time. */
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(10);
 
-  private static final Pattern PATH = Pattern.compile("/images/([0-9a-f]{64})/(small|medium|large)\\.jpg");
+  private static final Pattern PATH =
+      Pattern.compile("/images/([0-9a-f]{64})/(small|medium|large)\\.jpg");
   private static final Logger LOG = LoggerFactory.getLogger(Edge.class);
 
   private record Key(String hash, ImageSize size) {}
@@ -40,7 +42,8 @@ public final class Edge implements MeterBinder {
             .name("edge")
             .maximumWeight(64_000_000)
             .weigher((Key key, byte[] file) -> 300 + file.length)
-            .timeToLive((Key key, byte[] file) -> file.length == 0 ? Duration.ofSeconds(1) : TIME_TO_LIVE)
+            .timeToLive(
+                (Key key, byte[] file) -> file.length == 0 ? Duration.ofSeconds(1) : TIME_TO_LIVE)
             .build((Key key) -> origin.fetch(key.hash, key.size));
   }
 
@@ -52,7 +55,8 @@ public final class Edge implements MeterBinder {
   /** Purges the images that a notice concerns. The result of a load in flight is not stored. */
   public void onNotice(Notice notice) {
     if (notice.kind() == Notice.Kind.IMAGE) {
-      cache.invalidateAll(Stream.of(ImageSize.values()).map(size -> new Key(notice.key(), size)).toList());
+      cache.invalidateAll(
+          Stream.of(ImageSize.values()).map(size -> new Key(notice.key(), size)).toList());
     } else {
       cache.invalidateAll();
     }
@@ -63,13 +67,17 @@ public final class Edge implements MeterBinder {
     Matcher path = PATH.matcher(http.path());
     http.header("Cache-Control", "no-store").header("X-Content-Type-Options", "nosniff");
     try {
-      byte[] file = path.matches() ? get(path.group(1), ImageSize.valueOf(path.group(2).toUpperCase(Locale.ROOT))) : new byte[0];
+      byte[] file =
+          path.matches()
+              ? get(path.group(1), ImageSize.valueOf(path.group(2).toUpperCase(Locale.ROOT)))
+              : new byte[0];
       if (file.length == 0) {
         http.status(404).result("This image does not exist.\n");
         return;
       }
       String tag = '"' + path.group(1) + '"';
-      http.header("Cache-Control", "public, max-age=" + TIME_TO_LIVE.toSeconds()).header("ETag", tag);
+      http.header("Cache-Control", "public, max-age=" + TIME_TO_LIVE.toSeconds())
+          .header("ETag", tag);
       if (tag.equals(http.header("If-None-Match"))) {
         http.status(304);
       } else {

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.image;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.Hashes;
 import io.ashlar.examples.microblog.platform.RequestException;
@@ -17,12 +19,10 @@ import io.ashlar.rpc.StatusCode;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Stream;
-import static java.util.Objects.requireNonNullElse;
 
 /**
  * The images, by the SHA-256 of the uploaded file. Equal uploads are stored once, and the content
@@ -54,14 +54,18 @@ public final class Images implements Origin {
   public Images(KvStore store, References references, Timeouts timeouts) {
     this.references = references;
     BucketOptions synced = BucketOptions.ofDefaults().withStorage(BucketStorage.SYNC);
-    originals = Startup.await("the store", () -> store.siblingBucket("originals", String.class, Original.class, synced));
+    originals =
+        Startup.await(
+            "the store",
+            () -> store.siblingBucket("originals", String.class, Original.class, synced));
     sizes = Startup.await("the store", () -> store.bucket("sizes", String.class, byte[].class));
     decoding = Bulkhead.builder(1).name("images").queue(8).maxWait(timeouts.lease()).build();
   }
 
   /** {@return the error for a file above the limit} */
   public static RequestException tooLarge() {
-    return new RequestException(413, "The image is too large. The limit is " + MAX_BYTES / 1_000_000 + " MB.");
+    return new RequestException(
+        413, "The image is too large. The limit is " + MAX_BYTES / 1_000_000 + " MB.");
   }
 
   /** Checks and stores an upload, and returns its hash. */
@@ -112,16 +116,19 @@ public final class Images implements Origin {
 
   /**
    * Deletes the images that were uploaded before a time, and that no post shows. A concurrent
-   * upload of the same file survives, because a deletion removes only the siblings that it has read.
+   * upload of the same file survives, because a deletion removes only the siblings that it has
+   * read.
    */
   public void collect(Instant uploadedBefore) throws SQLException {
     for (var entries = originals.scan().iterator(); entries.hasNext(); ) {
       Map.Entry<String, Versions<Original>> entry = entries.next();
       String hash = entry.getKey();
-      if (entry.getValue().values().stream().allMatch(original -> original.uploaded.isBefore(uploadedBefore))
+      if (entry.getValue().values().stream()
+              .allMatch(original -> original.uploaded.isBefore(uploadedBefore))
           && !references.shows(hash)) {
         // The largest size goes first, because its presence stands for all three.
-        Stream.of(ImageSize.LARGE, ImageSize.MEDIUM, ImageSize.SMALL).forEach(size -> sizes.delete(key(hash, size)));
+        Stream.of(ImageSize.LARGE, ImageSize.MEDIUM, ImageSize.SMALL)
+            .forEach(size -> sizes.delete(key(hash, size)));
         originals.delete(hash, entry.getValue().context());
       }
     }

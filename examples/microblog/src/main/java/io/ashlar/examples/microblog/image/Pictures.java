@@ -33,7 +33,8 @@ final class Pictures {
   private static final Set<String> FORMATS = Set.of("jpeg", "png", "gif");
 
   /** The JPEG reader completes a damaged file with grey pixels, and only warns. */
-  private static final Pattern DAMAGE = Pattern.compile("(?i)truncated|premature end|corrupt jpeg data: bad");
+  private static final Pattern DAMAGE =
+      Pattern.compile("(?i)truncated|premature end|corrupt jpeg data: bad");
 
   private Pictures() {}
 
@@ -87,7 +88,8 @@ final class Pictures {
   }
 
   private static BufferedImage onWhite(BufferedImage picture) {
-    BufferedImage opaque = new BufferedImage(picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_INT_RGB);
+    BufferedImage opaque =
+        new BufferedImage(picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_INT_RGB);
     Graphics2D canvas = opaque.createGraphics();
     canvas.drawImage(picture, 0, 0, Color.WHITE, null);
     canvas.dispose();
@@ -98,7 +100,9 @@ final class Pictures {
   private static BufferedImage upright(BufferedImage picture, ImageReader reader) {
     try {
       Orientation orientation = ExifUtils.getExifOrientation(reader, 0);
-      return orientation == null ? picture : ExifFilterUtils.getFilterForOrientation(orientation).apply(picture);
+      return orientation == null
+          ? picture
+          : ExifFilterUtils.getFilterForOrientation(orientation).apply(picture);
     } catch (IOException | RuntimeException withoutExif) {
       return picture;
     }
@@ -106,7 +110,8 @@ final class Pictures {
 
   /** Returns a JPEG file. */
   static byte[] encode(BufferedImage picture, ImageSize size) throws IOException {
-    double scale = Math.min(1, (double) size.maxEdge / Math.max(picture.getWidth(), picture.getHeight()));
+    double scale =
+        Math.min(1, (double) size.maxEdge / Math.max(picture.getWidth(), picture.getHeight()));
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     Thumbnails.of(picture)
         .forceSize(scaled(picture.getWidth(), scale), scaled(picture.getHeight(), scale))

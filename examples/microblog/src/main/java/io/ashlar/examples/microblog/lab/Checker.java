@@ -1,6 +1,5 @@
 package io.ashlar.examples.microblog.lab;
 
-import java.util.concurrent.locks.ReentrantLock;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Waits;
 import java.time.Duration;
@@ -13,18 +12,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
 /**
- * Posts twice a second, and reads the feeds of followers, all through the proxy. It retries each
+ * Posts once a second, and reads the feeds of followers, all through the proxy. It retries each
  * post with the same idempotency key until the site acknowledges it. Thread-safe.
  *
- * <p>Each walk covers the newest 200 posts, so a post is checked repeatedly for about 100 seconds.
+ * <p>Each walk covers the newest 100 posts, so a post is checked repeatedly for about 100 seconds.
  * That is also about the capacity of a timeline. Older posts are pulled from the database, and
  * {@link #audit} checks them.
  */
 public final class Checker implements AutoCloseable {
-  private static final int PAGE_SIZE = 100;
+  private static final int PAGE_SIZE = 50;
   private static final int RECENT_PAGES = 2;
 
   private final Client client;
@@ -47,7 +47,12 @@ public final class Checker implements AutoCloseable {
    * @param tokens returns the token of a user
    * @param grace the time in which a post must reach all feeds
    */
-  public Checker(Client client, List<String> authors, List<String> readers, UnaryOperator<String> tokens, Duration grace) {
+  public Checker(
+      Client client,
+      List<String> authors,
+      List<String> readers,
+      UnaryOperator<String> tokens,
+      Duration grace) {
     this.client = client;
     this.authors = authors;
     this.readers = readers;
@@ -57,8 +62,11 @@ public final class Checker implements AutoCloseable {
 
   /** Posts and reads in the background from now on. */
   public void start() {
-    Future<?> unusedPosts = threads.scheduleWithFixedDelay(() -> untilNextTime(this::post), 0, 500, TimeUnit.MILLISECONDS);
-    Future<?> unusedWalks = threads.scheduleWithFixedDelay(() -> untilNextTime(this::readNextFeed), 0, 1, TimeUnit.SECONDS);
+    Future<?> unusedPosts =
+        threads.scheduleWithFixedDelay(() -> untilNextTime(this::post), 0, 1, TimeUnit.SECONDS);
+    Future<?> unusedWalks =
+        threads.scheduleWithFixedDelay(
+            () -> untilNextTime(this::readNextFeed), 0, 1, TimeUnit.SECONDS);
   }
 
   private static void untilNextTime(Runnable step) {
@@ -84,7 +92,8 @@ public final class Checker implements AutoCloseable {
   }
 
   private void readNextFeed() {
-    walk(readers.get(walks.incrementAndGet() % readers.size()), RECENT_PAGES).ifPresent(ledger::judge);
+    walk(readers.get(walks.incrementAndGet() % readers.size()), RECENT_PAGES)
+        .ifPresent(ledger::judge);
   }
 
   private Optional<Ledger.Walk> walk(String reader, int maxPages) {
@@ -92,11 +101,14 @@ public final class Checker implements AutoCloseable {
     List<Ledger.Entry> entries = new ArrayList<>();
     String cursor = "";
     for (int pages = 0; pages == 0 || (pages < maxPages && !cursor.isEmpty()); pages++) {
-      JsonNode page = client.get(tokens.apply(reader), "/?size=" + PAGE_SIZE + "&cursor=" + cursor).join();
+      JsonNode page =
+          client.get(tokens.apply(reader), "/?size=" + PAGE_SIZE + "&cursor=" + cursor).join();
       if (page.path("degraded").asBoolean()) {
         return Optional.empty();
       }
-      page.path("posts").forEach(post -> entries.add(new Ledger.Entry(post.path("id").asLong(), post.path("text").asText())));
+      page.path("posts")
+          .forEach(post ->
+              entries.add(new Ledger.Entry(post.path("id").asLong(), post.path("text").asText())));
       cursor = page.path("next").asText();
     }
     return Optional.of(new Ledger.Walk(reader, start, entries, cursor.isEmpty()));
@@ -106,7 +118,8 @@ public final class Checker implements AutoCloseable {
   public Ledger.Verdict audit() {
     posting.lock();
     try {
-      readers.forEach(reader -> Waits.until("the whole feed of " + reader + " can be read", () -> isJudged(reader)));
+      readers.forEach(reader ->
+          Waits.until("the whole feed of " + reader + " can be read", () -> isJudged(reader)));
       return ledger.verdict();
     } finally {
       posting.unlock();

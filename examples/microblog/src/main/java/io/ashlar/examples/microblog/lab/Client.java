@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.lab;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.examples.launcher.Waits;
@@ -20,7 +22,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A client of the JSON API. Thread-safe. */
 public final class Client {
@@ -28,7 +29,8 @@ public final class Client {
 
   private final URI site;
   private final Duration timeout;
-  private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** Creates a client whose requests have a time limit. */
   public Client(URI site, Duration timeout) {
@@ -47,17 +49,34 @@ public final class Client {
     for (int i = 0; i < fields.length; i += 2) {
       form.add(fields[i] + "=" + URLEncoder.encode(fields[i + 1], UTF_8));
     }
-    return send(request(token, path).header("Content-Type", "application/x-www-form-urlencoded").POST(HttpRequest.BodyPublishers.ofString(form.toString())));
+    return send(
+        request(token, path)
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(HttpRequest.BodyPublishers.ofString(form.toString())));
   }
 
   /** Posts a text with an image. */
   public CompletableFuture<JsonNode> upload(String token, String text, String key, byte[] image) {
     String boundary = UUID.randomUUID().toString();
     String part = "--" + boundary + "\r\nContent-Disposition: form-data; name=";
-    String head = part + "\"text\"\r\n\r\n" + text + "\r\n" + part + "\"key\"\r\n\r\n" + key + "\r\n" + part + "\"image\"; filename=\"image\"\r\n\r\n";
+    String head =
+        part
+            + "\"text\"\r\n\r\n"
+            + text
+            + "\r\n"
+            + part
+            + "\"key\"\r\n\r\n"
+            + key
+            + "\r\n"
+            + part
+            + "\"image\"; filename=\"image\"\r\n\r\n";
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    Stream.of(head.getBytes(UTF_8), image, ("\r\n--" + boundary + "--\r\n").getBytes(UTF_8)).forEach(body::writeBytes);
-    return send(request(token, "/posts").header("Content-Type", "multipart/form-data; boundary=" + boundary).POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray())));
+    Stream.of(head.getBytes(UTF_8), image, ("\r\n--" + boundary + "--\r\n").getBytes(UTF_8))
+        .forEach(body::writeBytes);
+    return send(
+        request(token, "/posts")
+            .header("Content-Type", "multipart/form-data; boundary=" + boundary)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray())));
   }
 
   /** Repeats a request for up to two minutes, until it succeeds. It must be idempotent. */
@@ -76,7 +95,10 @@ public final class Client {
   }
 
   private HttpRequest.Builder request(String token, String path) {
-    return HttpRequest.newBuilder(site.resolve(path)).timeout(timeout).header("Accept", "application/json").header("Authorization", "Bearer " + token);
+    return HttpRequest.newBuilder(site.resolve(path))
+        .timeout(timeout)
+        .header("Accept", "application/json")
+        .header("Authorization", "Bearer " + token);
   }
 
   private CompletableFuture<JsonNode> send(HttpRequest.Builder request) {
@@ -87,7 +109,8 @@ public final class Client {
 
   private static JsonNode parse(HttpResponse<String> response) {
     if (response.statusCode() != 200) {
-      throw new RequestException(response.statusCode(), response.statusCode() + " " + response.body().strip());
+      throw new RequestException(
+          response.statusCode(), response.statusCode() + " " + response.body().strip());
     }
     try {
       return JSON.readTree(response.body());

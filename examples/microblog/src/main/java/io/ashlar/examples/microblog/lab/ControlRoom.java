@@ -1,8 +1,11 @@
 package io.ashlar.examples.microblog.lab;
 
-import io.ashlar.examples.launcher.Console;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.samskivert.mustache.Mustache;
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.node.Operations;
 import io.ashlar.examples.microblog.platform.Events;
@@ -22,8 +25,6 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNullElse;
 
 /** The page that shows the live system and breaks it. It listens only on loopback. */
 final class ControlRoom implements AutoCloseable {
@@ -44,30 +45,69 @@ final class ControlRoom implements AutoCloseable {
     this.checker = checker;
     String page = page();
     server =
-        Servers.create(config -> {
-              config.routes.before(ControlRoom::admit);
-              config.routes.get("/", http -> http.contentType("text/html; charset=utf-8").result(page.getBytes(UTF_8)));
-              Servers.addFiles(config, ControlRoom.class, "room.css", "room.js");
-              Servers.addFiles(config, Site.class, "site.css", "icon.svg");
-              config.routes.get("/state", http -> http.contentType("application/json").result(JSON.writeValueAsBytes(state())));
-              config.routes.post("/experiments/{id}", this::start);
-              config.routes.post("/threshold/{value}", http -> deployment.operationsOfLeader().setPullThreshold(Instance.parseThreshold(http.pathParam("value"))));
-              config.routes.post("/purge", http -> deployment.operationsOfLeader().purgeImages());
-              config.routes.exception(RequestException.class, (e, http) -> http.status(e.status()).result(Console.explain(e)));
-              config.routes.exception(IllegalArgumentException.class, (e, http) -> http.status(400).result(Console.explain(e)));
-              config.routes.exception(RuntimeException.class, (e, http) -> http.status(409).result(Console.explain(e)));
-            })
+        Servers.create(
+                config -> {
+                  config.routes.before(ControlRoom::admit);
+                  config.routes.get(
+                      "/",
+                      http ->
+                          http.contentType("text/html; charset=utf-8")
+                              .result(page.getBytes(UTF_8)));
+                  Servers.addFiles(config, ControlRoom.class, "room.css", "room.js");
+                  Servers.addFiles(config, Site.class, "site.css", "icon.svg");
+                  config.routes.get(
+                      "/state",
+                      http ->
+                          http.contentType("application/json")
+                              .result(JSON.writeValueAsBytes(state())));
+                  config.routes.post("/experiments/{id}", this::start);
+                  config.routes.post(
+                      "/threshold/{value}",
+                      http ->
+                          deployment
+                              .operationsOfLeader()
+                              .setPullThreshold(Instance.parseThreshold(http.pathParam("value"))));
+                  config.routes.post(
+                      "/purge", http -> deployment.operationsOfLeader().purgeImages());
+                  config.routes.exception(
+                      RequestException.class,
+                      (e, http) -> http.status(e.status()).result(Console.explain(e)));
+                  config.routes.exception(
+                      IllegalArgumentException.class,
+                      (e, http) -> http.status(400).result(Console.explain(e)));
+                  config.routes.exception(
+                      RuntimeException.class,
+                      (e, http) -> http.status(409).result(Console.explain(e)));
+                })
             .start("127.0.0.1", deployment.controlPort());
   }
 
   private String page() {
     List<Map<String, Object>> buttons =
         Stream.of(Experiment.values())
-            .map(one -> Map.<String, Object>of("id", one.id(), "title", one.title, "modules", one.modules, "expectation", one.expectation, "aimed", Experiment.OF_INSTANCES.contains(one)))
+            .map(one ->
+                Map.<String, Object>of(
+                    "id",
+                    one.id(),
+                    "title",
+                    one.title,
+                    "modules",
+                    one.modules,
+                    "expectation",
+                    one.expectation,
+                    "aimed",
+                    Experiment.OF_INSTANCES.contains(one)))
             .toList();
     return Mustache.compiler()
         .compile(Resources.text(ControlRoom.class, "room.html"))
-        .execute(Map.of("site", deployment.site(), "experiments", buttons, "password", Population.PASSWORD));
+        .execute(
+            Map.of(
+                "site",
+                deployment.site(),
+                "experiments",
+                buttons,
+                "password",
+                Population.PASSWORD));
   }
 
   /** Another site in the user's browser can neither set this header nor use this host name. */
@@ -81,7 +121,10 @@ final class ControlRoom implements AutoCloseable {
   }
 
   private void start(Context http) {
-    Callable<String> task = faults.prepare(Experiment.parse(http.pathParam("id")), requireNonNullElse(http.queryParam("target"), ""));
+    Callable<String> task =
+        faults.prepare(
+            Experiment.parse(http.pathParam("id")),
+            requireNonNullElse(http.queryParam("target"), ""));
     threads.execute(() -> {
       try {
         LOG.info("{}", task.call());
@@ -109,9 +152,11 @@ final class ControlRoom implements AutoCloseable {
     List<Events.Lag> lags =
         statuses.keySet().stream()
             .limit(1)
-            .flatMap(name -> Deployment.DATABASES.stream()
-                .filter(shard -> !running.effects().containsKey(shard))
-                .flatMap(shard -> deployment.ask(name, instance -> instance.lag(shard)).stream()))
+            .flatMap(name ->
+                Deployment.DATABASES.stream()
+                    .filter(shard -> !running.effects().containsKey(shard))
+                    .flatMap(
+                        shard -> deployment.ask(name, instance -> instance.lag(shard)).stream()))
             .toList();
     Ledger.Verdict verdict = checker.verdict();
     return Map.of(

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.lab;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
@@ -36,7 +38,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import static java.util.Objects.requireNonNull;
 
 /** All processes on this machine. The gateway runs in this one. One thread at a time changes it. */
 final class Deployment implements AutoCloseable {
@@ -63,21 +64,33 @@ final class Deployment implements AutoCloseable {
     this.launcher = launcher;
     port = Ports.requireFree(given.port(8200), PORTS);
     // A wrong setting should fail before the servers start.
-    Object unused = List.of(new Timeouts(given.timeout()), Instance.parseThreshold(given.text("PULL_THRESHOLD", "0")));
+    Object unused =
+        List.of(
+            new Timeouts(given.timeout()),
+            Instance.parseThreshold(given.text("PULL_THRESHOLD", "0")));
 
     progress.accept("Starting Kafka and two PostgreSQL servers.");
     boolean keepsData = !given.text("DIRECTORY", "").isEmpty();
     Path home = launcher.directory();
     CompletableFuture<KafkaServer> broker =
-        CompletableFuture.supplyAsync(() -> keepsData ? KafkaServer.startIn(home.resolve(KAFKA)) : KafkaServer.start());
+        CompletableFuture.supplyAsync(
+            () -> keepsData ? KafkaServer.startIn(home.resolve(KAFKA)) : KafkaServer.start());
     for (String name : DATABASES) {
       String memory = "shared_buffers=48MB";
-      databases.put(name, keepsData ? PostgresServer.startIn(home.resolve(name), memory) : PostgresServer.start(memory));
+      databases.put(
+          name,
+          keepsData
+              ? PostgresServer.startIn(home.resolve(name), memory)
+              : PostgresServer.start(memory));
     }
     kafka = broker.join();
     settings =
         given
-            .with("DATABASES", databases.values().stream().map(PostgresServer::jdbcUrl).collect(Collectors.joining(" ")))
+            .with(
+                "DATABASES",
+                databases.values().stream()
+                    .map(PostgresServer::jdbcUrl)
+                    .collect(Collectors.joining(" ")))
             .with("KAFKA", kafka.bootstrapServers())
             .with("FOUNDERS", "n1,n2,n3")
             .with("FAULTS", "on");
@@ -94,14 +107,20 @@ final class Deployment implements AutoCloseable {
   private void start(String name) {
     launcher.start(name, Instance.class, settings().with("PORT", portOf(name)));
     RpcClient client =
-        RpcClient.builder().name(name).address("127.0.0.1", portOf(name) + 1).timeout(settings.timeout()).failFast().build();
+        RpcClient.builder()
+            .name(name)
+            .address("127.0.0.1", portOf(name) + 1)
+            .timeout(settings.timeout())
+            .failFast()
+            .build();
     clients.put(name, client);
     operations.put(name, client.service(Operations.class));
   }
 
   /** Returns the settings that all processes share. */
   Settings settings() {
-    return settings.with("MEMBERS", instances.stream().map(this::memberOf).collect(Collectors.joining(",")));
+    return settings.with(
+        "MEMBERS", instances.stream().map(this::memberOf).collect(Collectors.joining(",")));
   }
 
   int controlPort() {
@@ -133,7 +152,9 @@ final class Deployment implements AutoCloseable {
   <T> Optional<T> ask(String instance, Function<Operations, T> question) {
     try {
       return Optional.ofNullable(operations.get(instance))
-          .map(remote -> Deadline.after(new Timeouts(settings.timeout()).step()).call(() -> question.apply(remote)));
+          .map(remote ->
+              Deadline.after(new Timeouts(settings.timeout()).step())
+                  .call(() -> question.apply(remote)));
     } catch (ResilienceException e) {
       return Optional.empty();
     }
@@ -145,7 +166,11 @@ final class Deployment implements AutoCloseable {
     Waits.until(
         "an instance leads",
         () -> {
-          instances.stream().filter(name -> statusOf(name).filter(status -> status.leader().equals(name)).isPresent()).findFirst().ifPresent(leader::set);
+          instances.stream()
+              .filter(
+                  name -> statusOf(name).filter(status -> status.leader().equals(name)).isPresent())
+              .findFirst()
+              .ifPresent(leader::set);
           return !"".equals(leader.get());
         });
     return requireNonNull(leader.get());
@@ -162,7 +187,10 @@ final class Deployment implements AutoCloseable {
         () -> {
           Waits.sleep(Duration.ofMillis(200));
           return instances.stream()
-              .allMatch(name -> statusOf(name).filter(status -> status.isSettled() && !status.leader().isEmpty()).isPresent());
+              .allMatch(name ->
+                  statusOf(name)
+                      .filter(status -> status.isSettled() && !status.leader().isEmpty())
+                      .isPresent());
         });
   }
 

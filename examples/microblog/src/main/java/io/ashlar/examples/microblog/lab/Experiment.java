@@ -68,6 +68,10 @@ enum Experiment {
     return Stream.of(values())
         .filter(experiment -> experiment.id().equals(id))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException(id + " is none of the experiments " + Stream.of(values()).map(Experiment::id).toList()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                id
+                    + " is none of the experiments "
+                    + Stream.of(values()).map(Experiment::id).toList()));
   }
 }

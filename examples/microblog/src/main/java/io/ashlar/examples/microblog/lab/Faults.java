@@ -1,7 +1,9 @@
 package io.ashlar.examples.microblog.lab;
 
-import io.ashlar.examples.launcher.Console;
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Waits;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +16,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import static java.util.Objects.requireNonNull;
 
 /**
  * Runs experiments, one at a time, because three replicas survive only one fault. Each ends by
@@ -40,7 +41,12 @@ final class Faults {
   private final AtomicReference<Running> running = new AtomicReference<>(Running.NONE);
   private final Deque<String> log = new ConcurrentLinkedDeque<>();
 
-  Faults(Deployment deployment, Population population, Client client, Traffic traffic, Duration duration) {
+  Faults(
+      Deployment deployment,
+      Population population,
+      Client client,
+      Traffic traffic,
+      Duration duration) {
     this.deployment = deployment;
     this.population = population;
     this.client = client;
@@ -55,7 +61,8 @@ final class Faults {
    * @param target an instance or a database; empty for the leader, or for the first database
    */
   Callable<String> prepare(Experiment experiment, String target) {
-    List<String> targets = experiment == Experiment.DATABASE ? Deployment.DATABASES : deployment.instances();
+    List<String> targets =
+        experiment == Experiment.DATABASE ? Deployment.DATABASES : deployment.instances();
     if (!target.isEmpty() && !targets.contains(target)) {
       throw new IllegalArgumentException(target + " is none of " + targets);
     } else if (!running.compareAndSet(Running.NONE, new Running(experiment.id(), Map.of()))) {
@@ -87,7 +94,13 @@ final class Faults {
     show(Map.of());
     deployment.awaitSettled();
     Traffic.Totals load = traffic.totals().since(before);
-    return String.format(Locale.ROOT, "%s. Done after %.0f s; %d of %,d requests failed.", outcome, Waits.secondsSince(start), load.failed(), load.requests());
+    return String.format(
+        Locale.ROOT,
+        "%s. Done after %.0f s; %d of %,d requests failed.",
+        outcome,
+        Waits.secondsSince(start),
+        load.failed(),
+        load.requests());
   }
 
   private String perform(Experiment experiment, String target) throws IOException {
@@ -124,7 +137,8 @@ final class Faults {
         yield "Added " + name;
       }
       case DATABASE, BROKER -> {
-        String server = experiment == Experiment.BROKER ? Deployment.KAFKA : target.isEmpty() ? "db1" : target;
+        String server =
+            experiment == Experiment.BROKER ? Deployment.KAFKA : target.isEmpty() ? "db1" : target;
         stop(server);
         restart(server);
         yield "Stopped " + server;
@@ -158,9 +172,16 @@ final class Faults {
     String key = UUID.randomUUID().toString();
     String text = String.format(Locale.ROOT, "Hello to all %,d of you! #fanout", population.fans());
     long start = System.nanoTime();
-    JsonNode id = Client.insist(() -> client.post(star, "/posts", "text", text, "key", key)).path("id");
-    Waits.until("the last fan has the post", () -> Client.insist(() -> client.get(fan, "/")).findValues("id").contains(id));
-    return String.format(Locale.ROOT, "The celebrity's post reached the last of %,d fans after %,.0f ms", population.fans(), 1e3 * Waits.secondsSince(start));
+    JsonNode id =
+        Client.insist(() -> client.post(star, "/posts", "text", text, "key", key)).path("id");
+    Waits.until(
+        "the last fan has the post",
+        () -> Client.insist(() -> client.get(fan, "/")).findValues("id").contains(id));
+    return String.format(
+        Locale.ROOT,
+        "The celebrity's post reached the last of %,d fans after %,.0f ms",
+        population.fans(),
+        1e3 * Waits.secondsSince(start));
   }
 
   private void show(Map<String, String> effects) {

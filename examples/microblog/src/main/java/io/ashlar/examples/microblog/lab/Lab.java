@@ -1,8 +1,8 @@
 package io.ashlar.examples.microblog.lab;
 
 import io.ashlar.examples.launcher.Console;
-import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.node.Instance;
@@ -53,8 +53,11 @@ public final class Lab implements Node {
     Client patient = new Client(deployment.site(), settings.timeout());
     population = new Population(deployment.settings(), fans);
     population.load(patient);
-    traffic = new Traffic(new Client(deployment.site(), new Timeouts(settings.timeout()).lease()), population);
-    checker = new Checker(patient, Population.CHECKED, Population.CHECKING, population::tokenOf, GRACE);
+    traffic =
+        new Traffic(
+            new Client(deployment.site(), new Timeouts(settings.timeout()).lease()), population);
+    checker =
+        new Checker(patient, Population.CHECKED, Population.CHECKING, population::tokenOf, GRACE);
     if (load > 0) {
       traffic.start(load);
       checker.start();
@@ -64,14 +67,32 @@ public final class Lab implements Node {
   }
 
   /** Starts the lab, and adds its commands to a prompt. */
-  public static Node start(Console console, Launcher launcher, Settings settings) throws IOException {
+  public static Node start(Console console, Launcher launcher, Settings settings)
+      throws IOException {
     Lab lab = new Lab(launcher, settings, console::print);
-    console.add("try EXPERIMENT [TARGET]", "presses a button, such as try kill or try database db2", args -> lab.run(args.get(0), args.size() > 1 ? args.get(1) : ""));
-    console.add("break MINUTES [instances]", "injects random faults, perhaps only into instances", lab::breakAtRandom);
+    console.add(
+        "try EXPERIMENT [TARGET]",
+        "presses a button, such as try kill or try database db2",
+        args -> lab.run(args.get(0), args.size() > 1 ? args.get(1) : ""));
+    console.add(
+        "break MINUTES [instances]",
+        "injects random faults, perhaps only into instances",
+        lab::breakAtRandom);
     console.add("check", "reads the checker's feeds to their end", args -> lab.audit().toString());
-    console.add("threshold FOLLOWERS", "sets from where posts are pulled: 0 to infinity", args -> lab.setThreshold(args.get(0)));
-    console.add("audience FILE", "adds the benchmark's users, and writes their tokens", args -> "written " + Files.write(Path.of(args.get(0)), lab.population.loadAudience()));
-    console.print("The site: " + lab.site() + " (sign up, or log in as ada with " + Population.PASSWORD + ")");
+    console.add(
+        "threshold FOLLOWERS",
+        "sets from where posts are pulled: 0 to infinity",
+        args -> lab.setThreshold(args.get(0)));
+    console.add(
+        "audience FILE",
+        "adds the benchmark's users, and writes their tokens",
+        args -> "written " + Files.write(Path.of(args.get(0)), lab.population.loadAudience()));
+    console.print(
+        "The site: "
+            + lab.site()
+            + " (sign up, or log in as ada with "
+            + Population.PASSWORD
+            + ")");
     console.print("Break it: " + lab.controlRoom());
     return lab;
   }
@@ -99,7 +120,8 @@ public final class Lab implements Node {
   /** Injects random faults, one at a time. The arguments are those of the command {@code break}. */
   public String breakAtRandom(List<String> arguments) throws Exception {
     boolean onlyInstances = arguments.size() > 1;
-    if (!arguments.get(0).matches("[0-9]{1,4}(\\.[0-9]+)?") || (onlyInstances && !arguments.get(1).equals("instances"))) {
+    if (!arguments.get(0).matches("[0-9]{1,4}(\\.[0-9]+)?")
+        || (onlyInstances && !arguments.get(1).equals("instances"))) {
       throw new IllegalArgumentException("use break MINUTES [instances]");
     }
     out.accept("SEED=" + seed);
@@ -107,12 +129,14 @@ public final class Lab implements Node {
     Traffic.Totals before = traffic.totals();
     Map<String, Integer> counts = new TreeMap<>();
     do {
-      List<Experiment> choices = new ArrayList<>(onlyInstances ? Experiment.OF_INSTANCES : List.of(Experiment.values()));
+      List<Experiment> choices =
+          new ArrayList<>(onlyInstances ? Experiment.OF_INSTANCES : List.of(Experiment.values()));
       if (deployment.instances().size() > 3) {
         choices.remove(Experiment.ADD);
       }
       Experiment experiment = choices.get(random.nextInt(choices.size()));
-      List<String> targets = experiment == Experiment.DATABASE ? Deployment.DATABASES : deployment.instances();
+      List<String> targets =
+          experiment == Experiment.DATABASE ? Deployment.DATABASES : deployment.instances();
       out.accept(run(experiment.id(), targets.get(random.nextInt(targets.size()))));
       counts.merge(experiment.id(), 1, Integer::sum);
       Waits.sleep(faultDuration.multipliedBy(50 + random.nextInt(100)).dividedBy(100));

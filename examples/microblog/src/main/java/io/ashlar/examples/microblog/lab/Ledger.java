@@ -37,7 +37,12 @@ public final class Ledger {
   public record Verdict(int acknowledged, int pending, int lost, int duplicated) {
     @Override
     public String toString() {
-      return String.format(Locale.ROOT, "acknowledged posts: %,d, lost: %d, duplicated: %d", acknowledged, lost, duplicated);
+      return String.format(
+          Locale.ROOT,
+          "acknowledged posts: %,d, lost: %d, duplicated: %d",
+          acknowledged,
+          lost,
+          duplicated);
     }
   }
 
@@ -73,13 +78,19 @@ public final class Ledger {
   /** Judges all posts that a walk must contain, and returns how many of them may still arrive. */
   public synchronized int judge(Walk walk) {
     Set<String> texts = new HashSet<>();
-    walk.entries.stream().map(Entry::text).filter(text -> !texts.add(text)).forEach(duplicated::add);
+    walk.entries.stream()
+        .map(Entry::text)
+        .filter(text -> !texts.add(text))
+        .forEach(duplicated::add);
     Set<Entry> seen = Set.copyOf(walk.entries);
-    long oldest = walk.isWhole ? 0 : walk.entries.stream().mapToLong(Entry::id).min().orElse(Long.MAX_VALUE);
+    long oldest =
+        walk.isWhole ? 0 : walk.entries.stream().mapToLong(Entry::id).min().orElse(Long.MAX_VALUE);
     int late = 0;
     for (Receipt receipt : receipts) {
       if (seen.contains(receipt.post)) {
-        unseen.computeIfPresent(receipt.post, (post, waiting) -> waiting.remove(walk.reader) && waiting.isEmpty() ? null : waiting);
+        unseen.computeIfPresent(
+            receipt.post,
+            (post, waiting) -> waiting.remove(walk.reader) && waiting.isEmpty() ? null : waiting);
       } else if (receipt.post.id >= oldest && walk.startNanos - receipt.nanos >= graceNanos) {
         lost.add(receipt.post.text);
         unseen.remove(receipt.post);

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 final class Population implements AutoCloseable {
   static final String PASSWORD = "ashlar-demo";
   static final String CELEBRITY = "celebrity";
-  static final List<String> PEOPLE = List.of("ada", "barbara", "edsger", "grace", "leslie", "nancy");
+  static final List<String> PEOPLE =
+      List.of("ada", "barbara", "edsger", "grace", "leslie", "nancy");
 
   /** The accounts of the steady load. */
   static final List<String> BOTS = numbered(Accounts.BOT, 20);
@@ -36,7 +37,8 @@ final class Population implements AutoCloseable {
   static final List<String> CHECKED = numbered(Accounts.BOT + "author-", 5);
 
   static final List<String> CHECKING = numbered(Accounts.BOT + "reader-", 3);
-  static final List<String> SAYINGS = Resources.text(Population.class, "sayings.txt").lines().toList();
+  static final List<String> SAYINGS =
+      Resources.text(Population.class, "sayings.txt").lines().toList();
 
   private record Edge(String follower, String followee) {}
 
@@ -49,7 +51,10 @@ final class Population implements AutoCloseable {
   Population(Settings settings, int fans) {
     this.fans = fans;
     shards = new Shards(settings);
-    store = KvClient.builder(Cluster.ofClient(settings.text("MEMBERS"))).timeout(new Timeouts(settings.timeout()).read()).build();
+    store =
+        KvClient.builder(Cluster.ofClient(settings.text("MEMBERS")))
+            .timeout(new Timeouts(settings.timeout()).read())
+            .build();
     sessions = new Sessions(store, notice -> {});
   }
 
@@ -59,7 +64,8 @@ final class Population implements AutoCloseable {
 
   /** Returns the token of a session, which is opened without a password. */
   String tokenOf(String user) {
-    return tokens.computeIfAbsent(user, absent -> Startup.await("the store", () -> sessions.open(user)));
+    return tokens.computeIfAbsent(
+        user, absent -> Startup.await("the store", () -> sessions.open(user)));
   }
 
   /** Returns the fan that a push reaches last. */
@@ -91,7 +97,10 @@ final class Population implements AutoCloseable {
       String text = SAYINGS.get(i);
       String key = "sample-" + i;
       byte[] image = i % 6 == 0 ? Landscapes.draw(i) : null;
-      Client.insist(() -> image == null ? client.post(token, "/posts", "text", text, "key", key) : client.upload(token, text, key, image));
+      Client.insist(() ->
+          image == null
+              ? client.post(token, "/posts", "text", text, "key", key)
+              : client.upload(token, text, key, image));
     }
   }
 
@@ -104,7 +113,10 @@ final class Population implements AutoCloseable {
     List<String> readers = numbered("reader-", 1_000);
     List<String> writers = numbered("writer-", 200);
     List<String> subscribers = numbered("subscriber-", 1_000);
-    List<String> all = Stream.of(readers, writers, subscribers, List.of("the-columnist")).flatMap(List::stream).toList();
+    List<String> all =
+        Stream.of(readers, writers, subscribers, List.of("the-columnist"))
+            .flatMap(List::stream)
+            .toList();
     addUsers(all, "");
     List<Edge> edges = new ArrayList<>();
     for (int reader = 0; reader < readers.size(); reader++) {
@@ -115,11 +127,15 @@ final class Population implements AutoCloseable {
     edges(readers, List.of(CELEBRITY)).forEach(edges::add);
     edges(subscribers, List.of("the-columnist")).forEach(edges::add);
     follow(edges);
-    return Stream.concat(all.stream(), Stream.of(CELEBRITY)).map(user -> user + " " + tokenOf(user)).toList();
+    return Stream.concat(all.stream(), Stream.of(CELEBRITY))
+        .map(user -> user + " " + tokenOf(user))
+        .toList();
   }
 
   private static Stream<Edge> edges(List<String> followers, List<String> followees) {
-    return followers.stream().flatMap(from -> followees.stream().filter(to -> !to.equals(from)).map(to -> new Edge(from, to)));
+    return followers.stream()
+        .flatMap(from ->
+            followees.stream().filter(to -> !to.equals(from)).map(to -> new Edge(from, to)));
   }
 
   private void addUsers(List<String> names, String password) {
@@ -132,20 +148,39 @@ final class Population implements AutoCloseable {
     String count =
         "UPDATE users SET followers = n FROM (SELECT followee, count(*) n FROM followers GROUP BY followee) counts WHERE name = followee";
     for (String shard : shards.names()) {
-      Startup.await(shard, () -> shards.onShard(shard, transaction -> transaction.sql().update(count) | transaction.sql().update("ANALYZE users, following, followers")));
+      Startup.await(
+          shard,
+          () ->
+              shards.onShard(
+                  shard,
+                  transaction ->
+                      transaction.sql().update(count)
+                          | transaction.sql().update("ANALYZE users, following, followers")));
     }
   }
 
   /** Inserts rows of two columns, with one statement for each shard. The first is the shard key. */
-  private <T> void insert(String table, List<T> rows, Function<T, String> first, Function<T, String> second) {
+  private <T> void insert(
+      String table, List<T> rows, Function<T, String> first, Function<T, String> second) {
     String insert = "INSERT INTO " + table + " SELECT * FROM unnest(?, ?) ON CONFLICT DO NOTHING";
     Map<String, List<T>> byShard =
-        rows.stream().collect(Collectors.groupingBy(row -> Startup.await("the shards", () -> shards.shardOf(first.apply(row)))));
-    byShard.forEach(
-        (shard, own) ->
-            Startup.await(
-                shard,
-                () -> shards.onShard(shard, transaction -> transaction.sql().update(insert, own.stream().map(first).toList(), own.stream().map(second).toList()))));
+        rows.stream()
+            .collect(
+                Collectors.groupingBy(
+                    row -> Startup.await("the shards", () -> shards.shardOf(first.apply(row)))));
+    byShard.forEach((shard, own) ->
+        Startup.await(
+            shard,
+            () ->
+                shards.onShard(
+                    shard,
+                    transaction ->
+                        transaction
+                            .sql()
+                            .update(
+                                insert,
+                                own.stream().map(first).toList(),
+                                own.stream().map(second).toList()))));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.ashlar.examples.microblog.lab;
 
-import io.ashlar.examples.launcher.Console;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.examples.launcher.Console;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,7 +39,12 @@ final class Traffic implements AutoCloseable {
 
     @Override
     public String toString() {
-      return String.format(Locale.ROOT, "%,d of %,d requests failed, %.3f %% succeeded", failed, requests, 100 - 100.0 * failed / Math.max(1, requests));
+      return String.format(
+          Locale.ROOT,
+          "%,d of %,d requests failed, %.3f %% succeeded",
+          failed,
+          requests,
+          100 - 100.0 * failed / Math.max(1, requests));
     }
   }
 
@@ -65,10 +70,13 @@ final class Traffic implements AutoCloseable {
   }
 
   void start(int perSecond) {
-    Stream.concat(Population.BOTS.stream(), Population.PEOPLE.stream()).forEach(population::tokenOf);
+    Stream.concat(Population.BOTS.stream(), Population.PEOPLE.stream())
+        .forEach(population::tokenOf);
     long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
     AtomicLong due = new AtomicLong(System.nanoTime());
-    Future<?> unusedLoad = timer.scheduleAtFixedRate(() -> send(due.getAndAdd(period)), 0, period, TimeUnit.NANOSECONDS);
+    Future<?> unusedLoad =
+        timer.scheduleAtFixedRate(
+            () -> send(due.getAndAdd(period)), 0, period, TimeUnit.NANOSECONDS);
     Future<?> unusedClock = timer.scheduleAtFixedRate(this::endSecond, 1, 1, TimeUnit.SECONDS);
   }
 
@@ -78,7 +86,9 @@ final class Traffic implements AutoCloseable {
             .whenComplete((page, failure) -> {
               boolean isSuccess = failure == null && !page.path("degraded").asBoolean();
               if (!isSuccess) {
-                LOG.info("a request of the load failed: {}", failure == null ? "degraded" : Console.explain(failure));
+                LOG.info(
+                    "a request of the load failed: {}",
+                    failure == null ? "degraded" : Console.explain(failure));
               }
               record((System.nanoTime() - due) / 1e6, isSuccess);
             });

@@ -8,13 +8,18 @@ import io.ashlar.examples.microblog.web.Services;
 import java.io.IOException;
 import java.sql.SQLException;
 
-/** The reaction to each event. */
-record Consumers(Services services, Broadcast instances, Broadcast edges) implements Events.Handler {
+/**
+ * The reaction to each event. It repeats the notices that change a feed, in case the instance of
+ * the request has died after its commit.
+ */
+record Consumers(Services services, Broadcast instances, Broadcast edges)
+    implements Events.Handler {
   @Override
   public void handle(Event event) throws IOException, SQLException {
     if (event instanceof Event.Posted posted) {
       services.fanOut().deliver(posted.post());
     } else if (event instanceof Event.Followed edge) {
+      instances.sendLater(Notice.of(Notice.Kind.VIEWER, edge.follower()));
       services.graph().mirror(edge);
       if (edge.active()) {
         services.fanOut().backfill(edge.follower(), edge.followee());
@@ -24,7 +29,6 @@ record Consumers(Services services, Broadcast instances, Broadcast edges) implem
     } else if (event instanceof Event.Uploaded upload) {
       services.images().resize(upload.image());
     } else if (event instanceof Event.Deleted deleted) {
-      // The request has sent this notice, too, unless its instance died after the commit.
       instances.sendLater(Notice.of(Notice.Kind.POST, deleted.post()));
       if (!deleted.image().isEmpty()) {
         edges.send(Notice.of(Notice.Kind.IMAGE, deleted.image()));

@@ -1,10 +1,10 @@
 package io.ashlar.examples.microblog.node;
 
+import io.ashlar.network.Connection;
 import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Listener;
 import io.ashlar.network.Transport;
 import io.ashlar.rpc.Idempotent;
-import io.ashlar.network.Connection;
-import io.ashlar.network.Listener;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -19,7 +19,8 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class Firewall {
   /** Nothing listens on this port. */
-  private static final InetSocketAddress NOWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+  private static final InetSocketAddress NOWHERE =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
   /** The rpc service, which exists only with {@code FAULTS=on}. */
   public interface Rules {
@@ -37,8 +38,10 @@ public final class Firewall {
 
   void block(Set<Integer> ports) {
     blocked = Set.copyOf(ports);
-    connections.forEach(
-        (port, connection) -> connection.executor().execute(ports.contains(port) ? connection::pauseReading : connection::resumeReading));
+    connections.forEach((port, connection) ->
+        connection
+            .executor()
+            .execute(ports.contains(port) ? connection::pauseReading : connection::resumeReading));
   }
 
   /** Returns a transport behind this firewall, which takes over the given one. */
@@ -46,7 +49,8 @@ public final class Firewall {
     return new Transport() {
       @Override
       public Connection connect(InetSocketAddress address, HandlerFactory handlers) {
-        Connection connection = transport.connect(blocked.contains(address.getPort()) ? NOWHERE : address, handlers);
+        Connection connection =
+            transport.connect(blocked.contains(address.getPort()) ? NOWHERE : address, handlers);
         connections.put(address.getPort(), connection);
         return connection;
       }

@@ -1,10 +1,10 @@
 package io.ashlar.examples.microblog.node;
 
 import io.ashlar.coordination.Coordinator;
-import io.ashlar.examples.launcher.Node;
 import io.ashlar.coordination.Registration;
 import io.ashlar.coordination.ServiceRegistry;
 import io.ashlar.coordination.raft.RaftCoordinator;
+import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.image.Edge;
 import io.ashlar.examples.microblog.image.Origin;
@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Gateway implements Node {
   static final String EDGE = "edge";
 
+  private final Timeouts timeouts;
   private final Telemetry telemetry;
   private final ReplicatedMap map;
   private final Coordinator coordinator;
@@ -41,9 +42,23 @@ public final class Gateway implements Node {
 
   /** Starts to serve. It finds the instances in the registry, which may start later. */
   public Gateway(Settings settings) throws IOException {
-    Timeouts timeouts = new Timeouts(settings.timeout());
+    timeouts = new Timeouts(settings.timeout());
     int port = settings.number("PORT", 8080, 65_532);
     String host = settings.text("HOST", "127.0.0.1");
+    String sampling = settings.text("TRACE_SAMPLING", "0.1");
+    if (!sampling.matches("0(\\.[0-9]+)?|1(\\.0+)?")) {
+      throw new IllegalArgumentException("TRACE_SAMPLING=" + sampling + " must be from 0 to 1");
+    }
+    String yaml =
+        Resources.text(Gateway.class, "proxy.yaml")
+            .replace("$LISTEN", settings.text("LISTEN", "127.0.0.1") + ":" + port)
+            .replace("$EDGE", host + ":" + (port + 1))
+            .replace("$METRICS", host + ":" + (port + 3))
+            .replace("$SAMPLING", sampling)
+            .replace("$STEP", timeouts.step().toMillis() + "ms")
+            .replace("$READ", timeouts.read().toMillis() + "ms")
+            .replace("$TOTAL", timeouts.total().toMillis() + "ms");
+    ProxyConfig routes = ProxyConfig.parse("proxy.yaml", yaml);
     telemetry = new Telemetry(settings);
     map = ReplicatedMap.connect(Cluster.ofClient(settings.text("MEMBERS")));
     coordinator = RaftCoordinator.of(map, Membership.options(timeouts));
@@ -59,32 +74,29 @@ public final class Gateway implements Node {
     Edge edge = new Edge(origin.service(Origin.class));
     telemetry.bind(edge, new RpcMetrics(origin));
     images =
-        Servers.create(config -> {
-              config.routes.get("/metrics", http -> http.result(telemetry.scrape()));
-              config.routes.head("/images/*", edge::serve);
-              config.routes.get("/images/*", http -> telemetry.inSpan("GET /images", http, () -> edge.serve(http)));
-            })
+        Servers.create(
+                config -> {
+                  config.routes.get("/metrics", http -> http.result(telemetry.scrape()));
+                  config.routes.head("/images/*", edge::serve);
+                  config.routes.get(
+                      "/images/*",
+                      http -> telemetry.inSpan("GET /images", http, () -> edge.serve(http)));
+                })
             .start(host, port + 1);
     purges =
         RpcServer.builder()
             .listenAddress(new InetSocketAddress(host, port + 2))
-            .service(Notice.Receiver.class, notice -> {
-              edge.onNotice(notice);
-              return CompletableFuture.completedFuture(true);
-            })
+            .service(
+                Notice.Receiver.class,
+                notice -> {
+                  edge.onNotice(notice);
+                  return CompletableFuture.completedFuture(true);
+                })
             .build();
-    Registration unused = registry.register(EDGE, Endpoint.of(settings.text("NODE"), host, port + 2));
+    Registration unused =
+        registry.register(EDGE, Endpoint.of(settings.text("NODE"), host, port + 2));
 
-    String yaml =
-        Resources.text(Gateway.class, "proxy.yaml")
-            .replace("$LISTEN", settings.text("LISTEN", "127.0.0.1") + ":" + port)
-            .replace("$EDGE", host + ":" + (port + 1))
-            .replace("$METRICS", host + ":" + (port + 3))
-            .replace("$SAMPLING", settings.text("TRACE_SAMPLING", "0.1"))
-            .replace("$STEP", timeouts.step().toMillis() + "ms")
-            .replace("$READ", timeouts.read().toMillis() + "ms")
-            .replace("$TOTAL", timeouts.total().toMillis() + "ms");
-    proxy = ReverseProxy.start(ProxyConfig.parse("proxy.yaml", yaml), Map.of("registry", registry.source(Instance.WEB)));
+    proxy = ReverseProxy.start(routes, Map.of("registry", registry.source(Instance.WEB)));
   }
 
   @Override
@@ -93,8 +105,8 @@ public final class Gateway implements Node {
     images.stop();
     purges.close();
     origin.close();
+    Membership.briefly(timeouts, coordinator::close);
     map.close();
-    coordinator.close();
     telemetry.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.examples.microblog.node;
 
-import io.ashlar.examples.launcher.Node;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.coordination.ConfigKey;
 import io.ashlar.coordination.ConfigOptions;
 import io.ashlar.coordination.ConfigStore;
@@ -8,6 +9,7 @@ import io.ashlar.coordination.CoordinationMetrics;
 import io.ashlar.coordination.IdGenerator;
 import io.ashlar.coordination.IdOptions;
 import io.ashlar.coordination.Registration;
+import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.feed.FanOut;
 import io.ashlar.examples.microblog.feed.Feeds;
@@ -53,7 +55,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
-import static java.util.Objects.requireNonNull;
 
 /**
  * One of the equal application processes. It serves HTTP, consumes events, holds replicas of the
@@ -90,11 +91,13 @@ public final class Instance implements Node {
   public Instance(Settings settings) throws IOException {
     name = settings.text("NODE");
     timeouts = new Timeouts(settings.timeout());
-    Cluster cluster = Cluster.of(name, settings.text("MEMBERS")).withDirectory(settings.directory());
+    Cluster cluster =
+        Cluster.of(name, settings.text("MEMBERS")).withDirectory(settings.directory());
     String host = requireNonNull(cluster.members().get(name)).getHostString();
     int port = settings.number("PORT", 8080, 65_534);
     boolean allowsFaults = settings.choice("FAULTS", Switch.OFF) == Switch.ON;
-    pullThreshold = ConfigKey.ofInt("pull-threshold", parseThreshold(settings.text("PULL_THRESHOLD", "5000")));
+    pullThreshold =
+        ConfigKey.ofInt("pull-threshold", parseThreshold(settings.text("PULL_THRESHOLD", "5000")));
     Bus bus = openBus(settings, cluster);
 
     telemetry = new Telemetry(settings);
@@ -104,7 +107,10 @@ public final class Instance implements Node {
     Firewall firewall = new Firewall();
     membership = new Membership(cluster, settings, firewall);
     closers.push(membership::close);
-    config = Startup.await("the Raft group", () -> membership.coordinator.config("microblog", ConfigOptions.of(pullThreshold)));
+    config =
+        Startup.await(
+            "the Raft group",
+            () -> membership.coordinator.config("microblog", ConfigOptions.of(pullThreshold)));
     rpcTransport = firewall.guard(TcpTransport.builder().name("rpc").build());
     closers.push(rpcTransport::close);
     instances = broadcastTo(RPC);
@@ -122,15 +128,22 @@ public final class Instance implements Node {
             .transport(rpcTransport)
             .listenAddress(new InetSocketAddress(host, port + 1))
             .interceptor(telemetry.rpc())
-            .service(Notice.Receiver.class, instances::receive)
+            .service(Notice.Receiver.class, instances)
             .service(Origin.class, services.images())
             .service(Operations.class, new Operator());
-    RpcServer server = (allowsFaults ? rpc.service(Firewall.Rules.class, firewall::block) : rpc).build();
+    RpcServer server =
+        (allowsFaults ? rpc.service(Firewall.Rules.class, firewall::block) : rpc).build();
     closers.push(server::close);
     telemetry.bind(new RpcMetrics(server));
     register(RPC, host, port + 1);
 
-    Site site = new Site(services, instances, telemetry, timeouts, () -> membership.raft.leadership().leader().isPresent());
+    Site site =
+        new Site(
+            services,
+            instances,
+            telemetry,
+            timeouts,
+            () -> membership.raft.leadership().leader().isPresent());
     closers.push(site::close);
     site.start(host, port);
     register(WEB, host, port);
@@ -140,7 +153,8 @@ public final class Instance implements Node {
   /** {@return a number of followers; {@code infinity} means that all posts are pushed} */
   public static int parseThreshold(String text) {
     if (!text.matches("[0-9]{1,9}|infinity")) {
-      throw new IllegalArgumentException("the pull threshold " + text + " must be 0, a number of followers, or infinity");
+      throw new IllegalArgumentException(
+          "the pull threshold " + text + " must be 0, a number of followers, or infinity");
     }
     return text.equals("infinity") ? Integer.MAX_VALUE : Integer.parseInt(text);
   }
@@ -153,7 +167,9 @@ public final class Instance implements Node {
     return KafkaBus.builder(settings.text("KAFKA"))
         // A dead consumer keeps its partitions for this time. Brokers accept no less than 6 s.
         .property("session.timeout.ms", (int) Math.max(6_000, timeouts.lease().toMillis()))
-        .property("heartbeat.interval.ms", 1_000)
+        .property("heartbeat.interval.ms", 2_000)
+        // A fetch returns as soon as there is a message, so this only spares idle requests.
+        .property("fetch.max.wait.ms", 2_000)
         .build();
   }
 
@@ -176,12 +192,14 @@ public final class Instance implements Node {
   }
 
   private Services createServices() {
-    IdGenerator ids = Startup.await("a worker number", () -> membership.coordinator.ids("posts", IdOptions.ofDefaults()));
+    IdGenerator ids =
+        Startup.await(
+            "a worker number", () -> membership.coordinator.ids("posts", IdOptions.ofDefaults()));
     Sessions sessions = new Sessions(membership.store, instances::send);
     instances.listen(sessions::onNotice);
     Graph graph = new Graph(shards, events, instances);
     Posts posts = new Posts(shards, events, instances, ids::next);
-    PulledAuthors pulled = new PulledAuthors(mirror("pulled/"), instances::receive);
+    PulledAuthors pulled = new PulledAuthors(mirror("pulled/"), instances::applyLocally);
     return new Services(
         new Accounts(shards, timeouts),
         sessions,
@@ -204,7 +222,10 @@ public final class Instance implements Node {
     ResilienceMetrics guards = new ResilienceMetrics();
     breakers().forEach(guards::breaker);
     telemetry.bind(guards, shards, services.sessions(), services.graph(), services.posts());
-    telemetry.bind(new RaftMetrics(membership.raft), new KvMetrics(membership.store), new CoordinationMetrics(membership.coordinator));
+    telemetry.bind(
+        new RaftMetrics(membership.raft),
+        new KvMetrics(membership.store),
+        new CoordinationMetrics(membership.coordinator));
   }
 
   private List<CircuitBreaker> breakers() {
@@ -212,7 +233,9 @@ public final class Instance implements Node {
   }
 
   private void register(String service, String host, int port) {
-    Registration unused = membership.coordinator.registry().register(service, Endpoint.of(name, host, port));
+    Registration entry =
+        membership.coordinator.registry().register(service, Endpoint.of(name, host, port));
+    closers.push(() -> Membership.briefly(timeouts, entry::close));
   }
 
   /** {@return the parts behind the site} */

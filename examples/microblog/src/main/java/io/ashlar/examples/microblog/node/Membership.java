@@ -1,7 +1,7 @@
 package io.ashlar.examples.microblog.node;
 
-import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.CoordinationOptions;
+import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.platform.Startup;
@@ -17,6 +17,7 @@ import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -28,6 +29,7 @@ final class Membership implements AutoCloseable {
   final ReplicatedMap map;
   final Coordinator coordinator;
 
+  private final Timeouts timeouts;
   private final Transport transport;
   private final Peers peers;
 
@@ -36,17 +38,31 @@ final class Membership implements AutoCloseable {
     transport = firewall.guard(TcpTransport.builder().name("peers").build());
     peers = Peers.builder(cluster).transport(transport).build();
     MapStateMachine state = new MapStateMachine();
-    Timeouts timeouts = new Timeouts(settings.timeout());
+    timeouts = new Timeouts(settings.timeout());
     String founders = settings.text("FOUNDERS", String.join(",", cluster.members().keySet()));
-    raft = RaftNode.builder(peers).stateMachine(state).founders(founders.split(" *, *")).timeout(timeouts.lease()).serveClients().build();
-    store = KvNode.builder(peers).partitions(64).storeMemoryBytes(32 << 20).timeout(timeouts.read()).serveClients().build();
+    raft =
+        RaftNode.builder(peers)
+            .stateMachine(state)
+            .founders(founders.split(" *, *"))
+            .timeout(timeouts.lease())
+            .serveClients()
+            .build();
+    store =
+        KvNode.builder(peers)
+            .partitions(64)
+            .storeMemoryBytes(32 << 20)
+            .timeout(timeouts.read())
+            .serveClients()
+            .build();
     map = ReplicatedMap.of(raft, state);
     Startup.await("the Raft group", raft::awaitLeader);
     coordinator = RaftCoordinator.of(map, options(timeouts));
   }
 
   static CoordinationOptions options(Timeouts timeouts) {
-    return CoordinationOptions.ofDefaults().withTimeout(timeouts.lease()).withTimeToLive(timeouts.lease());
+    return CoordinationOptions.ofDefaults()
+        .withTimeout(timeouts.lease())
+        .withTimeToLive(timeouts.lease());
   }
 
   Operations.Status status(List<CircuitBreaker> breakers, int pullThreshold) {
@@ -57,19 +73,30 @@ final class Membership implements AutoCloseable {
         member.term(),
         member.isVoter() && cluster.isHealthy(),
         store.state(),
-        cluster.nodes().stream().filter(node -> node.name().equals(store.name())).mapToInt(ClusterStatus.Node::partitions).sum(),
+        cluster.nodes().stream()
+            .filter(node -> node.name().equals(store.name()))
+            .mapToInt(ClusterStatus.Node::partitions)
+            .sum(),
         peers.status().stream().filter(peer -> !peer.connected()).map(PeerStatus::name).toList(),
         breakers.stream().collect(Collectors.toMap(CircuitBreaker::name, CircuitBreaker::state)),
         pullThreshold);
   }
 
-  /** Does not wait for a majority, which the last instance would not get. Its leases expire. */
+  /** Gives leases back. The last instance gets no majority for that, and its leases expire. */
+  static void briefly(Timeouts timeouts, Runnable close) {
+    Deadline.after(timeouts.step())
+        .call(() -> {
+          close.run();
+          return true;
+        });
+  }
+
   @Override
   public void close() {
+    briefly(timeouts, coordinator::close);
     store.close();
     map.close();
     raft.close();
-    coordinator.close();
     peers.close();
     transport.close();
   }

@@ -20,7 +20,14 @@ public interface Operations {
    * @param breakers the state of each circuit breaker
    */
   record Status(
-      String leader, long term, boolean isSettled, NodeState store, int partitions, List<String> unreachable, Map<String, CircuitState> breakers, int pullThreshold) {}
+      String leader,
+      long term,
+      boolean isSettled,
+      NodeState store,
+      int partitions,
+      List<String> unreachable,
+      Map<String, CircuitState> breakers,
+      int pullThreshold) {}
 
   /** {@return the present state} */
   @Idempotent

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.platform;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.rpc.RpcClient;
@@ -15,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import static java.util.Objects.requireNonNull;
 
 /**
  * Sends notices to all processes of a service, which it finds in the registry. Thread-safe.
@@ -24,7 +25,7 @@ import static java.util.Objects.requireNonNull;
  * {@link Notice#EVERYTHING} when it can be reached again. If the sender dies first, only the time
  * to live of the caches limits the staleness.
  */
-public final class Broadcast implements AutoCloseable {
+public final class Broadcast implements Notice.Receiver, AutoCloseable {
   private record Recipient(RpcClient client, Notice.Receiver receiver, AtomicBoolean hasMissed) {
     CompletableFuture<Boolean> send(Notice notice) {
       return receiver
@@ -63,7 +64,8 @@ public final class Broadcast implements AutoCloseable {
         RpcClient client = clients.apply(endpoint);
         recipients.put(
             endpoint,
-            new Recipient(client, client.service(Notice.Receiver.class), new AtomicBoolean(haveMissed)));
+            new Recipient(
+                client, client.service(Notice.Receiver.class), new AtomicBoolean(haveMissed)));
       }
     }
     for (Endpoint endpoint : List.copyOf(recipients.keySet())) {
@@ -87,8 +89,13 @@ public final class Broadcast implements AutoCloseable {
   }
 
   /** Passes a notice to the listeners in this process only. */
-  public CompletableFuture<Boolean> receive(Notice notice) {
+  public void applyLocally(Notice notice) {
     listeners.forEach(listener -> listener.accept(notice));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> receive(Notice notice) {
+    applyLocally(notice);
     return CompletableFuture.completedFuture(true);
   }
 
@@ -103,7 +110,7 @@ public final class Broadcast implements AutoCloseable {
   }
 
   private List<CompletableFuture<Boolean>> start(Notice notice) {
-    Future<?> unused = receive(notice);
+    applyLocally(notice);
     return recipients.values().stream().map(recipient -> recipient.send(notice)).toList();
   }
 

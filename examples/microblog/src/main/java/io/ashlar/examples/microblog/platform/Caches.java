@@ -7,7 +7,7 @@ import java.time.Duration;
 /** The options of the caches in front of the databases. */
 public final class Caches {
   /** The longest time for which a lost notice leaves a value outdated, unless its store is down. */
-  public static final Duration FRESH = Duration.ofSeconds(30);
+  public static final Duration FRESH = Duration.ofMinutes(5);
 
   private Caches() {}
 

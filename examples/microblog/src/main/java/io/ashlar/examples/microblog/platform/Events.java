@@ -1,18 +1,19 @@
 package io.ashlar.examples.microblog.platform;
 
-import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.ResilienceException;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.metrics.MessagingMetrics;
 import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import static java.util.Objects.requireNonNull;
 
 /**
  * Carries events from a transaction to their handler. Each shard has its own outbox, topics and
@@ -60,7 +61,11 @@ public final class Events implements AutoCloseable {
   private Outbox openOutbox(String shard) {
     topicsOf(shard).forEach(topic -> bus.createTopic(topic, PARTITIONS));
     // An instance sends its own events immediately. It polls for those of a dead instance.
-    return Outbox.builder(shards.pool(shard), bus).name(shard).tracing(telemetry.messaging()).pollInterval(Duration.ofMillis(500)).build();
+    return Outbox.builder(shards.pool(shard), bus)
+        .name(shard)
+        .tracing(telemetry.messaging())
+        .pollInterval(Duration.ofSeconds(1))
+        .build();
   }
 
   private static List<String> topicsOf(String shard) {
@@ -70,8 +75,7 @@ public final class Events implements AutoCloseable {
   /** Writes an event, which is handled if and only if the transaction commits. */
   public void publish(Shards.Transaction transaction, Event event) {
     String topic = topicsOf(transaction.shard()).get(event instanceof Event.Uploaded ? 1 : 0);
-    outbox(transaction.shard())
-        .send(transaction.sql().connection(), topic, event.key(), event);
+    outbox(transaction.shard()).send(transaction.sql().connection(), topic, event.key(), event);
   }
 
   /** Joins the consumer group of each topic. */
@@ -91,6 +95,7 @@ public final class Events implements AutoCloseable {
         // A handler fails only while another server is down, so it never makes a dead letter.
         .maxAttempts(Integer.MAX_VALUE)
         .backoff(Backoff.equalJitter(Duration.ofMillis(200), Duration.ofSeconds(3)))
+        .pollInterval(Duration.ofSeconds(1))
         .shutdownTimeout(Duration.ofSeconds(2))
         .tracing(telemetry.messaging())
         .build(Event.class, (connection, message) -> handler.handle(message.payload()));
@@ -112,7 +117,8 @@ public final class Events implements AutoCloseable {
 
   private long lagAtBroker(String shard) {
     try {
-      return Deadline.after(Duration.ofMillis(300)).call(() -> inboxes(shard).stream().mapToLong(Inbox::lag).sum());
+      return Deadline.after(Duration.ofMillis(300))
+          .call(() -> inboxes(shard).stream().mapToLong(Inbox::lag).sum());
     } catch (ResilienceException brokerIsDown) {
       return -1;
     }

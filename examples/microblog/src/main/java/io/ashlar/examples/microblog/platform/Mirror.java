@@ -38,7 +38,9 @@ public final class Mirror implements AutoCloseable {
 
   private long list() {
     Listing listing = map.list(prefix);
-    listing.entries().stream().sorted(Comparator.comparingLong(KeyValue::revision)).forEach(this::apply);
+    listing.entries().stream()
+        .sorted(Comparator.comparingLong(KeyValue::revision))
+        .forEach(this::apply);
     return listing.revision();
   }
 

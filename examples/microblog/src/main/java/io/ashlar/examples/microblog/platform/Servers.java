@@ -1,15 +1,17 @@
 package io.ashlar.examples.microblog.platform;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
 import java.util.Map;
 import java.util.function.Consumer;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The options that all HTTP servers of this application share. */
 public final class Servers {
-  private static final Map<String, String> TYPES = Map.of("css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+  private static final Map<String, String> TYPES =
+      Map.of("css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
   private Servers() {}
 
@@ -29,7 +31,9 @@ public final class Servers {
     for (String name : names) {
       byte[] content = Resources.text(owner, name).getBytes(UTF_8);
       String type = TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8";
-      config.routes.get("/assets/" + name, http -> http.contentType(type).header("Cache-Control", "max-age=60").result(content));
+      config.routes.get(
+          "/assets/" + name,
+          http -> http.contentType(type).header("Cache-Control", "max-age=60").result(content));
     }
   }
 }

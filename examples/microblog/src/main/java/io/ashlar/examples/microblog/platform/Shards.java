@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.platform;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.resilience.breaker.CircuitBreaker;
@@ -14,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
-import static java.util.Objects.requireNonNull;
 
 /**
  * The databases. Queries go through a {@link ShardedDataSource}. A transaction uses the pool of its
@@ -58,7 +59,12 @@ public final class Shards implements MeterBinder, AutoCloseable {
       Startup.await(name, () -> onShard(name, Shards::createTables));
       Startup.await(name, () -> installMessaging(pool));
     }
-    sharded = Startup.await("the shards", builder::build);
+    try {
+      sharded = Startup.await("the shards", builder::build);
+    } catch (IllegalArgumentException e) {
+      pools.values().forEach(GuardedPool::close);
+      throw e;
+    }
   }
 
   private static boolean createTables(Transaction transaction) throws SQLException {

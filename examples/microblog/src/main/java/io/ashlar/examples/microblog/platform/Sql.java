@@ -39,7 +39,8 @@ public record Sql(Connection connection) {
       throws SQLException {
     for (int i = 0; i < parameters.length; i++) {
       Object value = parameters[i];
-      statement.setObject(i + 1, value instanceof List<?> list ? list.toArray(String[]::new) : value);
+      statement.setObject(
+          i + 1, value instanceof List<?> list ? list.toArray(String[]::new) : value);
     }
     return statement;
   }

@@ -2,6 +2,7 @@ package io.ashlar.examples.microblog.platform;
 
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Waits;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -13,7 +14,7 @@ public final class Startup {
 
   private Startup() {}
 
-  /** Repeats a step until it succeeds, and logs each failure. A wrong argument is not retried. */
+  /** Repeats a step until it succeeds, and logs each failure. A wrong setting is not retried. */
   public static <T> T await(String server, Callable<T> step) {
     while (true) {
       try {
@@ -21,6 +22,13 @@ public final class Startup {
       } catch (IllegalArgumentException e) {
         throw e;
       } catch (Exception e) {
+        // A wrong password, or databases that do not match their shard map.
+        if (e instanceof SQLException failure
+            && String.valueOf(failure.getSQLState()).matches("28...|F0000")) {
+          throw new IllegalArgumentException(
+              "DATABASES must list db1, db2 and so on as at the first start, with valid credentials",
+              e);
+        }
         LOG.warn("waiting for {}: {}", server, Console.explain(e));
         Waits.sleep(Duration.ofMillis(500));
       }

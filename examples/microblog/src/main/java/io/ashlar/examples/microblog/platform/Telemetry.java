@@ -1,48 +1,42 @@
 package io.ashlar.examples.microblog.platform;
 
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.metrics.MessagingTracing;
 import io.ashlar.observability.LoggingMetrics;
 import io.ashlar.observability.ZipkinSpanExporter;
-import io.javalin.http.Context;
-import io.micrometer.observation.Observation;
-import io.micrometer.observation.transport.ReceiverContext;
-import io.micrometer.tracing.otel.bridge.EventPublishingContextWrapper;
-import io.opentelemetry.context.ContextStorage;
-import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
-import java.net.URI;
-import io.micrometer.tracing.Span;
-import org.slf4j.MDC;
-import io.ashlar.examples.launcher.Settings;
 import io.ashlar.rpc.RpcTracing;
+import io.javalin.http.Context;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import io.micrometer.tracing.handler.PropagatingReceiverTracingObservationHandler;
 import io.micrometer.tracing.handler.PropagatingSenderTracingObservationHandler;
+import io.micrometer.tracing.otel.bridge.EventPublishingContextWrapper;
 import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
 import io.micrometer.tracing.otel.bridge.OtelPropagator;
 import io.micrometer.tracing.otel.bridge.OtelTracer;
 import io.micrometer.tracing.otel.bridge.Slf4JEventListener;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.ContextStorage;
 import io.opentelemetry.context.propagation.ContextPropagators;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.SdkTracerProviderBuilder;
+import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Function;
+import java.net.URI;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The meters and traces of one process. Spans go to {@code ZIPKIN_URL} if that is set. The trace id
@@ -62,7 +56,8 @@ public final class Telemetry implements AutoCloseable {
     ContextStorage.addWrapper(new EventPublishingContextWrapper(LOGGING::onEvent));
   }
 
-  private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final PrometheusMeterRegistry meters =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final ObservationRegistry observations = ObservationRegistry.create();
   private final SdkTracerProvider spans;
 
@@ -75,12 +70,15 @@ public final class Telemetry implements AutoCloseable {
             .setResource(Resource.builder().put("service.name", settings.text("NODE")).build());
     String zipkin = settings.text("ZIPKIN_URL", "");
     if (!zipkin.isEmpty()) {
-      builder.addSpanProcessor(BatchSpanProcessor.builder(ZipkinSpanExporter.create(URI.create(zipkin))).build());
+      builder.addSpanProcessor(
+          BatchSpanProcessor.builder(ZipkinSpanExporter.create(URI.create(zipkin))).build());
     }
     spans = builder.build();
     Tracer otel = spans.get("microblog");
     OtelTracer tracer = new OtelTracer(otel, new OtelCurrentTraceContext(), LOGGING::onEvent);
-    OtelPropagator propagator = new OtelPropagator(ContextPropagators.create(W3CTraceContextPropagator.getInstance()), otel);
+    OtelPropagator propagator =
+        new OtelPropagator(
+            ContextPropagators.create(W3CTraceContextPropagator.getInstance()), otel);
     observations
         .observationConfig()
         .observationHandler(
@@ -120,7 +118,9 @@ public final class Telemetry implements AutoCloseable {
   public void inSpan(String route, Context http, Work work) throws Exception {
     ReceiverContext<Context> request = new ReceiverContext<>(Context::header, Kind.SERVER);
     request.setCarrier(http);
-    Observation.createNotStarted(route, () -> request, observations).contextualName(route).observeChecked((Observation.CheckedRunnable<Exception>) work::run);
+    Observation.createNotStarted(route, () -> request, observations)
+        .contextualName(route)
+        .observeChecked((Observation.CheckedRunnable<Exception>) work::run);
   }
 
   /** Marks the current span as failed, for an exception that does not leave it. */

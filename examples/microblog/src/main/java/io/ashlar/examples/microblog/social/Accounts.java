@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.social;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.platform.Shards;
@@ -8,7 +10,6 @@ import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Names and passwords. A name never changes, so it serves as the shard key. Thread-safe. */
 public final class Accounts {
@@ -46,9 +47,11 @@ public final class Accounts {
   /** Creates an account, or throws a {@link RequestException} with the reason. */
   public void create(String name, String password) throws SQLException {
     if (!NEW_NAME.matcher(name).matches()) {
-      throw new RequestException(400, "A name has 3 to 20 letters from a to z, digits or underscores.");
+      throw new RequestException(
+          400, "A name has 3 to 20 letters from a to z, digits or underscores.");
     } else if (password.length() < 8 || isTooLong(password)) {
-      throw new RequestException(400, "A password has at least 8 characters and at most " + BCRYPT_MAX_BYTES + " bytes.");
+      throw new RequestException(
+          400, "A password has at least 8 characters and at most " + BCRYPT_MAX_BYTES + " bytes.");
     }
     String hash = hashing.call(() -> hash(password));
     String insert = "INSERT INTO users (name, password) VALUES (?, ?) ON CONFLICT DO NOTHING";
@@ -62,10 +65,14 @@ public final class Accounts {
     // Names are public, so the faster response for an unknown one reveals nothing.
     List<String> hashes =
         isName(name) && !isTooLong(password)
-            ? shards.query("SELECT password FROM users WHERE name = ? AND password <> ''", row -> row.getString(1), name)
+            ? shards.query(
+                "SELECT password FROM users WHERE name = ? AND password <> ''",
+                row -> row.getString(1),
+                name)
             : List.of();
     if (hashes.isEmpty()
-        || !hashing.call(() -> BCrypt.verifyer().verify(password.toCharArray(), hashes.get(0)).verified)) {
+        || !hashing.call(
+            () -> BCrypt.verifyer().verify(password.toCharArray(), hashes.get(0)).verified)) {
       throw new RequestException(401, "The name or the password is wrong.");
     }
   }

@@ -32,25 +32,42 @@ public final class Comments {
       throw new RequestException(400, "A comment needs a text.");
     }
     long id = ids.getAsLong();
-    shards.inTransaction(post.author(), transaction -> insert(transaction.sql(), post, id, commenter, draft));
+    shards.inTransaction(
+        post.author(), transaction -> insert(transaction.sql(), post, id, commenter, draft));
     notices.send(Notice.of(Notice.Kind.POST, post));
   }
 
-  private static boolean insert(Sql sql, PostId post, long id, String commenter, Draft draft) throws SQLException {
+  private static boolean insert(Sql sql, PostId post, long id, String commenter, Draft draft)
+      throws SQLException {
     Object[] key = {post.author(), post.id()};
-    if (sql.list("SELECT 1 FROM posts WHERE author = ? AND id = ? AND NOT deleted FOR UPDATE", row -> true, key).isEmpty()) {
+    if (sql.list(
+            "SELECT 1 FROM posts WHERE author = ? AND id = ? AND NOT deleted FOR UPDATE",
+            row -> true,
+            key)
+        .isEmpty()) {
       throw RequestException.notFound("post");
     }
     List<String> earlier =
         sql.list(
             "SELECT body FROM comments WHERE author = ? AND post = ? AND commenter = ? AND request = ?",
-            row -> row.getString(1), post.author(), post.id(), commenter, draft.request());
+            row -> row.getString(1),
+            post.author(),
+            post.id(),
+            commenter,
+            draft.request());
     if (earlier.contains(draft.text())) {
       return false;
     } else if (!earlier.isEmpty()) {
       throw Draft.keyInUse();
     }
-    sql.update("INSERT INTO comments VALUES (?, ?, ?, ?, ?, ?)", post.author(), post.id(), id, commenter, draft.request(), draft.text());
+    sql.update(
+        "INSERT INTO comments VALUES (?, ?, ?, ?, ?, ?)",
+        post.author(),
+        post.id(),
+        id,
+        commenter,
+        draft.request(),
+        draft.text());
     return sql.update("UPDATE posts SET comments = comments + 1 WHERE author = ? AND id = ?", key);
   }
 
@@ -58,6 +75,10 @@ public final class Comments {
   public List<Comment> of(PostId post, long before, int count) throws SQLException {
     return shards.query(
         "SELECT id, commenter, body FROM comments WHERE author = ? AND post = ? AND id < ? ORDER BY id DESC LIMIT ?",
-        row -> new Comment(row.getLong(1), row.getString(2), row.getString(3)), post.author(), post.id(), before, count);
+        row -> new Comment(row.getLong(1), row.getString(2), row.getString(3)),
+        post.author(),
+        post.id(),
+        before,
+        count);
   }
 }

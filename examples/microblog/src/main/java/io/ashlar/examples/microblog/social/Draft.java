@@ -18,15 +18,18 @@ public record Draft(String text, String request) {
     text = text.replace("\r\n", "\n").strip();
     int length = text.codePointCount(0, text.length());
     if (length > MAX_LENGTH) {
-      throw new RequestException(400, "The text has " + length + " characters, and the limit is " + MAX_LENGTH + ".");
+      throw new RequestException(
+          400, "The text has " + length + " characters, and the limit is " + MAX_LENGTH + ".");
     } else if (CONTROL.matcher(text).find()) {
       throw new RequestException(400, "The text contains a control character.");
     } else if (!REQUEST.matcher(request).matches()) {
-      throw new RequestException(400, "The field key has up to 64 letters, digits, hyphens or underscores.");
+      throw new RequestException(
+          400, "The field key has up to 64 letters, digits, hyphens or underscores.");
     }
   }
 
   static RequestException keyInUse() {
-    return new RequestException(409, "This form was already sent with other content. Reload the page.");
+    return new RequestException(
+        409, "This form was already sent with other content. Reload the page.");
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.social;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.examples.microblog.platform.Broadcast;
@@ -15,7 +17,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
-import static java.util.Objects.requireNonNull;
 
 /**
  * Follows and likes, each indexed in both directions. Thread-safe.
@@ -51,25 +52,36 @@ public final class Graph implements MeterBinder {
     List<String> authors = following(user);
     authors.add(user);
     List<Long> liked =
-        shards.query("SELECT post FROM likes WHERE liker = ? ORDER BY post DESC LIMIT " + MAX_LIKED, row -> row.getLong(1), user);
+        shards.query(
+            "SELECT post FROM likes WHERE liker = ? ORDER BY post DESC LIMIT " + MAX_LIKED,
+            row -> row.getLong(1),
+            user);
     return new Viewer(user, Set.copyOf(authors), Set.copyOf(liked));
   }
 
   /** {@return the accounts that a user follows, sorted} */
   public List<String> following(String user) throws SQLException {
-    return shards.query("SELECT followee FROM following WHERE follower = ? ORDER BY followee", row -> row.getString(1), user);
+    return shards.query(
+        "SELECT followee FROM following WHERE follower = ? ORDER BY followee",
+        row -> row.getString(1),
+        user);
   }
 
   /** {@return some followers of a user, sorted, whose names come after another one} */
   public List<String> followers(String user, String after, int count) throws SQLException {
     return shards.query(
         "SELECT follower FROM followers WHERE followee = ? AND follower > ? ORDER BY follower LIMIT ?",
-        row -> row.getString(1), user, after, count);
+        row -> row.getString(1),
+        user,
+        after,
+        count);
   }
 
   /** {@return the number of followers of a user, who must exist} */
   public int followerCount(String user) throws SQLException {
-    return shards.query("SELECT followers FROM users WHERE name = ?", row -> row.getInt(1), user).stream()
+    return shards
+        .query("SELECT followers FROM users WHERE name = ?", row -> row.getInt(1), user)
+        .stream()
         .findFirst()
         .orElseThrow(() -> RequestException.notFound("user"));
   }
@@ -100,7 +112,8 @@ public final class Graph implements MeterBinder {
     writeOwnEnd(edge, change, edge.liker(), edge.post().id());
   }
 
-  private void writeOwnEnd(Event event, String change, String user, Object target) throws SQLException {
+  private void writeOwnEnd(Event event, String change, String user, Object target)
+      throws SQLException {
     shards.inTransaction(
         user,
         transaction -> {
@@ -138,7 +151,9 @@ public final class Graph implements MeterBinder {
         post.author(),
         transaction ->
             transaction.sql().update(change, post.author(), post.id(), edge.liker())
-                && transaction.sql().update(count, edge.active() ? 1 : -1, post.author(), post.id()));
+                && transaction
+                    .sql()
+                    .update(count, edge.active() ? 1 : -1, post.author(), post.id()));
     notices.sendLater(Notice.of(Notice.Kind.POST, post));
   }
 

@@ -10,13 +10,18 @@ import java.sql.SQLException;
  *
  * @param image a content hash, or empty
  */
-public record Post(PostId key, String text, String image, boolean isDeleted, int likes, int comments) {
+public record Post(
+    PostId key, String text, String image, boolean isDeleted, int likes, int comments) {
   static final String COLUMNS = "author, id, body, image, deleted, likes, comments";
 
   static Post read(ResultSet row) throws SQLException {
     return new Post(
         new PostId(row.getString(1), row.getLong(2)),
-        row.getString(3), row.getString(4), row.getBoolean(5), row.getInt(6), row.getInt(7));
+        row.getString(3),
+        row.getString(4),
+        row.getBoolean(5),
+        row.getInt(6),
+        row.getInt(7));
   }
 
   /** {@return the Snowflake id} */

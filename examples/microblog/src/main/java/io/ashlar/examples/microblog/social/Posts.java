@@ -57,7 +57,9 @@ public final class Posts implements MeterBinder {
               "INSERT INTO posts (author, id, request, body, image, listed) VALUES (?, ?, ?, ?, ?, ?)"
                   + " ON CONFLICT (author, request) DO NOTHING";
           boolean isListed = !author.startsWith(Accounts.BOT);
-          if (!transaction.sql().update(insert, author, post.id(), draft.request(), draft.text(), image, isListed)) {
+          if (!transaction
+              .sql()
+              .update(insert, author, post.id(), draft.request(), draft.text(), image, isListed)) {
             return earlier(transaction.sql(), author, draft, image);
           }
           if (!image.isEmpty()) {
@@ -68,8 +70,11 @@ public final class Posts implements MeterBinder {
         });
   }
 
-  private static PostId earlier(Sql sql, String author, Draft draft, String image) throws SQLException {
-    Post post = sql.list(SELECT + "WHERE author = ? AND request = ?", Post::read, author, draft.request()).get(0);
+  private static PostId earlier(Sql sql, String author, Draft draft, String image)
+      throws SQLException {
+    Post post =
+        sql.list(SELECT + "WHERE author = ? AND request = ?", Post::read, author, draft.request())
+            .get(0);
     if (!post.isDeleted() && !(post.text().equals(draft.text()) && post.image().equals(image))) {
       throw Draft.keyInUse();
     }
@@ -83,11 +88,14 @@ public final class Posts implements MeterBinder {
         transaction -> {
           Sql sql = transaction.sql();
           Object[] key = {post.author(), post.id()};
-          List<Post> found = sql.list(SELECT + "WHERE author = ? AND id = ? FOR UPDATE", Post::read, key);
+          List<Post> found =
+              sql.list(SELECT + "WHERE author = ? AND id = ? FOR UPDATE", Post::read, key);
           if (found.isEmpty()) {
             throw RequestException.notFound("post");
           }
-          sql.update("UPDATE posts SET deleted = true, listed = false, body = '', image = '' WHERE author = ? AND id = ?", key);
+          sql.update(
+              "UPDATE posts SET deleted = true, listed = false, body = '', image = '' WHERE author = ? AND id = ?",
+              key);
           sql.update("DELETE FROM comments WHERE author = ? AND post = ?", key);
           events.publish(transaction, new Event.Deleted(post, found.get(0).image()));
           return true;
@@ -111,7 +119,8 @@ public final class Posts implements MeterBinder {
   }
 
   private @Nullable Post load(PostId key) throws SQLException {
-    List<Post> found = shards.query(SELECT + "WHERE author = ? AND id = ?", Post::read, key.author(), key.id());
+    List<Post> found =
+        shards.query(SELECT + "WHERE author = ? AND id = ?", Post::read, key.author(), key.id());
     return found.isEmpty() ? null : found.get(0);
   }
 
@@ -119,16 +128,25 @@ public final class Posts implements MeterBinder {
   public List<PostId> newestOf(List<String> authors, long before, int count) throws SQLException {
     return shards.query(
         "SELECT author, id FROM posts WHERE author = ANY(?) AND id < ? AND NOT deleted ORDER BY id DESC LIMIT ?",
-        row -> new PostId(row.getString(1), row.getLong(2)), authors, before, count);
+        row -> new PostId(row.getString(1), row.getLong(2)),
+        authors,
+        before,
+        count);
   }
 
   /** {@return the newest posts of one author with ids below a bound} */
   public List<Post> of(String author, long before, int count) throws SQLException {
     return shards.query(
-        SELECT + "WHERE author = ? AND id < ? AND NOT deleted ORDER BY id DESC LIMIT ?", Post::read, author, before, count);
+        SELECT + "WHERE author = ? AND id < ? AND NOT deleted ORDER BY id DESC LIMIT ?",
+        Post::read,
+        author,
+        before,
+        count);
   }
 
-  /** {@return the newest posts that contain all words, of which there may be none; asks all shards} */
+  /**
+   * {@return the newest posts that contain all words, of which there may be none; asks all shards}
+   */
   public List<Post> search(String words, long before, int count) throws SQLException {
     String newest = " id < ? AND listed ORDER BY id DESC LIMIT ?";
     if (words.isEmpty()) {
@@ -144,7 +162,9 @@ public final class Posts implements MeterBinder {
     SQLException failure = null;
     for (String shard : shards.names()) {
       try {
-        if (!shards.onShard(shard, transaction -> transaction.sql().list(query, row -> true, image)).isEmpty()) {
+        if (!shards
+            .onShard(shard, transaction -> transaction.sql().list(query, row -> true, image))
+            .isEmpty()) {
           return true;
         }
       } catch (SQLException e) {

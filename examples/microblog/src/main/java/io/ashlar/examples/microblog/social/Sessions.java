@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.social;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.examples.microblog.platform.Caches;
@@ -16,7 +18,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The logins, in the replicated store, so that any instance can serve any request. The store has
@@ -37,7 +38,9 @@ public final class Sessions implements MeterBinder {
   public Sessions(KvStore store, Consumer<Notice> notices) {
     this.notices = notices;
     BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(LIFETIME);
-    users = Startup.await("the store", () -> store.bucket("sessions", String.class, String.class, options));
+    users =
+        Startup.await(
+            "the store", () -> store.bucket("sessions", String.class, String.class, options));
     cache = Caches.of("sessions", 50_000, users::get);
   }
 
@@ -66,7 +69,8 @@ public final class Sessions implements MeterBinder {
     notices.accept(Notice.of(Notice.Kind.SESSION, keyOf(token)));
   }
 
-  private static String keyOf(String token) {
+  /** {@return the name of a session in the store and in notices} */
+  public static String keyOf(String token) {
     return Hashes.of(token.getBytes(UTF_8));
   }
 

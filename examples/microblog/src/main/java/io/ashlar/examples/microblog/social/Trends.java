@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.social;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.examples.microblog.platform.Mirror;
 import io.ashlar.raft.map.KeyValue;
 import java.sql.SQLException;
@@ -9,12 +11,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The most frequent hashtags. The leader counts them, and all instances read its result. */
 public final class Trends {
-  /** A hashtag within a text. */
-  public static final Pattern TAG = Pattern.compile("(?<!\\w)#[\\p{L}\\p{N}_]{1,40}");
+  /** A hashtag within a text. Thai needs the combining marks, and Persian the non-joiner. */
+  public static final Pattern TAG =
+      Pattern.compile("(?<!\\w)#[\\p{L}\\p{M}\\p{N}_\\x{200c}]{1,40}");
 
   private static final String KEY = "tags";
 

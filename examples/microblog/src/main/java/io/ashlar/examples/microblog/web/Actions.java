@@ -47,17 +47,22 @@ final class Actions {
   }
 
   void like(Visit visit) throws IOException, SQLException {
-    services.graph().set(new Event.Liked(visit.user(), services.posts().get(visit.postInPath()).key(), true));
+    services
+        .graph()
+        .set(new Event.Liked(visit.user(), services.posts().get(visit.postInPath()).key(), true));
     returnToPost(visit);
   }
 
   void unlike(Visit visit) throws IOException, SQLException {
-    services.graph().set(new Event.Liked(visit.user(), services.posts().get(visit.postInPath()).key(), false));
+    services
+        .graph()
+        .set(new Event.Liked(visit.user(), services.posts().get(visit.postInPath()).key(), false));
     returnToPost(visit);
   }
 
   private static void returnToPost(Visit visit) throws IOException {
-    Views.done(visit, "/users/" + visit.nameInPath() + "/posts/" + visit.postInPath().id(), Map.of());
+    Views.done(
+        visit, "/users/" + visit.nameInPath() + "/posts/" + visit.postInPath().id(), Map.of());
   }
 
   void follow(Visit visit) throws IOException, SQLException {

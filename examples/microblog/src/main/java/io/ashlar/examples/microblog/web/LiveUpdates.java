@@ -1,12 +1,15 @@
 package io.ashlar.examples.microblog.web;
 
-import io.javalin.http.sse.SseHandler;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.examples.microblog.platform.Notice;
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.social.Graph;
+import io.ashlar.examples.microblog.social.Sessions;
 import io.ashlar.examples.microblog.social.Viewer;
 import io.javalin.http.sse.SseClient;
+import io.javalin.http.sse.SseHandler;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,11 +20,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
 
 /**
- * Server-sent events that announce news in a feed. The browser then reads its feed again, as it does
- * after a reconnect, so a lost event loses no post. Thread-safe.
+ * Server-sent events that announce news in a feed. The browser then reads its feed again, as it
+ * does after a reconnect, so a lost event loses no post. Thread-safe.
  */
 final class LiveUpdates implements AutoCloseable {
   private static final int MAX_STREAMS = 2_000;
@@ -32,10 +34,12 @@ final class LiveUpdates implements AutoCloseable {
   private final class Subscriber {
     final SseClient client;
     final AtomicReference<@Nullable String> pending = new AtomicReference<>();
+    final String token;
     volatile Viewer viewer;
 
-    Subscriber(SseClient client, Viewer viewer) {
+    Subscriber(SseClient client, String token, Viewer viewer) {
       this.client = client;
+      this.token = token;
       this.viewer = viewer;
     }
 
@@ -82,24 +86,30 @@ final class LiveUpdates implements AutoCloseable {
     this.graph = graph;
     // Only a write reveals that a client has left.
     Future<?> unused =
-        timer.scheduleAtFixedRate(() -> subscribers.forEach(subscriber -> subscriber.offer(NOTHING)), 10, 10, TimeUnit.SECONDS);
+        timer.scheduleAtFixedRate(
+            () -> subscribers.forEach(subscriber -> subscriber.offer(NOTHING)),
+            10,
+            10,
+            TimeUnit.SECONDS);
   }
 
   void open(Visit visit) throws Exception {
     Viewer viewer = graph.viewer(visit.user());
     if (subscribers.size() >= MAX_STREAMS
-        || subscribers.stream().filter(other -> other.viewer.name().equals(viewer.name())).count() >= MAX_STREAMS_OF_A_USER) {
+        || subscribers.stream().filter(other -> other.viewer.name().equals(viewer.name())).count()
+            >= MAX_STREAMS_OF_A_USER) {
       throw new RequestException(429, "Too many pages are open.");
     } else if (!visit.header("Accept").equals("text/event-stream")) {
       throw new RequestException(406, "This address needs Accept: text/event-stream.");
     }
-    new SseHandler(client -> {
-          Subscriber subscriber = new Subscriber(client, viewer);
-          client.keepAlive();
-          client.onClose(() -> subscribers.remove(subscriber));
-          subscribers.add(subscriber);
-          subscriber.reload();
-        })
+    new SseHandler(
+            client -> {
+              Subscriber subscriber = new Subscriber(client, visit.token(), viewer);
+              client.keepAlive();
+              client.onClose(() -> subscribers.remove(subscriber));
+              subscribers.add(subscriber);
+              subscriber.reload();
+            })
         .handle(visit.http);
   }
 
@@ -118,7 +128,12 @@ final class LiveUpdates implements AutoCloseable {
             timer.execute(subscriber::reload);
           }
         }
-        default -> {}
+        case SESSION -> {
+          if (notice.key().equals(Sessions.keyOf(subscriber.token))) {
+            senders.execute(subscriber.client::close);
+          }
+        }
+        case IMAGE -> {}
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.web;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.social.Accounts;
 import io.ashlar.examples.microblog.social.Sessions;
@@ -11,7 +13,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import static java.util.Objects.requireNonNull;
 
 /** Sign-up, login and logout: with a cookie for browsers, and with a token for other clients. */
 final class Logins {
@@ -21,7 +22,9 @@ final class Logins {
   private final KeyedLimiter addresses =
       KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 30)).name("logins").build();
   private final KeyedLimiter guesses =
-      KeyedLimiter.builder(Limit.tokenBucket(Rate.of(6, Duration.ofMinutes(1)), 10)).name("guesses").build();
+      KeyedLimiter.builder(Limit.tokenBucket(Rate.of(6, Duration.ofMinutes(1)), 10))
+          .name("guesses")
+          .build();
 
   /** Checks or creates the credentials of a form, and returns the user. */
   @FunctionalInterface

@@ -46,7 +46,11 @@ final class Pages {
           default -> throw new RequestException(400, "The order is newest or ranked.");
         };
     boolean isRanked = visit.query("order").equals("ranked");
-    views.show(visit, "feed", dataOf(page, viewer), Map.of("title", "Home", "ranked", isRanked, "first", cursor.isEmpty()));
+    views.show(
+        visit,
+        "feed",
+        dataOf(page, viewer),
+        Map.of("title", "Home", "ranked", isRanked, "first", cursor.isEmpty()));
   }
 
   /** Asks all shards, so the page is degraded while any of them is down. */
@@ -56,14 +60,18 @@ final class Pages {
     PostPage page;
     List<String> people = List.of();
     try {
-      page = PostPage.of(services.posts().search(words, PostPage.parse(visit.query("cursor")), size + 1), size);
+      page =
+          PostPage.of(
+              services.posts().search(words, PostPage.parse(visit.query("cursor")), size + 1),
+              size);
       people = services.accounts().search(words.toLowerCase(Locale.ROOT).replace("@", ""));
     } catch (SQLException e) {
       page = new PostPage(List.of(), "", true);
     }
     Map<String, Object> data = dataOf(page, viewerOrGuest(visit));
     data.put("people", Name.all(people));
-    views.show(visit, "search", data, Map.of("title", words.isEmpty() ? "Explore" : "Search", "q", words));
+    views.show(
+        visit, "search", data, Map.of("title", words.isEmpty() ? "Explore" : "Search", "q", words));
   }
 
   void profile(Visit visit) throws IOException, SQLException {
@@ -74,21 +82,35 @@ final class Pages {
     int size = visit.pageSize();
     Viewer viewer = viewerOrGuest(visit);
     Map<String, Object> data =
-        dataOf(PostPage.of(services.posts().of(name, PostPage.parse(visit.query("cursor")), size + 1), size), viewer);
+        dataOf(
+            PostPage.of(
+                services.posts().of(name, PostPage.parse(visit.query("cursor")), size + 1), size),
+            viewer);
     data.put("followerCount", followers);
     data.put("followers", Name.all(graph.followers(name, "", SHOWN_NAMES)));
     data.put("followingCount", following.size());
     data.put("following", Name.all(following.subList(0, Math.min(following.size(), SHOWN_NAMES))));
     data.put("followed", viewer.authors().contains(name));
     views.show(
-        visit, "profile", data,
-        Map.of("title", name, "person", new Name(name), "self", name.equals(viewer.name()), "reach", String.format(Locale.ROOT, "%,d", followers)));
+        visit,
+        "profile",
+        data,
+        Map.of(
+            "title",
+            name,
+            "person",
+            new Name(name),
+            "self",
+            name.equals(viewer.name()),
+            "reach",
+            String.format(Locale.ROOT, "%,d", followers)));
   }
 
   void post(Visit visit) throws IOException, SQLException {
     Post post = services.posts().get(visit.postInPath());
     int size = visit.pageSize();
-    List<Comments.Comment> found = services.comments().of(post.key(), PostPage.parse(visit.query("cursor")), size + 1);
+    List<Comments.Comment> found =
+        services.comments().of(post.key(), PostPage.parse(visit.query("cursor")), size + 1);
     views.show(
         visit,
         "thread",

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.web;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.social.Comments;
 import io.ashlar.examples.microblog.social.Post;
@@ -12,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A post or a comment, as a client gets it. The components are its JSON, and the other methods are
@@ -20,8 +21,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  *
  * @param id a string, because a JavaScript number has only 53 bits
  */
-record PostView(String id, String author, String text, String image, int likes, int comments, boolean liked, boolean own) {
-  private static final Pattern LINK = Pattern.compile(Trends.TAG.pattern() + "|(?<!\\w)@\\w{3,20}\\b");
+record PostView(
+    String id,
+    String author,
+    String text,
+    String image,
+    int likes,
+    int comments,
+    boolean liked,
+    boolean own) {
+  private static final Pattern LINK =
+      Pattern.compile(Trends.TAG.pattern() + "|(?<!\\w)@\\w{3,20}\\b");
 
   /** A part of a text, and its link or an empty string. Templates escape both. */
   record Segment(String words, String link) {}
@@ -29,12 +39,19 @@ record PostView(String id, String author, String text, String image, int likes, 
   static PostView of(Post post, Viewer viewer) {
     String author = post.key().author();
     return new PostView(
-        Long.toString(post.id()), author, post.text(), post.image(), post.likes(), post.comments(),
-        viewer.liked().contains(post.id()), author.equals(viewer.name()));
+        Long.toString(post.id()),
+        author,
+        post.text(),
+        post.image(),
+        post.likes(),
+        post.comments(),
+        viewer.liked().contains(post.id()),
+        author.equals(viewer.name()));
   }
 
   static PostView of(Comments.Comment comment) {
-    return new PostView(Long.toString(comment.id()), comment.commenter(), comment.text(), "", 0, 0, false, false);
+    return new PostView(
+        Long.toString(comment.id()), comment.commenter(), comment.text(), "", 0, 0, false, false);
   }
 
   Name by() {
@@ -63,7 +80,9 @@ record PostView(String id, String author, String text, String image, int likes, 
     for (Matcher link = LINK.matcher(text); link.find(); end = link.end()) {
       String word = URLEncoder.encode(link.group().substring(1), UTF_8);
       segments.add(new Segment(text.substring(end, link.start()), ""));
-      segments.add(new Segment(link.group(), (link.group().startsWith("#") ? "/search?q=" : "/users/") + word));
+      segments.add(
+          new Segment(
+              link.group(), (link.group().startsWith("#") ? "/search?q=" : "/users/") + word));
     }
     segments.add(new Segment(text.substring(end), ""));
     return segments;

@@ -12,4 +12,12 @@ import io.ashlar.examples.microblog.social.Trends;
 
 /** The parts of the application that requests use. */
 public record Services(
-    Accounts accounts, Sessions sessions, Graph graph, Posts posts, Comments comments, Trends trends, Feeds feeds, FanOut fanOut, Images images) {}
+    Accounts accounts,
+    Sessions sessions,
+    Graph graph,
+    Posts posts,
+    Comments comments,
+    Trends trends,
+    Feeds feeds,
+    FanOut fanOut,
+    Images images) {}

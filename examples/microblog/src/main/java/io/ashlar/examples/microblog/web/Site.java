@@ -1,7 +1,9 @@
 package io.ashlar.examples.microblog.web;
 
-import io.ashlar.examples.launcher.Console;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.cache.CacheLoadException;
+import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.platform.Broadcast;
 import io.ashlar.examples.microblog.platform.RequestException;
@@ -35,7 +37,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.util.Objects.requireNonNull;
 
 /** The HTTP server of an instance: its routes, its limits, and the response to each failure. */
 public final class Site implements AutoCloseable {
@@ -43,9 +44,12 @@ public final class Site implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Site.class);
   private static final String POST = "/users/{name}/posts/{id}";
-  private static final String POLICY = "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
+  private static final String POLICY =
+      "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
   private static final Duration[] BUCKETS =
-      LongStream.of(1, 5, 10, 25, 50, 100, 250, 1_000, 5_000).mapToObj(Duration::ofMillis).toArray(Duration[]::new);
+      LongStream.of(1, 5, 10, 25, 50, 100, 250, 1_000, 5_000)
+          .mapToObj(Duration::ofMillis)
+          .toArray(Duration[]::new);
 
   @FunctionalInterface
   private interface Route {
@@ -57,25 +61,39 @@ public final class Site implements AutoCloseable {
   private final Views views;
   private final LiveUpdates live;
   private final LoadShedder shedder;
-  private final KeyedLimiter writes = KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 100)).name("writes").build();
+  private final KeyedLimiter writes =
+      KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 100)).name("writes").build();
   private final Map<String, Timer> timers = new ConcurrentHashMap<>();
   private final Javalin server;
 
   /** Creates a server that does not listen yet. */
-  public Site(Services services, Broadcast notices, Telemetry telemetry, Timeouts timeouts, BooleanSupplier isHealthy) {
+  public Site(
+      Services services,
+      Broadcast notices,
+      Telemetry telemetry,
+      Timeouts timeouts,
+      BooleanSupplier isHealthy) {
     this.services = services;
     this.telemetry = telemetry;
     views = new Views(services.trends());
     live = new LiveUpdates(services.graph());
     notices.listen(live::onNotice);
-    shedder = LoadShedder.builder(64).name("site").queue(128).interval(timeouts.step()).maxWait(timeouts.step()).build();
+    shedder =
+        LoadShedder.builder(64)
+            .name("site")
+            .queue(128)
+            .interval(timeouts.step())
+            .maxWait(timeouts.step())
+            .build();
     telemetry.bind(new ResilienceMetrics().shedder(shedder).keyedLimiter(writes));
     server =
         Servers.create(config -> {
           config.http.maxRequestSize = 100_000;
           config.jetty.multipartConfig.maxTotalRequestSize(MAX_BODY_BYTES, SizeUnit.BYTES);
           config.routes.get("/health", http -> http.status(isHealthy.getAsBoolean() ? 200 : 503));
-          config.routes.get("/metrics", http -> http.contentType("text/plain; version=0.0.4").result(telemetry.scrape()));
+          config.routes.get(
+              "/metrics",
+              http -> http.contentType("text/plain; version=0.0.4").result(telemetry.scrape()));
           Servers.addFiles(config, Site.class, "site.css", "site.js", "icon.svg");
           addRoutes(config);
         });
@@ -104,9 +122,12 @@ public final class Site implements AutoCloseable {
     post(config, POST + "/unlike", asUser(actions::unlike));
     post(config, "/users/{name}/follow", asUser(actions::follow));
     post(config, "/users/{name}/unfollow", asUser(actions::unfollow));
-    get(config, "/*", visit -> {
-      throw RequestException.notFound("page");
-    });
+    get(
+        config,
+        "/*",
+        visit -> {
+          throw RequestException.notFound("page");
+        });
   }
 
   private void get(JavalinConfig config, String path, Route route) {
@@ -129,7 +150,9 @@ public final class Site implements AutoCloseable {
 
   private void serve(Context http, String name, Route route) throws Exception {
     long start = System.nanoTime();
-    http.header("Content-Security-Policy", POLICY).header("X-Content-Type-Options", "nosniff").header("Cache-Control", "no-store");
+    http.header("Content-Security-Policy", POLICY)
+        .header("X-Content-Type-Options", "nosniff")
+        .header("Cache-Control", "no-store");
     telemetry.inSpan(name, http, () -> respond(new Visit(http), name, route));
     timers
         .computeIfAbsent(name + http.statusCode(), absent -> timer(name, http.statusCode()))
@@ -145,20 +168,26 @@ public final class Site implements AutoCloseable {
 
   private void respond(Visit visit, String name, Route route) throws IOException {
     try {
+      Visit.checkEncoding(visit.http.queryString());
       if (name.startsWith("POST")) {
         visit.receiveForm();
       }
-      shedder.forCriticality(Criticality.NORMAL).run(() -> {
-        visit.identify(services.sessions());
-        route.serve(visit);
-      });
+      shedder
+          .forCriticality(Criticality.NORMAL)
+          .run(() -> {
+            visit.identify(services.sessions());
+            route.serve(visit);
+          });
     } catch (RequestException e) {
       fail(visit, e.status(), requireNonNull(e.getMessage()));
     } catch (RateLimitedException e) {
       visit.http.header("Retry-After", Long.toString(e.retryAfter().toSeconds() + 1));
       fail(visit, 429, "That was too fast. Wait a moment, and try again.");
     } catch (SQLException | ResilienceException | CacheLoadException e) {
-      LOG.atWarn().addKeyValue("route", name).addKeyValue("cause", Console.explain(e)).log("a part is unavailable");
+      LOG.atWarn()
+          .addKeyValue("route", name)
+          .addKeyValue("cause", Console.explain(e))
+          .log("a part is unavailable");
       telemetry.markFailed(e);
       visit.http.header("Retry-After", "1");
       fail(visit, 503, "A part of the site is unavailable. Try again in a moment.");
@@ -178,7 +207,11 @@ public final class Site implements AutoCloseable {
   public void start(String host, int port) throws IOException {
     server.start(host, port);
     for (String type : List.of("text/html", "application/json")) {
-      HttpURLConnection request = (HttpURLConnection) URI.create("http://" + host + ":" + port + "/search").toURL().openConnection(Proxy.NO_PROXY);
+      HttpURLConnection request =
+          (HttpURLConnection)
+              URI.create("http://" + host + ":" + port + "/search")
+                  .toURL()
+                  .openConnection(Proxy.NO_PROXY);
       request.setRequestProperty("Accept", type);
       LOG.debug("warm-up: {}", request.getResponseCode());
       request.disconnect();

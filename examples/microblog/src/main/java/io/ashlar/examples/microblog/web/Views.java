@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.web;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.Template;
@@ -14,7 +16,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Sends a response as JSON, or as a page. Templates escape every value. Thread-safe. */
 final class Views {
@@ -38,7 +39,8 @@ final class Views {
    * @param data the JSON, which the template also gets
    * @param forPage further values for the template
    */
-  void show(Visit visit, String template, Map<String, ?> data, Map<String, ?> forPage) throws IOException {
+  void show(Visit visit, String template, Map<String, ?> data, Map<String, ?> forPage)
+      throws IOException {
     if (visit.wantsJson()) {
       json(visit, data);
       return;
@@ -54,7 +56,10 @@ final class Views {
       model.put("more", linkToPage(visit, next));
     }
     model.put("content", render(template, model));
-    visit.http.contentType("text/html; charset=utf-8").result(render("layout", model).getBytes(UTF_8));
+    visit
+        .http
+        .contentType("text/html; charset=utf-8")
+        .result(render("layout", model).getBytes(UTF_8));
   }
 
   private static String linkToPage(Visit visit, String cursor) {
@@ -65,7 +70,10 @@ final class Views {
   }
 
   private String render(String name, Map<String, Object> model) {
-    return templates.computeIfAbsent(name, absent -> compiler.compile(Resources.text(Views.class, name + ".html"))).execute(model);
+    return templates
+        .computeIfAbsent(
+            name, absent -> compiler.compile(Resources.text(Views.class, name + ".html")))
+        .execute(model);
   }
 
   /** Ends a request that has changed something. A redirect keeps a reload from repeating it. */

@@ -1,5 +1,8 @@
 package io.ashlar.examples.microblog.web;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.platform.Hashes;
@@ -18,8 +21,6 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNullElse;
 
 /**
  * One request with its user. Confined to the request's thread.
@@ -33,6 +34,7 @@ final class Visit {
   private static final String GUEST = "guest-";
   private static final String BEARER = "Bearer ";
   private static final Pattern TOKEN = Pattern.compile("(guest-)?[0-9a-f]{48}");
+  private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
   final Context http;
   private final boolean hasBearer;
@@ -45,6 +47,13 @@ final class Visit {
     hasBearer = authorization.startsWith(BEARER);
     String given = hasBearer ? authorization.substring(BEARER.length()) : http.cookie(COOKIE);
     token = given != null && TOKEN.matcher(given).matches() ? given : "";
+  }
+
+  /** Javalin would drop a malformed parameter, and the request would mean something else. */
+  static void checkEncoding(@Nullable String parameters) {
+    if (parameters != null && BROKEN_ESCAPE.matcher(parameters).find()) {
+      throw new RequestException(400, "A percent sign must be encoded as %25.");
+    }
   }
 
   void identify(Sessions sessions) {
@@ -86,8 +95,11 @@ final class Visit {
   }
 
   void checkCsrf() {
-    if (!hasBearer && (token.isEmpty() || !MessageDigest.isEqual(csrf().getBytes(UTF_8), field("csrf").getBytes(UTF_8)))) {
-      throw new RequestException(403, "This form has expired, or comes from another site. Reload the page.");
+    if (!hasBearer
+        && (token.isEmpty()
+            || !MessageDigest.isEqual(csrf().getBytes(UTF_8), field("csrf").getBytes(UTF_8)))) {
+      throw new RequestException(
+          403, "This form has expired, or comes from another site. Reload the page.");
     }
   }
 
@@ -101,8 +113,11 @@ final class Visit {
     try {
       Object unused = http.formParamMap();
     } catch (Exception e) { // Javalin throws checked exceptions without declaring them.
-      throw Console.explain(e).contains("exceeded") ? Images.tooLarge() : new RequestException(400, "The form is malformed or too long.");
+      throw Console.explain(e).contains("exceeded")
+          ? Images.tooLarge()
+          : new RequestException(400, "The form is malformed or too long.");
     }
+    checkEncoding(http.isMultipart() ? null : http.body());
   }
 
   String field(String name) {
@@ -120,7 +135,9 @@ final class Visit {
   /** Returns the client's address. The proxy removes a client's own claim from the header. */
   String address() {
     String forwarded = header("X-Forwarded-For");
-    return forwarded.isEmpty() ? http.ip() : forwarded.substring(forwarded.lastIndexOf(',') + 1).strip();
+    return forwarded.isEmpty()
+        ? http.ip()
+        : forwarded.substring(forwarded.lastIndexOf(',') + 1).strip();
   }
 
   boolean wantsJson() {
@@ -129,7 +146,8 @@ final class Visit {
 
   /** Returns the text and the idempotency key of a form. Without a key, a retry posts again. */
   Draft draft() {
-    return new Draft(field("text"), field("key").isEmpty() ? UUID.randomUUID().toString() : field("key"));
+    return new Draft(
+        field("text"), field("key").isEmpty() ? UUID.randomUUID().toString() : field("key"));
   }
 
   String nameInPath() {

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.feed;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.social.Post;
 import java.time.Instant;
@@ -12,21 +14,25 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class RankingTest {
   @Test
   void pagesShowEachPostOnceWhileScoresChangeAndPostsComeAndGo() {
     for (int seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);
-      TreeSet<Long> ids = LongStream.rangeClosed(1, 60).map(n -> 10 * n).boxed().collect(Collectors.toCollection(TreeSet::new));
+      TreeSet<Long> ids =
+          LongStream.rangeClosed(1, 60)
+              .map(n -> 10 * n)
+              .boxed()
+              .collect(Collectors.toCollection(TreeSet::new));
       Set<Long> lasting = new HashSet<>(ids);
       Ranking.Source feed =
           (before, size) ->
               PostPage.of(
                   ids.headSet(before, false).descendingSet().stream()
                       .limit(size + 1L)
-                      .map(id -> new Post(new PostId("ada", id), "", "", false, random.nextInt(50), 0))
+                      .map(id ->
+                          new Post(new PostId("ada", id), "", "", false, random.nextInt(50), 0))
                       .toList(),
                   size);
 

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.feed;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.platform.Timeouts;
@@ -14,7 +16,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class TimelineTest {
   @Test
@@ -27,7 +28,7 @@ class TimelineTest {
         PostId post = new PostId("ada", 1 + random.nextInt(600));
         all.add(post);
         siblings.add(Timeline.of(post));
-        if (random.nextInt(16) == 0) { // A compaction has read only some of the siblings.
+        if (random.nextInt(8) == 0) { // A compaction has read only some of the siblings.
           Collections.shuffle(siblings, random);
           List<Timeline> read = siblings.subList(0, random.nextInt(siblings.size() + 1));
           Timeline union = Timeline.union(read);
@@ -38,18 +39,31 @@ class TimelineTest {
 
       Timeline union = Timeline.union(siblings);
 
-      assertThat(union.posts()).as("run " + run).isEqualTo(all.stream().limit(Timeline.CAPACITY).toList());
-      assertThat(union.posts()).isEqualTo(all.stream().filter(post -> post.id() > union.floor()).toList());
+      assertThat(union.posts())
+          .as("run " + run)
+          .isEqualTo(all.stream().limit(Timeline.CAPACITY).toList());
+      assertThat(union.posts())
+          .isEqualTo(all.stream().filter(post -> post.id() > union.floor()).toList());
     }
   }
 
   @Test
   void concurrentPushesLoseNothing() {
-    try (KvNode store = KvNode.builder(Cluster.of("n1", "n1=127.0.0.1:" + Ports.findFree(1))).partitions(1).timeout(Duration.ofMinutes(2)).build()) {
+    try (KvNode store =
+        KvNode.builder(Cluster.of("n1", "n1=127.0.0.1:" + Ports.findFree(1)))
+            .partitions(1)
+            .timeout(Duration.ofMinutes(2))
+            .build()) {
       Timelines timelines = new Timelines(store, new Timeouts(Duration.ofMinutes(9)));
-      List<PostId> posts = LongStream.rangeClosed(1, Timeline.CAPACITY).mapToObj(id -> new PostId("ada", id)).toList();
+      List<PostId> posts =
+          LongStream.rangeClosed(1, Timeline.CAPACITY)
+              .mapToObj(id -> new PostId("ada", id))
+              .toList();
 
-      posts.stream().map(post -> timelines.push("bob", Timeline.of(post))).toList().forEach(CompletableFuture::join);
+      posts.stream()
+          .map(post -> timelines.push("bob", Timeline.of(post)))
+          .toList()
+          .forEach(CompletableFuture::join);
 
       assertThat(timelines.read("bob").posts()).containsExactlyInAnyOrderElementsOf(posts);
     }

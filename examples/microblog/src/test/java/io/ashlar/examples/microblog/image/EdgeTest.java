@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.image;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.platform.Notice;
 import java.util.List;
@@ -7,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class EdgeTest {
   @Test
@@ -19,10 +20,15 @@ class EdgeTest {
           fetches.incrementAndGet();
           return slow.join();
         });
-    List<Thread> readers = Stream.generate(() -> new Thread(() -> edge.get("cat", ImageSize.SMALL))).limit(10).toList();
+    List<Thread> readers =
+        Stream.generate(() -> new Thread(() -> edge.get("cat", ImageSize.SMALL)))
+            .limit(10)
+            .toList();
 
     readers.forEach(Thread::start);
-    Waits.until("all readers wait", () -> readers.stream().allMatch(reader -> reader.getState().name().endsWith("WAITING")));
+    Waits.until(
+        "all readers wait",
+        () -> readers.stream().allMatch(reader -> reader.getState().name().endsWith("WAITING")));
     slow.complete(new byte[1]);
     for (Thread reader : readers) {
       reader.join();

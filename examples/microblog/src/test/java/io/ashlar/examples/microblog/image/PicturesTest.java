@@ -1,5 +1,9 @@
 package io.ashlar.examples.microblog.image;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.awt.Color;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
@@ -11,9 +15,6 @@ import java.util.HexFormat;
 import java.util.List;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class PicturesTest {
   private static byte[] file(String format, int width, int height, int type) throws IOException {
@@ -35,7 +36,8 @@ class PicturesTest {
     BufferedImage picture = Pictures.decode(file("png", 3_000, 1, BufferedImage.TYPE_INT_ARGB));
 
     assertThat(picture.getRGB(0, 0)).isEqualTo(Color.WHITE.getRGB());
-    BufferedImage small = ImageIO.read(new ByteArrayInputStream(Pictures.encode(picture, ImageSize.SMALL)));
+    BufferedImage small =
+        ImageIO.read(new ByteArrayInputStream(Pictures.encode(picture, ImageSize.SMALL)));
     assertThat(List.of(small.getWidth(), small.getHeight())).containsExactly(240, 1);
   }
 
@@ -43,9 +45,16 @@ class PicturesTest {
   void photoOfAPhoneIsTurnedUprightAndLosesItsMetadata() throws IOException {
     byte[] plain = file("jpg", 40, 20, BufferedImage.TYPE_INT_RGB);
     // An Exif segment with the orientation 6, directly after the start of the image.
-    byte[] exif = HexFormat.of().parseHex("ffe100224578696600004d4d002a00000008000101120003000000010006000000000000");
+    byte[] exif =
+        HexFormat.of()
+            .parseHex("ffe100224578696600004d4d002a00000008000101120003000000010006000000000000");
     int afterJfif = 20;
-    byte[] photo = ByteBuffer.allocate(plain.length - 18 + exif.length).put(plain, 0, 2).put(exif).put(plain, afterJfif, plain.length - afterJfif).array();
+    byte[] photo =
+        ByteBuffer.allocate(plain.length - 18 + exif.length)
+            .put(plain, 0, 2)
+            .put(exif)
+            .put(plain, afterJfif, plain.length - afterJfif)
+            .array();
 
     BufferedImage picture = Pictures.decode(photo);
 

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
@@ -10,9 +12,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
-/** A visit with two real browsers. It leaves pictures of the pages in {@code target/screenshots}. */
+/**
+ * A visit with two real browsers. It leaves pictures of the pages in {@code target/screenshots}.
+ */
 @Tag("soak")
 class BrowserTest {
   @TempDir Path folder;
@@ -71,7 +74,8 @@ class BrowserTest {
     reader.await("document.querySelector('" + post + "') == null");
   }
 
-  private static void enter(Chromium browser, URI form, String name, String password) throws IOException {
+  private static void enter(Chromium browser, URI form, String name, String password)
+      throws IOException {
     browser.open(form, "Password");
     browser.type("name", name);
     browser.type("password", password);
@@ -95,12 +99,14 @@ class BrowserTest {
           };
       browser.await("document.querySelector('.system').innerText.includes('" + symptom + "')");
       browser.screenshot("room-" + experiment.id(), 1_280, "light");
-      browser.await("document.querySelector('#log').innerText.split('Done after').length > " + ++reports);
+      browser.await(
+          "document.querySelector('#log').innerText.split('Done after').length > " + ++reports);
     }
     browser.click("#purge");
     look(browser, "room");
     System.out.println(browser.evaluate("document.querySelector('#log').innerText"));
-    assertThat(browser.evaluate("document.querySelector('#verdict').innerText")).endsWith("lost: 0, duplicated: 0");
+    assertThat(browser.evaluate("document.querySelector('#verdict').innerText"))
+        .endsWith("lost: 0, duplicated: 0");
   }
 
   private static void look(Chromium browser, String page) throws IOException {

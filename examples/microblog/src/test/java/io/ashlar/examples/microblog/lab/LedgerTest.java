@@ -1,9 +1,10 @@
 package io.ashlar.examples.microblog.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class LedgerTest {
   private static final Ledger.Entry OLD = new Ledger.Entry(1, "old");
@@ -15,13 +16,17 @@ class LedgerTest {
   void missingPostIsLateDuringTheGracePeriodAndLostAfterIt() {
     ledger.acknowledge(OLD, 0);
     ledger.acknowledge(NEW, 0);
-    List.of("ann", "bob").forEach(reader -> assertThat(ledger.judge(new Ledger.Walk(reader, 59, List.of(OLD), true))).isEqualTo(1));
+    List.of("ann", "bob")
+        .forEach(reader ->
+            assertThat(ledger.judge(new Ledger.Walk(reader, 59, List.of(OLD), true))).isEqualTo(1));
     assertThat(ledger.verdict()).isEqualTo(new Ledger.Verdict(2, 1, 0, 0));
 
     ledger.judge(new Ledger.Walk("bob", 60, List.of(OLD), false));
     ledger.judge(new Ledger.Walk("bob", 61, List.of(NEW, OLD), true));
 
-    assertThat(ledger.verdict()).as("a later return does not undo the loss").isEqualTo(new Ledger.Verdict(2, 0, 1, 0));
+    assertThat(ledger.verdict())
+        .as("a later return does not undo the loss")
+        .isEqualTo(new Ledger.Verdict(2, 0, 1, 0));
   }
 
   @Test

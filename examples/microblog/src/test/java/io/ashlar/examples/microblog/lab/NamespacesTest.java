@@ -1,6 +1,9 @@
 package io.ashlar.examples.microblog.lab;
 
-import org.snakeyaml.engine.v2.api.LoadSettings;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.ashlar.examples.microblog.Demo;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
@@ -23,9 +26,7 @@ import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * Runs each service of {@code compose.yaml} in a network namespace of its own, with the command and
@@ -33,7 +34,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  */
 @Tag("soak")
 class NamespacesTest {
-  private static final List<String> HOSTS = List.of("db1", "db2", "kafka", "n1", "n2", "n3", "gateway", "visitor");
+  private static final List<String> HOSTS =
+      List.of("db1", "db2", "kafka", "n1", "n2", "n3", "gateway", "visitor");
 
   private final String prefix = "microblog" + ProcessHandle.current().pid() + "-";
   private final Map<String, Process> processes = new HashMap<>();
@@ -42,28 +44,41 @@ class NamespacesTest {
 
   @Test
   void siteWorksOnSeparateHostsAlsoAfterOneIsUnplugged() throws Exception {
-    assumeTrue(shell("ip netns add " + prefix + "switch") == 0, "needs root and the package iproute2");
+    assumeTrue(
+        shell("ip netns add " + prefix + "switch") == 0, "needs root and the package iproute2");
     try {
       connectHosts();
       for (String server : HOSTS.subList(0, 3)) {
         start(server, Map.of(), Server.class, server);
       }
-      Map<?, ?> services = at(new org.snakeyaml.engine.v2.api.Load(LoadSettings.builder().build()).loadFromString(Files.readString(Path.of("compose.yaml"))), "services");
+      Map<?, ?> services =
+          at(
+              new org.snakeyaml.engine.v2.api.Load(LoadSettings.builder().build())
+                  .loadFromString(Files.readString(Path.of("compose.yaml"))),
+              "services");
       for (String name : HOSTS.subList(3, 7)) {
         Map<String, String> environment = new HashMap<>();
-        at(services.get(name), "environment").forEach((key, value) -> environment.put(key.toString(), value.toString()));
+        at(services.get(name), "environment")
+            .forEach((key, value) -> environment.put(key.toString(), value.toString()));
         environment.put("DIRECTORY", folder.resolve(name).toString()); // its volume
-        start(name, environment, Demo.class, ((Map<?, ?>) services.get(name)).get("command").toString());
+        start(
+            name,
+            environment,
+            Demo.class,
+            ((Map<?, ?>) services.get(name)).get("command").toString());
       }
       Process visitor = start("visitor", Map.of(), Visitor.class, prefix + "switch");
 
       assertThat(visitor.waitFor(8, TimeUnit.MINUTES)).isTrue();
-      assertThat(folder.resolve("visitor.log")).content(UTF_8).contains("acknowledged posts: 20, lost: 0, duplicated: 0");
+      assertThat(folder.resolve("visitor.log"))
+          .content(UTF_8)
+          .contains("acknowledged posts: 20, lost: 0, duplicated: 0");
     } finally {
       for (Process process : processes.values()) {
         process.destroyForcibly().waitFor();
       }
-      Stream.concat(HOSTS.stream(), Stream.of("switch")).forEach(host -> shell("ip netns delete " + prefix + host));
+      Stream.concat(HOSTS.stream(), Stream.of("switch"))
+          .forEach(host -> shell("ip netns delete " + prefix + host));
     }
   }
 
@@ -81,7 +96,13 @@ class NamespacesTest {
       String inHost = "ip -n " + prefix + host;
       names.append(address).append(' ').append(host).append('\n');
       commands.add("ip netns add " + prefix + host);
-      commands.add(inSwitch + "add " + host + " up master bridge0 type veth peer name eth0 netns " + prefix + host);
+      commands.add(
+          inSwitch
+              + "add "
+              + host
+              + " up master bridge0 type veth peer name eth0 netns "
+              + prefix
+              + host);
       commands.add(inHost + " address add " + address + "/24 dev eth0");
       commands.add(inHost + " link set eth0 up && " + inHost + " link set lo up");
     }
@@ -89,20 +110,42 @@ class NamespacesTest {
     Files.writeString(folder.resolve("hosts"), names);
   }
 
-  private Process start(String host, Map<String, String> environment, Class<?> main, String argument) throws IOException {
+  private Process start(
+      String host, Map<String, String> environment, Class<?> main, String argument)
+      throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
-            "ip", "netns", "exec", prefix + host, Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
-            "-cp", System.getProperty("java.class.path"), main.getName(), argument);
+            "ip",
+            "netns",
+            "exec",
+            prefix + host,
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx512m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
+            "-cp",
+            System.getProperty("java.class.path"),
+            main.getName(),
+            argument);
     builder.environment().putAll(environment);
-    processes.put(host, builder.redirectErrorStream(true).redirectOutput(folder.resolve(host + ".log").toFile()).start());
+    processes.put(
+        host,
+        builder
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve(host + ".log").toFile())
+            .start());
     return processes.get(host);
   }
 
   private static int shell(String command) {
     try {
-      return new ProcessBuilder("sh", "-c", command).redirectError(ProcessBuilder.Redirect.INHERIT).start().onExit().join().exitValue();
+      return new ProcessBuilder("sh", "-c", command)
+          .redirectError(ProcessBuilder.Redirect.INHERIT)
+          .start()
+          .onExit()
+          .join()
+          .exitValue();
     } catch (IOException noShell) {
       return -1;
     }
@@ -114,7 +157,11 @@ class NamespacesTest {
       boolean isKafka = host[0].equals("kafka");
       int port =
           isKafka
-              ? URI.create("//" + KafkaServer.start("advertised.listeners=PLAINTEXT://kafka:9092").bootstrapServers()).getPort()
+              ? URI.create(
+                      "//"
+                          + KafkaServer.start("advertised.listeners=PLAINTEXT://kafka:9092")
+                              .bootstrapServers())
+                  .getPort()
               : PostgresServer.start().port();
       try (ServerSocket listener = new ServerSocket(isKafka ? 9092 : 5432)) {
         while (true) {
@@ -127,7 +174,8 @@ class NamespacesTest {
     }
 
     private static void forward(Socket from, Socket to) {
-      try (from; to) {
+      try (from;
+          to) {
         to.setTcpNoDelay(true);
         from.getInputStream().transferTo(to.getOutputStream());
       } catch (IOException closed) {
@@ -144,12 +192,29 @@ class NamespacesTest {
       Client.insist(() -> client.get("", "/search"));
       Map<String, String> tokens = new HashMap<>();
       for (String name : List.of("ada", "bob", "cyd")) {
-        tokens.put(name, Client.insist(() -> client.post("", "/accounts", "name", name, "password", "a password")).get("token").asText());
+        tokens.put(
+            name,
+            Client.insist(
+                    () -> client.post("", "/accounts", "name", name, "password", "a password"))
+                .get("token")
+                .asText());
       }
-      Stream.of("ada", "bob").forEach(name -> Client.insist(() -> client.post(tokens.get("cyd"), "/users/" + name + "/follow")));
-      String image = Client.insist(() -> client.upload(tokens.get("ada"), "", "k", Landscapes.draw(1))).get("image").asText();
-      assertThat(ImageIO.read(site.resolve("/images/" + image + "/small.jpg").toURL()).getWidth()).isEqualTo(240);
-      try (Checker checker = new Checker(client, List.of("ada", "bob"), List.of("cyd"), tokens::get, Duration.ofSeconds(100))) {
+      Stream.of("ada", "bob")
+          .forEach(name ->
+              Client.insist(() -> client.post(tokens.get("cyd"), "/users/" + name + "/follow")));
+      String image =
+          Client.insist(() -> client.upload(tokens.get("ada"), "", "k", Landscapes.draw(1)))
+              .get("image")
+              .asText();
+      assertThat(ImageIO.read(site.resolve("/images/" + image + "/small.jpg").toURL()).getWidth())
+          .isEqualTo(240);
+      try (Checker checker =
+          new Checker(
+              client,
+              List.of("ada", "bob"),
+              List.of("cyd"),
+              tokens::get,
+              Duration.ofSeconds(100))) {
         IntStream.range(0, 10).forEach(post -> checker.post());
         assertThat(shell("ip -n " + switchName[0] + " link set n1 down")).isZero();
         IntStream.range(0, 10).forEach(post -> checker.post());

@@ -1,24 +1,24 @@
 package io.ashlar.examples.microblog.lab;
 
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 import static io.ashlar.examples.microblog.RunningSite.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
-import io.ashlar.examples.launcher.Waits;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Three real processes with Kafka and two database servers, as the README starts them. */
 @Tag("ci")
@@ -27,7 +27,13 @@ class ProcessesTest {
   @Test
   void noPostIsLostWhenADatabaseStopsAndTheLeaderIsKilled() throws Exception {
     PostgresServer.missing().ifPresent(Assumptions::abort);
-    Settings settings = Settings.none().with("PORT", Ports.findFree(Lab.PORTS)).with("FANS", 500).with("PULL_THRESHOLD", 50).with("FAULT_SECONDS", 1).with("LOAD", 5);
+    Settings settings =
+        Settings.none()
+            .with("PORT", Ports.findFree(Lab.PORTS))
+            .with("FANS", 500)
+            .with("PULL_THRESHOLD", 50)
+            .with("FAULT_SECONDS", 1)
+            .with("LOAD", 5);
     try (Launcher launcher = new Launcher(settings);
         Lab lab = new Lab(launcher, settings, line -> {})) {
       Client site = new Client(lab.site(), Duration.ofMinutes(1));
@@ -38,25 +44,39 @@ class ProcessesTest {
       assertThat(press(lab, "/experiments/kill?target=n9")).isEqualTo(400);
 
       lab.deployment.kill("db1");
-      eventually(() -> assertThat(Client.insist(() -> site.get("", "/search")).get("degraded").asBoolean()).isTrue());
-      eventually(() -> assertThat(room.get("", "/state").join().findValuesAsText("db1")).contains("OPEN"));
+      eventually(() ->
+          assertThat(Client.insist(() -> site.get("", "/search")).get("degraded").asBoolean())
+              .isTrue());
+      eventually(
+          () -> assertThat(room.get("", "/state").join().findValuesAsText("db1")).contains("OPEN"));
       lab.deployment.restart("db1");
 
       assertThat(lab.run("cut", "")).contains("Cut the link between the leader");
       assertThat(lab.run("suspend", "n3")).contains("Suspended");
       assertThat(press(lab, "/experiments/kill")).isEqualTo(202);
-      Awaitility.await().atMost(Duration.ofMinutes(5)).pollInterval(Duration.ofMillis(500)).until(() -> room.get("", "/state").join().get("running").asText().isEmpty());
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(5))
+          .pollInterval(Duration.ofMillis(500))
+          .until(() -> room.get("", "/state").join().get("running").asText().isEmpty());
 
-      assertThat(room.get("", "/state").join().at("/log/0").asText()).startsWith("Killed the leader");
-      assertThat(lab.audit().toString()).matches("acknowledged posts: [1-9]\\d*, lost: 0, duplicated: 0");
-      assertThat(launcher.directory().resolve("n1.log")).content(UTF_8).contains("\"service\":\"n1\"");
+      assertThat(room.get("", "/state").join().at("/log/0").asText())
+          .startsWith("Killed the leader");
+      assertThat(lab.audit().toString())
+          .matches("acknowledged posts: [1-9]\\d*, lost: 0, duplicated: 0");
+      assertThat(launcher.directory().resolve("n1.log"))
+          .content(UTF_8)
+          .contains("\"service\":\"n1\"");
     }
   }
 
-  
-
   private static int press(Lab lab, String path) throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(lab.controlRoom().resolve(path)).header("X-Control-Room", "1").POST(HttpRequest.BodyPublishers.noBody()).build();
-    return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    HttpRequest request =
+        HttpRequest.newBuilder(lab.controlRoom().resolve(path))
+            .header("X-Control-Room", "1")
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    return HttpClient.newHttpClient()
+        .send(request, HttpResponse.BodyHandlers.discarding())
+        .statusCode();
   }
 }

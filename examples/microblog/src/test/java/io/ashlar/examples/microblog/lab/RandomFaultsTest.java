@@ -1,12 +1,13 @@
 package io.ashlar.examples.microblog.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Thirty minutes of random faults. The first ten are the availability row of the benchmark. */
 @Tag("soak")

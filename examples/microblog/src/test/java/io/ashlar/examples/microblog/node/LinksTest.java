@@ -1,6 +1,8 @@
 package io.ashlar.examples.microblog.node;
 
 import static io.ashlar.examples.microblog.RunningSite.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.examples.microblog.platform.Broadcast;
 import io.ashlar.examples.microblog.platform.Notice;
 import io.ashlar.loadbalancer.Endpoint;
@@ -14,21 +16,30 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class LinksTest {
   @Test
   void processBehindACutLinkForgetsEverythingWhenTheLinkReturns() {
     List<Notice> received = new CopyOnWriteArrayList<>();
     Firewall firewall = new Firewall();
-    try (RpcServer other = RpcServer.builder().service(Notice.Receiver.class, notice -> CompletableFuture.completedFuture(received.add(notice))).build();
+    try (RpcServer other =
+            RpcServer.builder()
+                .service(
+                    Notice.Receiver.class,
+                    notice -> CompletableFuture.completedFuture(received.add(notice)))
+                .build();
         Transport transport = firewall.guard(TcpTransport.ofDefaults())) {
       firewall.block(Set.of(other.port()));
       try (Broadcast broadcast =
           new Broadcast(
               "self",
               EndpointSource.fixed(Endpoint.of("other", "127.0.0.1", other.port())),
-              endpoint -> RpcClient.builder().source(EndpointSource.fixed(endpoint)).transport(transport).failFast().build())) {
+              endpoint ->
+                  RpcClient.builder()
+                      .source(EndpointSource.fixed(endpoint))
+                      .transport(transport)
+                      .failFast()
+                      .build())) {
         broadcast.send(Notice.of(Notice.Kind.VIEWER, "ada"));
         assertThat(received).isEmpty();
 

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param headers the required values by lower-case name; {@value #ANY} for any value
  */
 public record RouteMatch(
-    List<String> hosts, String path, boolean isExact, List<String> methods, Map<String, String> headers) {
+    List<String> hosts,
+    String path,
+    boolean isExact,
+    List<String> methods,
+    Map<String, String> headers) {
   static final String ANY = "*";
 
   public boolean matches(RequestHead request, String host, String normalPath) {
