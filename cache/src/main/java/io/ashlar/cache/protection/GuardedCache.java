@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -85,6 +86,8 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
    */
   private static final Duration MAX_RENEWAL = Duration.ofSeconds(10);
 
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+
   /** A load in the background; compared by identity. */
   private static final class Renewal {
     private final long began;
@@ -114,6 +117,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   /** The keys that are being loaded in the background. */
   private final ConcurrentMap<K, Renewal> renewals = new ConcurrentHashMap<>();
 
+  private final AtomicReference<@Nullable Long> lastWarning = new AtomicReference<>();
   private final LongAdder fresh = new LongAdder();
   private final LongAdder stale = new LongAdder();
   private final LongAdder staleOnError = new LongAdder();
@@ -208,7 +212,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
         waited.increment();
         throw e;
       }
-      boolean isFirst = !old.isResting(now);
+      boolean isFirst = !old.isResting(now) && isTimeToWarn(now);
       old.restUntil(now + restNanos);
       if (isFirst) { // not for each caller that has waited for the same load
         LOG.atWarn()
@@ -221,6 +225,12 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     }
     waited.increment();
     return valueOf(renewed);
+  }
+
+  /** While a store is down, every key fails. A stack trace for each would flood the log. */
+  private boolean isTimeToWarn(long now) {
+    Long last = lastWarning.get();
+    return (last == null || now - last >= WARNING_INTERVAL.toNanos()) && lastWarning.compareAndSet(last, now);
   }
 
   private static <V> @Nullable V valueOf(@Nullable Kept<V> kept) {

@@ -334,6 +334,32 @@ class GuardedCacheTest {
         || thread.getState() == Thread.State.TIMED_WAITING;
   }
 
+  /** An application had to silence this logger, which wrote a stack trace for each stale key. */
+  @Test
+  void logsAnOutageOnceInTenSecondsHoweverManyKeysAreServedStale() {
+    GuardedCache<String, Integer> values = builder().staleIfError(Duration.ofHours(1)).build(this::find);
+    store.putAll(Map.of("a", 1, "b", 2));
+    List.of("a", "b").forEach(values::get);
+    down = true;
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    log.setLevel(Level.WARN);
+    log.setAdditive(false);
+    log.addAppender(events);
+    try {
+      for (int round = 0; round < 3; round++) {
+        nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+        List.of("a", "b").forEach(values::get);
+      }
+    } finally {
+      log.detachAppender(events);
+      log.setAdditive(true);
+    }
+
+    assertThat(values.stats().staleOnError()).isEqualTo(6);
+    assertThat(events.list).hasSize(2);
+  }
+
   /** Red when only exceptions count as failures: the thread that loads would get the error. */
   @Test
   void servesTheOldValueIfTheLoaderThrowsAnError() {

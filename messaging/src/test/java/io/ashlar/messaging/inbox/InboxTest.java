@@ -67,6 +67,16 @@ class InboxTest {
   }
 
   @Test
+  void newMessagesDoNotWaitForThePollInterval() {
+    Inbox inbox = start(test.inbox().pollInterval(Duration.ofDays(1)), Fixture::record);
+
+    test.send(outbox, "a1");
+
+    eventually(() -> assertThat(inbox.stats().handled()).isEqualTo(1));
+    assertThatThrownBy(() -> test.inbox().pollInterval(Duration.ZERO)).hasMessageContaining("pollInterval");
+  }
+
+  @Test
   void traceShowsWhenAMessageWasWrittenSentAndHandled() {
     Outbox writer = test.own(Outbox.builder(test.database(), test.bus()).withoutRelay().build());
     outbox.close();

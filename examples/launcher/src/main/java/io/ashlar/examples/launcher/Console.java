@@ -128,7 +128,13 @@ public final class Console {
           launcher.kill(names.toArray(String[]::new));
           return "killed";
         });
-    addForNode("start", "starts a killed node again", launcher::restart, "started");
+    add(
+        "start NODE...",
+        "starts killed nodes again; name a majority if all are down",
+        names -> {
+          launcher.restart(names.toArray(String[]::new));
+          return "started";
+        });
     addForNode("suspend", "stops all threads of a node", launcher::suspend, "suspended");
     addForNode("resume", "resumes a suspended node", launcher::resume, "resumed");
     add("help", "lists the commands", arguments -> help());

@@ -90,11 +90,14 @@ public final class Launcher implements AutoCloseable {
     entries.put(name, new Entry(type, own, incarnation));
   }
 
-  /** Starts a node that has ended, with its earlier settings and files, and waits for it. */
-  public void restart(String name) {
-    Entry entry = entry(name);
-    start(name, entry.type, entry.settings);
-    Waits.until(name + " is ready", entry(name).incarnation::isReady);
+  /** Starts nodes that have ended, with their earlier settings and files, and waits for them. */
+  public void restart(String... names) {
+    for (String name : names) {
+      start(name, entry(name).type, entry(name).settings);
+    }
+    for (String name : names) {
+      Waits.until(name + " is ready", entry(name).incarnation::isReady);
+    }
   }
 
   /**

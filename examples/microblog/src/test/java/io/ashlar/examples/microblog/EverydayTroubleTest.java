@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog;
 
+import java.net.Socket;
+import java.util.ArrayList;
 import static io.ashlar.examples.microblog.RunningSite.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -165,6 +167,9 @@ class EverydayTroubleTest {
     mistakes.put("needs a text or an image", () -> ada.post(" \n"));
     mistakes.put("comment needs a text", () -> ada.send(foreign + "/comments"));
     mistakes.put("control character", () -> ada.post("a\0b"));
+    mistakes.put("needs a text", () -> ada.post(Character.toString(0x200b)));
+    mistakes.put("not valid UTF-8", () -> ada.post(Character.toString(0xfffd)));
+    mistakes.put("image=@FILE", () -> ada.send("/posts", "text", "a", "image", "cat.jpg"));
     mistakes.put("The field key", () -> ada.send("/posts", "text", "a", "key", "a b"));
     mistakes.put("Only its author", () -> ada.send(foreign + "/delete"));
     mistakes.put(
@@ -191,11 +196,31 @@ class EverydayTroubleTest {
     assertThat(new Browser(site.url).post("/tokens", "name=ada&password=100%sure").body())
         .contains("%25");
     assertThat(new Browser(site.url).get(ada.post("#ที่นี่")).body()).contains(">#ที่นี่</a>");
-    assertThat(
-            new Browser(site.url)
-                .post("/posts", "multipart/form-data; boundary=b", "--b\r\nnonsense")
+    assertThat(new Browser(site.url).post("/tokens", "application/json", "{}").statusCode()).isEqualTo(415);
+    assertThat(new Browser(site.url).post("/posts", "multipart/form-data; boundary=b", "--b\r\nnonsense")
                 .statusCode())
         .isEqualTo(400);
+  }
+
+  @Test
+  void bodiesThatNeverArriveStopNoOtherUser(RunningSite site) throws Exception {
+    User ada = site.signUp("ada");
+    String head = "POST /logout HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: 192.0.2.2\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 999\r\n\r\nname=a";
+    List<Socket> stalled = new ArrayList<>();
+    try {
+      for (int i = 0; i < 40; i++) {
+        stalled.add(new Socket(site.direct.getHost(), site.direct.getPort()));
+        stalled.get(i).getOutputStream().write(head.getBytes(UTF_8));
+      }
+
+      eventually(() -> assertThat(new Browser(site.direct).get("/metrics").body()).contains("route=\"POST /logout\",status=\"429\""));
+      ada.post("still here");
+      assertThat(ada.feed()).containsExactly("still here");
+    } finally {
+      for (Socket socket : stalled) {
+        socket.close();
+      }
+    }
   }
 
   @Test

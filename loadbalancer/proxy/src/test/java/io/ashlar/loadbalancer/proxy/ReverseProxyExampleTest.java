@@ -68,6 +68,17 @@ class ReverseProxyExampleTest {
   }
 
   @Test
+  void routesByMethod() throws IOException {
+    String yaml = "routes: [{method: [POST, PUT], respond: 405}, {method: get, respond: 200}, {respond: 404}]";
+
+    try (ReverseProxy proxy = ReverseProxy.start(config(yaml));
+        Client writer = new Client(proxy.address())) {
+      assertThat(get(proxy, "/")).startsWith("HTTP/1.1 200");
+      assertThat(writer.request("PUT /", "Content-Length: 0").response()).startsWith("HTTP/1.1 405");
+    }
+  }
+
+  @Test
   void redirectsAnOldPath() throws IOException {
     String yaml = "routes: [{path: /old, redirect: 'https://shop.example/new'}]";
 

@@ -1,5 +1,7 @@
 package io.ashlar.examples.microblog.feed;
 
+import io.ashlar.kv.Bucket;
+import java.util.concurrent.Callable;
 import io.ashlar.examples.microblog.platform.Breakers;
 import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.platform.Startup;
@@ -29,12 +31,30 @@ public final class Timelines {
   private final CircuitBreaker breaker = Breakers.named("timelines");
   private final Timeouts timeouts;
 
-  /** Opens the timelines of a store. */
-  public Timelines(KvStore store, Timeouts timeouts) {
+  /** The posts that are older than the store. It has lost them if it replaces an earlier store. */
+  private final Timeline beforeStore;
+
+  /**
+   * Opens the timelines of a store.
+   *
+   * @param newestId returns the highest id in the databases, or 0; is called for a new store
+   */
+  public Timelines(KvStore store, Timeouts timeouts, Callable<Long> newestId) {
     this.timeouts = timeouts;
+    beforeStore = new Timeline(List.of(), Startup.await("the store", () -> floorOf(store, newestId)));
     bucket =
         Startup.await(
             "the store", () -> store.siblingBucket("timelines", String.class, Timeline.class));
+  }
+
+  private static long floorOf(KvStore store, Callable<Long> newestId) throws Exception {
+    Bucket<String, Long> floors = store.bucket("floors", String.class, Long.class);
+    Long floor = floors.get("timelines");
+    if (floor == null) {
+      floor = newestId.call();
+      floors.put("timelines", floor); // Founders may race. Each of their values is high enough.
+    }
+    return floor;
   }
 
   /** {@return the breaker of the calls for which a user waits} */
@@ -43,7 +63,7 @@ public final class Timelines {
   }
 
   Timeline read(String user) {
-    return Timeline.union(whileUserWaits(() -> bucket.get(user)).values());
+    return unionWith(whileUserWaits(() -> bucket.get(user)).values(), beforeStore);
   }
 
   /** Adds a post with a short time limit, for a user who waits. */

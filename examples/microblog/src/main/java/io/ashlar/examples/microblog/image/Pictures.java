@@ -1,5 +1,12 @@
 package io.ashlar.examples.microblog.image;
 
+import java.awt.color.ColorSpace;
+import java.awt.color.ICC_Profile;
+import java.awt.image.ColorConvertOp;
+import java.io.InputStream;
+import java.util.zip.InflaterInputStream;
+import javax.imageio.metadata.IIOMetadataNode;
+import net.coobird.thumbnailator.resizers.configurations.ScalingMode;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.RequestException;
 import java.awt.Color;
@@ -48,7 +55,7 @@ final class Pictures {
       }
       try {
         reader.setInput(in);
-        return upright(onWhite(read(reader)), reader);
+        return upright(inStandardColors(onWhite(read(reader)), reader), reader);
       } finally {
         reader.dispose();
       }
@@ -87,13 +94,47 @@ final class Pictures {
     return new RequestException(400, "The image is damaged or incomplete: " + reason);
   }
 
-  private static BufferedImage onWhite(BufferedImage picture) {
+  private static BufferedImage onWhite(BufferedImage decoded) {
+    int colors = decoded.getColorModel().getNumColorComponents();
+    if (colors > 3) { // The JDK would convert it to visibly wrong colors.
+      throw new RequestException(415, "The image is in CMYK. Save it as RGB.");
+    }
+    BufferedImage picture = colors == 1 && decoded.getColorModel().hasAlpha() ? withoutGamma(decoded) : decoded;
     BufferedImage opaque =
         new BufferedImage(picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_INT_RGB);
     Graphics2D canvas = opaque.createGraphics();
     canvas.drawImage(picture, 0, 0, Color.WHITE, null);
     canvas.dispose();
     return opaque;
+  }
+
+  /** The JDK takes grey with transparency as linear light, and would draw it too bright. */
+  private static BufferedImage withoutGamma(BufferedImage grey) {
+    BufferedImage picture = new BufferedImage(grey.getWidth(), grey.getHeight(), BufferedImage.TYPE_INT_ARGB);
+    int shift = Math.max(0, grey.getSampleModel().getSampleSize(0) - Byte.SIZE);
+    for (int y = 0; y < grey.getHeight(); y++) {
+      for (int x = 0; x < grey.getWidth(); x++) {
+        int level = grey.getRaster().getSample(x, y, 0) >> shift;
+        picture.setRGB(x, y, (grey.getRGB(x, y) & 0xff000000) | (level * 0x010101));
+      }
+    }
+    return picture;
+  }
+
+  /** Applies the color profile of a PNG, such as a screenshot. Only the JPEG reader does that. */
+  private static BufferedImage inStandardColors(BufferedImage picture, ImageReader reader) throws IOException {
+    if (reader.getFormatName().equalsIgnoreCase("png")
+        && reader.getImageMetadata(0).getAsTree("javax_imageio_png_1.0") instanceof IIOMetadataNode chunks
+        && chunks.getElementsByTagName("iCCP").item(0) instanceof IIOMetadataNode chunk) {
+      try (InputStream packed = new InflaterInputStream(new ByteArrayInputStream((byte[]) chunk.getUserObject()))) {
+        ICC_Profile profile = ICC_Profile.getInstance(packed.readNBytes(Images.MAX_BYTES));
+        if (profile.getColorSpaceType() == ColorSpace.TYPE_RGB) {
+          ICC_Profile[] route = {profile, ICC_Profile.getInstance(ColorSpace.CS_sRGB)};
+          new ColorConvertOp(route, null).filter(picture.getRaster(), picture.getRaster());
+        }
+      }
+    }
+    return picture;
   }
 
   /** A phone stores its pixels as the sensor delivers them, and the rotation as Exif metadata. */
@@ -115,6 +156,8 @@ final class Pictures {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     Thumbnails.of(picture)
         .forceSize(scaled(picture.getWidth(), scale), scaled(picture.getHeight(), scale))
+        // Progressive scaling turns an image black that is only a few pixels thin.
+        .scalingMode(Math.min(picture.getWidth(), picture.getHeight()) * scale < 2 ? ScalingMode.BILINEAR : ScalingMode.PROGRESSIVE_BILINEAR)
         .imageType(BufferedImage.TYPE_INT_RGB)
         .outputFormat("jpg")
         .outputQuality(0.85)

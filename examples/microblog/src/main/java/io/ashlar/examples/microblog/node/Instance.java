@@ -116,7 +116,7 @@ public final class Instance implements Node {
     instances = broadcastTo(RPC);
     edges = broadcastTo(Gateway.EDGE);
     events = new Events(shards, bus, telemetry);
-    timelines = new Timelines(membership.store, timeouts);
+    timelines = new Timelines(membership.store, timeouts, () -> Posts.newestId(shards));
     services = createServices();
     closers.push(events::close);
     events.consume(new Consumers(services, instances, edges));

@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.social;
 
+import java.text.Normalizer;
 import io.ashlar.examples.microblog.platform.RequestException;
 import java.util.regex.Pattern;
 
@@ -11,17 +12,20 @@ import java.util.regex.Pattern;
 public record Draft(String text, String request) {
   private static final int MAX_LENGTH = 280;
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+  private static final Pattern INVISIBLE = Pattern.compile("[\\s\\p{Z}\\p{Cf}]*");
   private static final Pattern REQUEST = Pattern.compile("[\\w-]{1,64}");
 
   /** Normalizes the text, or throws a {@link RequestException} with the reason. */
   public Draft {
-    text = text.replace("\r\n", "\n").strip();
+    text = INVISIBLE.matcher(text).matches() ? "" : Normalizer.normalize(text.replace("\r\n", "\n").strip(), Normalizer.Form.NFC);
     int length = text.codePointCount(0, text.length());
     if (length > MAX_LENGTH) {
       throw new RequestException(
           400, "The text has " + length + " characters, and the limit is " + MAX_LENGTH + ".");
     } else if (CONTROL.matcher(text).find()) {
       throw new RequestException(400, "The text contains a control character.");
+    } else if (text.indexOf(0xFFFD) >= 0) { // The decoder has replaced invalid bytes.
+      throw new RequestException(400, "The text is not valid UTF-8.");
     } else if (!REQUEST.matcher(request).matches()) {
       throw new RequestException(
           400, "The field key has up to 64 letters, digits, hyphens or underscores.");

@@ -54,12 +54,12 @@ public final class Posts implements MeterBinder {
         author,
         transaction -> {
           String insert =
-              "INSERT INTO posts (author, id, request, body, image, listed) VALUES (?, ?, ?, ?, ?, ?)"
+              "INSERT INTO posts (author, id, request, body, image, words, listed) VALUES (?, ?, ?, ?, ?, ?, ?)"
                   + " ON CONFLICT (author, request) DO NOTHING";
           boolean isListed = !author.startsWith(Accounts.BOT);
           if (!transaction
               .sql()
-              .update(insert, author, post.id(), draft.request(), draft.text(), image, isListed)) {
+              .update(insert, author, post.id(), draft.request(), draft.text(), image, Words.of(draft.text()), isListed)) {
             return earlier(transaction.sql(), author, draft, image);
           }
           if (!image.isEmpty()) {
@@ -94,7 +94,7 @@ public final class Posts implements MeterBinder {
             throw RequestException.notFound("post");
           }
           sql.update(
-              "UPDATE posts SET deleted = true, listed = false, body = '', image = '' WHERE author = ? AND id = ?",
+              "UPDATE posts SET deleted = true, listed = false, body = '', words = '{}', image = '' WHERE author = ? AND id = ?",
               key);
           sql.update("DELETE FROM comments WHERE author = ? AND post = ?", key);
           events.publish(transaction, new Event.Deleted(post, found.get(0).image()));
@@ -122,6 +122,11 @@ public final class Posts implements MeterBinder {
     List<Post> found =
         shards.query(SELECT + "WHERE author = ? AND id = ?", Post::read, key.author(), key.id());
     return found.isEmpty() ? null : found.get(0);
+  }
+
+  /** {@return the highest id of all posts, or 0; scans all shards} */
+  public static long newestId(Shards shards) throws SQLException {
+    return shards.query("SELECT max(id) FROM posts", row -> row.getLong(1)).get(0);
   }
 
   /** {@return the newest posts of some authors with ids below a bound} */
@@ -152,8 +157,9 @@ public final class Posts implements MeterBinder {
     if (words.isEmpty()) {
       return shards.query(SELECT + "WHERE" + newest, Post::read, before, count);
     }
-    String matches = "WHERE to_tsvector('simple', body) @@ plainto_tsquery('simple', ?) AND";
-    return shards.query(SELECT + matches + newest, Post::read, words, before, count);
+    List<String> terms = Words.of(words);
+    String matches = "WHERE words @> CAST(? AS text[]) AND";
+    return terms.isEmpty() ? List.of() : shards.query(SELECT + matches + newest, Post::read, terms, before, count);
   }
 
   /** Returns whether a post shows an image. Fails only if the answer depends on a failed shard. */

@@ -22,7 +22,9 @@ final class Actions {
     Draft draft = visit.draft();
     UploadedFile upload = visit.http.uploadedFile("image");
     String image = "";
-    if (upload != null && (upload.size() > 0 || !upload.filename().isEmpty())) {
+    if (!visit.field("image").isEmpty()) {
+      throw new RequestException(400, "The field image must be a file. With curl, use image=@FILE.");
+    } else if (upload != null && (upload.size() > 0 || !upload.filename().isEmpty())) {
       try (InputStream file = upload.content()) {
         image = services.images().store(file);
       }

@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.web;
 
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.cache.CacheLoadException;
@@ -43,6 +44,7 @@ public final class Site implements AutoCloseable {
   static final int MAX_BODY_BYTES = Images.MAX_BYTES + 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Site.class);
+  private static final int MAX_BODIES_OF_AN_ADDRESS = 32;
   private static final String POST = "/users/{name}/posts/{id}";
   private static final String POLICY =
       "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
@@ -64,6 +66,8 @@ public final class Site implements AutoCloseable {
   private final KeyedLimiter writes =
       KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 100)).name("writes").build();
   private final Map<String, Timer> timers = new ConcurrentHashMap<>();
+  private final Bulkhead bodies = Bulkhead.builder(100).name("bodies").build();
+  private final Map<String, Integer> bodiesByAddress = new ConcurrentHashMap<>();
   private final Javalin server;
 
   /** Creates a server that does not listen yet. */
@@ -170,7 +174,7 @@ public final class Site implements AutoCloseable {
     try {
       Visit.checkEncoding(visit.http.queryString());
       if (name.startsWith("POST")) {
-        visit.receiveForm();
+        receiveForm(visit);
       }
       shedder
           .forCriticality(Criticality.NORMAL)
@@ -195,6 +199,19 @@ public final class Site implements AutoCloseable {
       LOG.atError().addKeyValue("route", name).setCause(e).log("a request has failed");
       telemetry.markFailed(e);
       fail(visit, 500, "Something went wrong on our side.");
+    }
+  }
+
+  /** A body that never arrives blocks a thread. The limits keep most threads free for readers. */
+  private void receiveForm(Visit visit) throws IOException {
+    String address = visit.address();
+    try {
+      if (bodiesByAddress.merge(address, 1, Integer::sum) > MAX_BODIES_OF_AN_ADDRESS) {
+        throw new RequestException(429, "Too many forms from your address are still being sent.");
+      }
+      bodies.run(visit::receiveForm);
+    } finally {
+      bodiesByAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
     }
   }
 

@@ -109,6 +109,8 @@ final class Visit {
       // A browser reads the response only after it has sent everything. The proxy bounds that.
       http.bodyInputStream().transferTo(OutputStream.nullOutputStream());
       throw Images.tooLarge();
+    } else if (header("Content-Type").contains("json")) {
+      throw new RequestException(415, "Send the fields as a form, not as JSON.");
     }
     try {
       Object unused = http.formParamMap();
@@ -146,8 +148,8 @@ final class Visit {
 
   /** Returns the text and the idempotency key of a form. Without a key, a retry posts again. */
   Draft draft() {
-    return new Draft(
-        field("text"), field("key").isEmpty() ? UUID.randomUUID().toString() : field("key"));
+    String key = field("key").isEmpty() ? header("Idempotency-Key").replace("\"", "") : field("key");
+    return new Draft(field("text"), key.isEmpty() ? UUID.randomUUID().toString() : key);
   }
 
   String nameInPath() {

@@ -13,6 +13,7 @@ CREATE TABLE posts (
   request text NOT NULL, -- the client's idempotency key
   body text NOT NULL,
   image text NOT NULL, -- a content hash, or empty
+  words text[] NOT NULL, -- the terms of the body, for search
   listed boolean NOT NULL, -- whether search finds it
   deleted boolean NOT NULL DEFAULT false,
   likes int NOT NULL DEFAULT 0,
@@ -21,7 +22,7 @@ CREATE TABLE posts (
   UNIQUE (author, request)
 );
 CREATE INDEX ON posts (id) WHERE listed;
-CREATE INDEX ON posts USING gin (to_tsvector('simple', body)) WHERE listed;
+CREATE INDEX ON posts USING gin (words) WHERE listed;
 CREATE INDEX ON posts (image) WHERE image <> '';
 
 CREATE TABLE comments (

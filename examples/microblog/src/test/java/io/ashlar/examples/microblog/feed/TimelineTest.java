@@ -48,15 +48,15 @@ class TimelineTest {
   }
 
   @Test
-  void concurrentPushesLoseNothing() {
+  void concurrentPushesLoseNothingAndPostsFromBeforeTheStoreArePulled() {
     try (KvNode store =
         KvNode.builder(Cluster.of("n1", "n1=127.0.0.1:" + Ports.findFree(1)))
             .partitions(1)
             .timeout(Duration.ofMinutes(2))
             .build()) {
-      Timelines timelines = new Timelines(store, new Timeouts(Duration.ofMinutes(9)));
+      Timelines timelines = new Timelines(store, new Timeouts(Duration.ofMinutes(9)), () -> 7L);
       List<PostId> posts =
-          LongStream.rangeClosed(1, Timeline.CAPACITY)
+          LongStream.range(8, 8 + Timeline.CAPACITY)
               .mapToObj(id -> new PostId("ada", id))
               .toList();
 
@@ -66,6 +66,8 @@ class TimelineTest {
           .forEach(CompletableFuture::join);
 
       assertThat(timelines.read("bob").posts()).containsExactlyInAnyOrderElementsOf(posts);
+      Timelines restarted = new Timelines(store, new Timeouts(Duration.ofMinutes(9)), () -> 999L);
+      assertThat(restarted.read("eve")).isEqualTo(new Timeline(List.of(), 7));
     }
   }
 }

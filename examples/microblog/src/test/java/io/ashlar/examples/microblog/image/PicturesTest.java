@@ -1,5 +1,11 @@
 package io.ashlar.examples.microblog.image;
 
+import java.awt.color.ColorSpace;
+import java.awt.color.ICC_Profile;
+import java.io.OutputStream;
+import java.util.zip.DeflaterOutputStream;
+import java.awt.image.DataBuffer;
+import javax.imageio.ImageTypeSpecifier;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -39,6 +45,7 @@ class PicturesTest {
     BufferedImage small =
         ImageIO.read(new ByteArrayInputStream(Pictures.encode(picture, ImageSize.SMALL)));
     assertThat(List.of(small.getWidth(), small.getHeight())).containsExactly(240, 1);
+    assertThat(small.getRGB(120, 0)).isEqualTo(Color.WHITE.getRGB());
   }
 
   @Test
@@ -60,6 +67,35 @@ class PicturesTest {
 
     assertThat(List.of(picture.getWidth(), picture.getHeight())).containsExactly(20, 40);
     assertThat(new String(Pictures.encode(picture, ImageSize.LARGE), UTF_8)).doesNotContain("Exif");
+  }
+
+  @Test
+  void greyWithTransparencyKeepsItsBrightness() throws IOException {
+    BufferedImage grey = ImageTypeSpecifier.createGrayscale(8, DataBuffer.TYPE_BYTE, false, false).createBufferedImage(1, 1);
+    grey.getRaster().setPixel(0, 0, new int[] {128, 255});
+    ByteArrayOutputStream png = new ByteArrayOutputStream();
+    ImageIO.write(grey, "png", png);
+
+    assertThat(Pictures.decode(png.toByteArray()).getRGB(0, 0)).isEqualTo(0xff808080);
+  }
+
+  @Test
+  void colorProfileOfAPngIsApplied() throws IOException {
+    BufferedImage grey = new BufferedImage(1, 1, BufferedImage.TYPE_INT_RGB);
+    grey.setRGB(0, 0, 0x808080);
+    ByteArrayOutputStream plain = new ByteArrayOutputStream();
+    ImageIO.write(grey, "png", plain);
+    ByteArrayOutputStream profile = new ByteArrayOutputStream();
+    profile.write("iCCPlinear\0\0".getBytes(UTF_8));
+    try (OutputStream packed = new DeflaterOutputStream(profile)) {
+      packed.write(ICC_Profile.getInstance(ColorSpace.CS_LINEAR_RGB).getData());
+    }
+    int header = 33;
+    ByteBuffer png = ByteBuffer.allocate(plain.size() + profile.size() + 8).put(plain.toByteArray(), 0, header);
+    png.putInt(profile.size() - 4).put(profile.toByteArray()).putInt(0); // The JDK ignores checksums.
+    png.put(plain.toByteArray(), header, plain.size() - header);
+
+    assertThat(new Color(Pictures.decode(png.array()).getRGB(0, 0)).getRed()).isBetween(186, 190);
   }
 
   @Test
