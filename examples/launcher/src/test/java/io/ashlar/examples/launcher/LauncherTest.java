@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,32 @@ class LauncherTest {
       assertThatThrownBy(() -> launcher.restart("a")).hasMessage("a is running");
     }
     assertThat(directory.resolve("a/diary")).hasContent("a hello\na hello\nclosed");
+  }
+
+  /** Is ready only when its partner has begun to start, as a member that needs a majority. */
+  static final class Partner implements Node {
+    static final CyclicBarrier BOTH = new CyclicBarrier(2);
+
+    Partner(Settings unused) throws Exception {
+      BOTH.await(1, TimeUnit.MINUTES);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void nodesThatNeedEachOtherRestartTogether() {
+    try (Launcher launcher = new Launcher(Settings.none().with("MODE", "threads"))) {
+      launcher.start("a", Partner.class, Settings.none());
+      launcher.start("b", Partner.class, Settings.none());
+      launcher.awaitReady();
+      launcher.kill("a", "b");
+
+      launcher.restart("a", "b");
+
+      assertThat(launcher.describe()).contains("a is up", "b is up");
+    }
   }
 
   @ParameterizedTest

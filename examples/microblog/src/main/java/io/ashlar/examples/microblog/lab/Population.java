@@ -153,9 +153,10 @@ final class Population implements AutoCloseable {
           () ->
               shards.onShard(
                   shard,
-                  transaction ->
-                      transaction.sql().update(count)
-                          | transaction.sql().update("ANALYZE users, following, followers")));
+                  transaction -> {
+ transaction.sql().update(count);
+ return transaction.sql().update("ANALYZE users, following, followers");
+}));
     }
   }
 

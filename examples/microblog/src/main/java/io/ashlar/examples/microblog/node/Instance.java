@@ -143,7 +143,7 @@ public final class Instance implements Node {
             instances,
             telemetry,
             timeouts,
-            () -> membership.raft.leadership().leader().isPresent());
+            membership::isHealthy);
     closers.push(site::close);
     site.start(host, port);
     register(WEB, host, port);

@@ -8,6 +8,7 @@ import io.ashlar.examples.microblog.platform.Startup;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvNode;
+import io.ashlar.kv.NodeState;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
@@ -63,6 +64,11 @@ final class Membership implements AutoCloseable {
     return CoordinationOptions.ofDefaults()
         .withTimeout(timeouts.lease())
         .withTimeToLive(timeouts.lease());
+  }
+
+  /** Without a leader or with a full disk, the proxy should prefer the other instances. */
+  boolean isHealthy() {
+    return raft.leadership().leader().isPresent() && store.state() != NodeState.FAILED;
   }
 
   Operations.Status status(List<CircuitBreaker> breakers, int pullThreshold) {
