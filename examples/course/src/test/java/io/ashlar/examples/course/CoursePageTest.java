@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -32,6 +33,18 @@ class CoursePageTest {
   @ValueSource(strings = {"README.md", "docs/course.md", "examples/shop/README.md"})
   void hasNoBrokenLinks(String page) {
     MarkdownLinks.assertValid("../../" + page);
+  }
+
+  @Test
+  void countsTheExercisesThatItLinks() throws IOException {
+    String page = Files.readString(PAGE);
+    List<String> rows =
+        page.substring(page.indexOf("## All exercises")).lines().filter(line -> line.matches("\\| \\d.*")).toList();
+    long partial = rows.stream().filter(row -> row.contains("**In part**")).count();
+
+    assertThat(rows).allMatch(row -> row.contains("]("));
+    assertThat(page)
+        .contains("Of the %s exercises, %s have an answer here, and %s a part of one.".formatted(rows.size(), rows.size() - partial, partial));
   }
 
   @Test
