@@ -20,6 +20,7 @@ import io.ashlar.rpc.RpcClient;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -261,12 +262,23 @@ final class Deployment implements AutoCloseable {
     Cluster cluster = Cluster.ofClient(settings().text("MEMBERS"));
     instances.add(name);
     start(name);
+    // On a busy machine, the start alone can exceed the time limit of the changes.
+    Waits.until(name + " listens for its peers", () -> accepts(portOf(name) + 2));
     try (RaftClient group = RaftClient.connect(cluster);
         KvClient store = KvClient.connect(cluster)) {
       group.add(memberOf(name));
       store.join(memberOf(name));
     }
     launcher.awaitReady();
+  }
+
+  private static boolean accepts(int port) {
+    try {
+      new Socket("127.0.0.1", port).close();
+      return true;
+    } catch (IOException notYet) {
+      return false;
+    }
   }
 
   @Override
