@@ -230,7 +230,8 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   /** While a store is down, every key fails. A stack trace for each would flood the log. */
   private boolean isTimeToWarn(long now) {
     Long last = lastWarning.get();
-    return (last == null || now - last >= WARNING_INTERVAL.toNanos()) && lastWarning.compareAndSet(last, now);
+    return (last == null || now - last >= WARNING_INTERVAL.toNanos())
+        && lastWarning.compareAndSet(last, now);
   }
 
   private static <V> @Nullable V valueOf(@Nullable Kept<V> kept) {

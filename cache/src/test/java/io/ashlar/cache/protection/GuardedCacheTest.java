@@ -337,7 +337,8 @@ class GuardedCacheTest {
   /** An application had to silence this logger, which wrote a stack trace for each stale key. */
   @Test
   void logsAnOutageOnceInTenSecondsHoweverManyKeysAreServedStale() {
-    GuardedCache<String, Integer> values = builder().staleIfError(Duration.ofHours(1)).build(this::find);
+    GuardedCache<String, Integer> values =
+        builder().staleIfError(Duration.ofHours(1)).build(this::find);
     store.putAll(Map.of("a", 1, "b", 2));
     List.of("a", "b").forEach(values::get);
     down = true;

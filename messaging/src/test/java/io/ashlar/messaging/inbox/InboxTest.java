@@ -73,7 +73,8 @@ class InboxTest {
     test.send(outbox, "a1");
 
     eventually(() -> assertThat(inbox.stats().handled()).isEqualTo(1));
-    assertThatThrownBy(() -> test.inbox().pollInterval(Duration.ZERO)).hasMessageContaining("pollInterval");
+    assertThatThrownBy(() -> test.inbox().pollInterval(Duration.ZERO))
+        .hasMessageContaining("pollInterval");
   }
 
   @Test

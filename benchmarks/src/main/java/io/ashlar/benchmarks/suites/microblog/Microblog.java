@@ -42,15 +42,31 @@ final class Microblog {
   /** A user who posts at fixed intervals. */
   record Author(String name, int posts, Duration interval, Duration delay) {}
 
+  final boolean optimizes;
+
   private final Prompt prompt;
   private final int port;
   private final Lines lines;
   private final Map<String, String> tokens = new HashMap<>();
 
-  /** Starts the system, which ends with this JVM, and fills the timelines of its readers. */
-  Microblog(Path start, Path jdk, Path scratch) throws IOException, InterruptedException {
+  /**
+   * Starts the system, which ends with this JVM at the latest, and fills the timelines of its
+   * readers.
+   *
+   * @param optimizes whether its JVMs have the optimizing compiler, which the script turns off
+   */
+  Microblog(Path start, Path jdk, Path scratch, boolean optimizes)
+      throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(start.toString());
     builder.environment().putAll(Map.of("JAVA_HOME", jdk.toString(), "PORT", "18200", "LOAD", "0"));
+    this.optimizes = optimizes;
+    if (optimizes) {
+      builder
+          .environment()
+          .put(
+              "JAVA_OPTIONS",
+              "-Xms256m -Xmx512m -Xmn100m -XX:+UseSerialGC -XX:+UseTransparentHugePages");
+    }
     prompt = new Prompt(builder, Duration.ofHours(2));
     Runtime.getRuntime().addShutdownHook(new Thread(prompt::close));
     port = (int) prompt.awaitNumber("The site: http://localhost:(\\d+)");
@@ -62,6 +78,10 @@ final class Microblog {
     for (int i = 0; i < 4; i++) {
       postAsEachWriter();
     }
+  }
+
+  void stop() {
+    prompt.close();
   }
 
   /** Waits for the delivery of each post, which also warms the write path up. */

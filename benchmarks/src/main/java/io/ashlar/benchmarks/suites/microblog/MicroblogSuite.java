@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The example microblog under an open-loop load. All cases and rounds use one start of its
+ * The example microblog under an open-loop load. All rounds of a case use one start of its
  * processes, so the intervals show the noise of the machine, but not the differences between
  * starts.
  */
@@ -69,6 +69,12 @@ public final class MicroblogSuite {
             .new SiteCase(
                 "timelines",
                 "first pages of feeds at a p99 of 50 ms",
+                rate,
+                site -> timelines(site, "5000", 100)),
+            suite
+            .new SiteCase(
+                "timelines-c1",
+                "the same without the optimizing compiler",
                 rate,
                 site -> timelines(site, "5000", 40)),
             suite
@@ -196,8 +202,13 @@ public final class MicroblogSuite {
     @Override
     public Measurement measure(Subject subject, Round round) throws InterruptedException {
       try {
-        if (running == null) {
-          running = new Microblog(start, round.session().jdk(), round.session().scratch());
+        boolean optimizes = name.equals("timelines");
+        if (running == null || running.optimizes != optimizes) {
+          if (running != null) {
+            running.stop();
+          }
+          running =
+              new Microblog(start, round.session().jdk(), round.session().scratch(), optimizes);
         }
         if (workload == null) {
           workload = setup.prepare(running);

@@ -39,12 +39,17 @@ class CoursePageTest {
   void countsTheExercisesThatItLinks() throws IOException {
     String page = Files.readString(PAGE);
     List<String> rows =
-        page.substring(page.indexOf("## All exercises")).lines().filter(line -> line.matches("\\| \\d.*")).toList();
+        page.substring(page.indexOf("## All exercises"))
+            .lines()
+            .filter(line -> line.matches("\\| \\d.*"))
+            .toList();
     long partial = rows.stream().filter(row -> row.contains("**In part**")).count();
 
     assertThat(rows).allMatch(row -> row.contains("]("));
     assertThat(page)
-        .contains("Of the %s exercises, %s have an answer here, and %s a part of one.".formatted(rows.size(), rows.size() - partial, partial));
+        .contains(
+            "Of the %s exercises, %s have an answer here, and %s a part of one."
+                .formatted(rows.size(), rows.size() - partial, partial));
   }
 
   @Test

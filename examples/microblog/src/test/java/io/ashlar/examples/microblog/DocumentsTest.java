@@ -1,5 +1,8 @@
 package io.ashlar.examples.microblog;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.capacity.model.CapacityModel;
 import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
@@ -9,8 +12,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** After a change of the model, {@code -Dashlar.redraw=true} writes its picture again. */
 class DocumentsTest {
@@ -29,7 +30,13 @@ class DocumentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "design.md", "../../docs/background.md", "../../docs/benchmarks/microblog.md"})
+  @ValueSource(
+      strings = {
+        "README.md",
+        "design.md",
+        "../../docs/background.md",
+        "../../docs/benchmarks/microblog.md"
+      })
   void hasNoBrokenLinks(String page) {
     MarkdownLinks.assertValid(page);
   }

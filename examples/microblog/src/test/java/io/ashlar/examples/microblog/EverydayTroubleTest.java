@@ -1,7 +1,5 @@
 package io.ashlar.examples.microblog;
 
-import java.net.Socket;
-import java.util.ArrayList;
 import static io.ashlar.examples.microblog.RunningSite.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +17,7 @@ import io.ashlar.examples.microblog.platform.Hashes;
 import io.ashlar.examples.microblog.platform.Shards;
 import io.ashlar.kv.Bucket;
 import java.net.CookieManager;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -27,6 +26,7 @@ import java.net.http.HttpResponse;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,7 +169,7 @@ class EverydayTroubleTest {
     mistakes.put("control character", () -> ada.post("a\0b"));
     mistakes.put("needs a text", () -> ada.post(Character.toString(0x200b)));
     mistakes.put("not valid UTF-8", () -> ada.post(Character.toString(0xfffd)));
-    mistakes.put("image=@FILE", () -> ada.send("/posts", "text", "a", "image", "cat.jpg"));
+    mistakes.put("-F image=@FILE", () -> ada.send("/posts", "text", "a", "image", "cat.jpg"));
     mistakes.put("The field key", () -> ada.send("/posts", "text", "a", "key", "a b"));
     mistakes.put("Only its author", () -> ada.send(foreign + "/delete"));
     mistakes.put(
@@ -196,16 +196,45 @@ class EverydayTroubleTest {
     assertThat(new Browser(site.url).post("/tokens", "name=ada&password=100%sure").body())
         .contains("%25");
     assertThat(new Browser(site.url).get(ada.post("#ที่นี่")).body()).contains(">#ที่นี่</a>");
-    assertThat(new Browser(site.url).post("/tokens", "application/json", "{}").statusCode()).isEqualTo(415);
-    assertThat(new Browser(site.url).post("/posts", "multipart/form-data; boundary=b", "--b\r\nnonsense")
+    assertThat(new Browser(site.url).post("/tokens", "application/json", "{}").statusCode())
+        .isEqualTo(415);
+    assertThat(
+            new Browser(site.url)
+                .post("/posts", "multipart/form-data; boundary=b", "--b\r\nnonsense")
                 .statusCode())
         .isEqualTo(400);
   }
 
   @Test
+  void urlIsOneLinkWhateverItContains(RunningSite site) throws SQLException {
+    String post = site.signUp("ada").post("(https://example.org/@carl/a.#b). &#39; javascript:x");
+
+    assertThat(new Browser(site.url).get(post).body())
+        .contains("href=\"https://example.org/@carl/a.#b\"")
+        .doesNotContain("/users/carl", "q=b\"", "q=39", "href=\"javascript");
+  }
+
+  @Test
+  void equivalentFormsOfARequestAreEqual(RunningSite site) {
+    Browser browser = new Browser(site.url);
+    assertThat(browser.post("/accounts", "name=ines&password=ma%C3%B1ana123").statusCode())
+        .isEqualTo(200);
+    assertThat(browser.post("/tokens", "name=ines&password=man%CC%83ana123").statusCode())
+        .isEqualTo(200);
+    assertThat(browser.get("/users/ines", "Accept", "text/html, application/json;q=0.5").body())
+        .contains("<html");
+    assertThat(browser.get("/users/ines", "Accept", "text/html;q=0.1, application/json").body())
+        .startsWith("{");
+    assertThat(
+            browser.get("/", "Accept", "application/json").headers().firstValue("WWW-Authenticate"))
+        .hasValue("Bearer");
+  }
+
+  @Test
   void bodiesThatNeverArriveStopNoOtherUser(RunningSite site) throws Exception {
     User ada = site.signUp("ada");
-    String head = "POST /logout HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: 192.0.2.2\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 999\r\n\r\nname=a";
+    String head =
+        "POST /logout HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: 192.0.2.2\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 999\r\n\r\nname=a";
     List<Socket> stalled = new ArrayList<>();
     try {
       for (int i = 0; i < 40; i++) {
@@ -213,7 +242,9 @@ class EverydayTroubleTest {
         stalled.get(i).getOutputStream().write(head.getBytes(UTF_8));
       }
 
-      eventually(() -> assertThat(new Browser(site.direct).get("/metrics").body()).contains("route=\"POST /logout\",status=\"429\""));
+      eventually(() ->
+          assertThat(new Browser(site.direct).get("/metrics").body())
+              .contains("route=\"POST /logout\",status=\"429\""));
       ada.post("still here");
       assertThat(ada.feed()).containsExactly("still here");
     } finally {
@@ -260,7 +291,10 @@ class EverydayTroubleTest {
                   .getWidth())
           .isEqualTo(size.getValue());
     }
-    assertThat(browser.get(folder + "/small.jpg", "If-None-Match", '"' + hash + '"').statusCode())
+    assertThat(
+            browser
+                .get(folder + "/small.jpg", "If-None-Match", "\"a\", W/\"" + hash + '"')
+                .statusCode())
         .isEqualTo(304);
     assertThat(browser.get(folder + "/original.jpg").statusCode()).isEqualTo(404);
 

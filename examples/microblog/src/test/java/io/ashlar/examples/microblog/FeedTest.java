@@ -86,6 +86,18 @@ class FeedTest {
   }
 
   @Test
+  void firstPageIsFullAfterManyDeletions(RunningSite site) throws SQLException {
+    User ada = site.signUp("ada");
+    List.of("1", "2", "3").forEach(ada::post);
+    for (int n = 0; n < 21; n++) {
+      ada.send(ada.post("a mistake") + "/delete");
+    }
+
+    assertThat(ada.get("/?size=2").findValuesAsText("text")).containsExactly("3", "2");
+    assertThat(ada.readAll("/?size=2", () -> {})).containsExactly("3", "2", "1");
+  }
+
+  @Test
   void pagesNeitherRepeatNorSkipWhilePostsArriveAndGoBeyondTheTimeline(RunningSite site)
       throws SQLException {
     User ada = site.signUp("ada");

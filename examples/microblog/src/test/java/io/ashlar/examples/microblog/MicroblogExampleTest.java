@@ -103,7 +103,9 @@ class MicroblogExampleTest {
         .isFalse();
     reader.post("<Zebra> in KÖLN, 東京タワー🦓");
     for (String words : List.of("zebra", "köln", "東京", "🦓")) {
-      assertThat(reader.get("/search?q=" + URLEncoder.encode(words, UTF_8)).get("posts")).as(words).hasSize(1);
+      assertThat(reader.get("/search?q=" + URLEncoder.encode(words, UTF_8)).get("posts"))
+          .as(words)
+          .hasSize(1);
     }
     assertThat(reader.get("/search?q=...").get("posts")).isEmpty();
     site.services.trends().refresh();

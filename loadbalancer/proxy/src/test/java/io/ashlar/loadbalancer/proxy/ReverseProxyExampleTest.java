@@ -69,12 +69,14 @@ class ReverseProxyExampleTest {
 
   @Test
   void routesByMethod() throws IOException {
-    String yaml = "routes: [{method: [POST, PUT], respond: 405}, {method: get, respond: 200}, {respond: 404}]";
+    String yaml =
+        "routes: [{method: [POST, PUT], respond: 405}, {method: get, respond: 200}, {respond: 404}]";
 
     try (ReverseProxy proxy = ReverseProxy.start(config(yaml));
         Client writer = new Client(proxy.address())) {
       assertThat(get(proxy, "/")).startsWith("HTTP/1.1 200");
-      assertThat(writer.request("PUT /", "Content-Length: 0").response()).startsWith("HTTP/1.1 405");
+      assertThat(writer.request("PUT /", "Content-Length: 0").response())
+          .startsWith("HTTP/1.1 405");
     }
   }
 

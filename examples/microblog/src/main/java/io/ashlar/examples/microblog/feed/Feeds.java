@@ -27,8 +27,11 @@ import org.slf4j.LoggerFactory;
  * authors and deleted posts are filtered here, so that neither needs a fan-out.
  */
 public final class Feeds {
-  /** Bounds the work for a page in which most posts are deleted. Such a page may be short. */
-  private static final int MAX_ROUNDS = 10;
+  /**
+   * Bounds the work for a page whose posts cannot be read. Deleted posts do not reach this bound,
+   * because the second round covers a whole timeline, and a pull omits them.
+   */
+  private static final int MAX_ROUNDS = 5;
 
   private static final Logger LOG = LoggerFactory.getLogger(Feeds.class);
 
@@ -80,9 +83,12 @@ public final class Feeds {
       List<Post> found = new ArrayList<>(size);
       long cursor = before;
       for (int round = 0; round < MAX_ROUNDS && found.size() < size; round++) {
-        int wanted = size - found.size();
+        int wanted = round == 0 ? size : Timeline.CAPACITY;
         List<PostId> ids = candidates(cursor, wanted + 1);
         for (PostId id : ids.subList(0, Math.min(wanted, ids.size()))) {
+          if (found.size() == size) {
+            return new PostPage(found, Long.toString(cursor), isDegraded);
+          }
           orElse(() -> Optional.ofNullable(posts.find(id)), Optional.<Post>empty())
               .ifPresent(found::add);
           cursor = id.id();

@@ -1,17 +1,17 @@
 package io.ashlar.examples.microblog.feed;
 
-import io.ashlar.kv.Bucket;
-import java.util.concurrent.Callable;
 import io.ashlar.examples.microblog.platform.Breakers;
 import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.platform.Startup;
 import io.ashlar.examples.microblog.platform.Timeouts;
+import io.ashlar.kv.Bucket;
 import io.ashlar.kv.KvStore;
 import io.ashlar.kv.SiblingBucket;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -41,7 +41,8 @@ public final class Timelines {
    */
   public Timelines(KvStore store, Timeouts timeouts, Callable<Long> newestId) {
     this.timeouts = timeouts;
-    beforeStore = new Timeline(List.of(), Startup.await("the store", () -> floorOf(store, newestId)));
+    beforeStore =
+        new Timeline(List.of(), Startup.await("the store", () -> floorOf(store, newestId)));
     bucket =
         Startup.await(
             "the store", () -> store.siblingBucket("timelines", String.class, Timeline.class));

@@ -78,7 +78,7 @@ public final class Edge implements MeterBinder {
       String tag = '"' + path.group(1) + '"';
       http.header("Cache-Control", "public, max-age=" + TIME_TO_LIVE.toSeconds())
           .header("ETag", tag);
-      if (tag.equals(http.header("If-None-Match"))) {
+      if (String.valueOf(http.header("If-None-Match")).contains(tag)) {
         http.status(304);
       } else {
         http.contentType("image/jpeg").result(file);

@@ -1,35 +1,33 @@
 package io.ashlar.examples.microblog.image;
 
-import java.awt.color.ColorSpace;
-import java.awt.color.ICC_Profile;
-import java.awt.image.ColorConvertOp;
-import java.io.InputStream;
-import java.util.zip.InflaterInputStream;
-import javax.imageio.metadata.IIOMetadataNode;
-import net.coobird.thumbnailator.resizers.configurations.ScalingMode;
-import io.ashlar.examples.launcher.Console;
+import static java.util.Objects.requireNonNullElse;
+
 import io.ashlar.examples.microblog.platform.RequestException;
 import java.awt.Color;
 import java.awt.Graphics2D;
+import java.awt.color.ColorSpace;
+import java.awt.color.ICC_Profile;
 import java.awt.image.BufferedImage;
+import java.awt.image.ColorConvertOp;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.zip.InflaterInputStream;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReadParam;
 import javax.imageio.ImageReader;
+import javax.imageio.metadata.IIOMetadataNode;
 import javax.imageio.stream.ImageInputStream;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 import net.coobird.thumbnailator.Thumbnails;
-import net.coobird.thumbnailator.util.exif.ExifFilterUtils;
-import net.coobird.thumbnailator.util.exif.ExifUtils;
-import net.coobird.thumbnailator.util.exif.Orientation;
+import net.coobird.thumbnailator.resizers.configurations.ScalingMode;
 
 /** Decodes untrusted images, and encodes them again. The result has none of their metadata. */
 final class Pictures {
@@ -55,14 +53,14 @@ final class Pictures {
       }
       try {
         reader.setInput(in);
-        return upright(inStandardColors(onWhite(read(reader)), reader), reader);
+        return Exif.upright(inStandardColors(onWhite(read(reader)), reader), file);
       } finally {
         reader.dispose();
       }
     } catch (RequestException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw damaged(Console.explain(e));
+      throw damaged(requireNonNullElse(e.getMessage(), "unexpected end"));
     }
   }
 
@@ -91,7 +89,9 @@ final class Pictures {
   }
 
   private static RequestException damaged(String reason) {
-    return new RequestException(400, "The image is damaged or incomplete: " + reason);
+    return new RequestException(
+        400,
+        "The image is damaged or incomplete (" + reason + "). Export it again as JPEG or PNG.");
   }
 
   private static BufferedImage onWhite(BufferedImage decoded) {
@@ -99,7 +99,8 @@ final class Pictures {
     if (colors > 3) { // The JDK would convert it to visibly wrong colors.
       throw new RequestException(415, "The image is in CMYK. Save it as RGB.");
     }
-    BufferedImage picture = colors == 1 && decoded.getColorModel().hasAlpha() ? withoutGamma(decoded) : decoded;
+    BufferedImage picture =
+        colors == 1 && decoded.getColorModel().hasAlpha() ? withoutGamma(decoded) : decoded;
     BufferedImage opaque =
         new BufferedImage(picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_INT_RGB);
     Graphics2D canvas = opaque.createGraphics();
@@ -110,7 +111,8 @@ final class Pictures {
 
   /** The JDK takes grey with transparency as linear light, and would draw it too bright. */
   private static BufferedImage withoutGamma(BufferedImage grey) {
-    BufferedImage picture = new BufferedImage(grey.getWidth(), grey.getHeight(), BufferedImage.TYPE_INT_ARGB);
+    BufferedImage picture =
+        new BufferedImage(grey.getWidth(), grey.getHeight(), BufferedImage.TYPE_INT_ARGB);
     int shift = Math.max(0, grey.getSampleModel().getSampleSize(0) - Byte.SIZE);
     for (int y = 0; y < grey.getHeight(); y++) {
       for (int x = 0; x < grey.getWidth(); x++) {
@@ -122,11 +124,14 @@ final class Pictures {
   }
 
   /** Applies the color profile of a PNG, such as a screenshot. Only the JPEG reader does that. */
-  private static BufferedImage inStandardColors(BufferedImage picture, ImageReader reader) throws IOException {
+  private static BufferedImage inStandardColors(BufferedImage picture, ImageReader reader)
+      throws IOException {
     if (reader.getFormatName().equalsIgnoreCase("png")
-        && reader.getImageMetadata(0).getAsTree("javax_imageio_png_1.0") instanceof IIOMetadataNode chunks
+        && reader.getImageMetadata(0).getAsTree("javax_imageio_png_1.0")
+            instanceof IIOMetadataNode chunks
         && chunks.getElementsByTagName("iCCP").item(0) instanceof IIOMetadataNode chunk) {
-      try (InputStream packed = new InflaterInputStream(new ByteArrayInputStream((byte[]) chunk.getUserObject()))) {
+      try (InputStream packed =
+          new InflaterInputStream(new ByteArrayInputStream((byte[]) chunk.getUserObject()))) {
         ICC_Profile profile = ICC_Profile.getInstance(packed.readNBytes(Images.MAX_BYTES));
         if (profile.getColorSpaceType() == ColorSpace.TYPE_RGB) {
           ICC_Profile[] route = {profile, ICC_Profile.getInstance(ColorSpace.CS_sRGB)};
@@ -137,18 +142,6 @@ final class Pictures {
     return picture;
   }
 
-  /** A phone stores its pixels as the sensor delivers them, and the rotation as Exif metadata. */
-  private static BufferedImage upright(BufferedImage picture, ImageReader reader) {
-    try {
-      Orientation orientation = ExifUtils.getExifOrientation(reader, 0);
-      return orientation == null
-          ? picture
-          : ExifFilterUtils.getFilterForOrientation(orientation).apply(picture);
-    } catch (IOException | RuntimeException withoutExif) {
-      return picture;
-    }
-  }
-
   /** Returns a JPEG file. */
   static byte[] encode(BufferedImage picture, ImageSize size) throws IOException {
     double scale =
@@ -157,7 +150,10 @@ final class Pictures {
     Thumbnails.of(picture)
         .forceSize(scaled(picture.getWidth(), scale), scaled(picture.getHeight(), scale))
         // Progressive scaling turns an image black that is only a few pixels thin.
-        .scalingMode(Math.min(picture.getWidth(), picture.getHeight()) * scale < 2 ? ScalingMode.BILINEAR : ScalingMode.PROGRESSIVE_BILINEAR)
+        .scalingMode(
+            Math.min(picture.getWidth(), picture.getHeight()) * scale < 2
+                ? ScalingMode.BILINEAR
+                : ScalingMode.PROGRESSIVE_BILINEAR)
         .imageType(BufferedImage.TYPE_INT_RGB)
         .outputFormat("jpg")
         .outputQuality(0.85)

@@ -20,6 +20,7 @@ import io.ashlar.rpc.RpcClient;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -274,7 +275,7 @@ final class Deployment implements AutoCloseable {
 
   private static boolean accepts(int port) {
     try {
-      new Socket("127.0.0.1", port).close();
+      new Socket(InetAddress.getLoopbackAddress(), port).close();
       return true;
     } catch (IOException notYet) {
       return false;

@@ -154,9 +154,9 @@ final class Population implements AutoCloseable {
               shards.onShard(
                   shard,
                   transaction -> {
- transaction.sql().update(count);
- return transaction.sql().update("ANALYZE users, following, followers");
-}));
+                    transaction.sql().update(count);
+                    return transaction.sql().update("ANALYZE users, following, followers");
+                  }));
     }
   }
 

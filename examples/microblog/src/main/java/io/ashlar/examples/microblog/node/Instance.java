@@ -137,13 +137,7 @@ public final class Instance implements Node {
     telemetry.bind(new RpcMetrics(server));
     register(RPC, host, port + 1);
 
-    Site site =
-        new Site(
-            services,
-            instances,
-            telemetry,
-            timeouts,
-            membership::isHealthy);
+    Site site = new Site(services, instances, telemetry, timeouts, membership::isHealthy);
     closers.push(site::close);
     site.start(host, port);
     register(WEB, host, port);

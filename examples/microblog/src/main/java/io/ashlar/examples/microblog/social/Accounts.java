@@ -8,6 +8,7 @@ import io.ashlar.examples.microblog.platform.Shards;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.sql.SQLException;
+import java.text.Normalizer;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -41,7 +42,7 @@ public final class Accounts {
 
   /** {@return a salted bcrypt hash} */
   public static String hash(String password) {
-    return BCrypt.withDefaults().hashToString(BCRYPT_COST, password.toCharArray());
+    return BCrypt.withDefaults().hashToString(BCRYPT_COST, normalize(password).toCharArray());
   }
 
   /** Creates an account, or throws a {@link RequestException} with the reason. */
@@ -71,14 +72,19 @@ public final class Accounts {
                 name)
             : List.of();
     if (hashes.isEmpty()
-        || !hashing.call(
-            () -> BCrypt.verifyer().verify(password.toCharArray(), hashes.get(0)).verified)) {
+        || !hashing.call(() ->
+            BCrypt.verifyer().verify(normalize(password).toCharArray(), hashes.get(0)).verified)) {
       throw new RequestException(401, "The name or the password is wrong.");
     }
   }
 
   private static boolean isTooLong(String password) {
-    return password.getBytes(UTF_8).length > BCRYPT_MAX_BYTES;
+    return normalize(password).getBytes(UTF_8).length > BCRYPT_MAX_BYTES;
+  }
+
+  /** Keyboards differ in whether they send an accent as a separate character (RFC 8265). */
+  private static String normalize(String password) {
+    return Normalizer.normalize(password, Normalizer.Form.NFC);
   }
 
   /** {@return up to ten names that begin with a prefix; asks all shards} */

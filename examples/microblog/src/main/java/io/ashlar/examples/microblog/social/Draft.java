@@ -1,7 +1,7 @@
 package io.ashlar.examples.microblog.social;
 
-import java.text.Normalizer;
 import io.ashlar.examples.microblog.platform.RequestException;
+import java.text.Normalizer;
 import java.util.regex.Pattern;
 
 /**
@@ -17,7 +17,10 @@ public record Draft(String text, String request) {
 
   /** Normalizes the text, or throws a {@link RequestException} with the reason. */
   public Draft {
-    text = INVISIBLE.matcher(text).matches() ? "" : Normalizer.normalize(text.replace("\r\n", "\n").strip(), Normalizer.Form.NFC);
+    text =
+        INVISIBLE.matcher(text).matches()
+            ? ""
+            : Normalizer.normalize(text.replace("\r\n", "\n").strip(), Normalizer.Form.NFC);
     int length = text.codePointCount(0, text.length());
     if (length > MAX_LENGTH) {
       throw new RequestException(

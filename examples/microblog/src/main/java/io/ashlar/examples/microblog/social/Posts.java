@@ -59,7 +59,15 @@ public final class Posts implements MeterBinder {
           boolean isListed = !author.startsWith(Accounts.BOT);
           if (!transaction
               .sql()
-              .update(insert, author, post.id(), draft.request(), draft.text(), image, Words.of(draft.text()), isListed)) {
+              .update(
+                  insert,
+                  author,
+                  post.id(),
+                  draft.request(),
+                  draft.text(),
+                  image,
+                  Words.of(draft.text()),
+                  isListed)) {
             return earlier(transaction.sql(), author, draft, image);
           }
           if (!image.isEmpty()) {
@@ -159,7 +167,9 @@ public final class Posts implements MeterBinder {
     }
     List<String> terms = Words.of(words);
     String matches = "WHERE words @> CAST(? AS text[]) AND";
-    return terms.isEmpty() ? List.of() : shards.query(SELECT + matches + newest, Post::read, terms, before, count);
+    return terms.isEmpty()
+        ? List.of()
+        : shards.query(SELECT + matches + newest, Post::read, terms, before, count);
   }
 
   /** Returns whether a post shows an image. Fails only if the answer depends on a failed shard. */

@@ -14,9 +14,12 @@ import java.util.stream.Collectors;
 
 /** The most frequent hashtags. The leader counts them, and all instances read its result. */
 public final class Trends {
-  /** A hashtag within a text. Thai needs the combining marks, and Persian the non-joiner. */
-  public static final Pattern TAG =
-      Pattern.compile("(?<!\\w)#[\\p{L}\\p{M}\\p{N}_\\x{200c}]{1,40}");
+  /** Thai needs the combining marks, and Persian the non-joiner. */
+  private static final String TAG = "(?<![\\w&])#[\\p{L}\\p{M}\\p{N}_\\x{200c}]{1,40}";
+
+  /** A URL, a hashtag or a mention. A URL consumes its own {@code #} and {@code @}. */
+  public static final Pattern LINK =
+      Pattern.compile("https?://[^\\s<>\"]*[^\\s<>\".,;:!?)']|" + TAG + "|(?<!\\w)@\\w{3,20}\\b");
 
   private static final String KEY = "tags";
 
@@ -39,7 +42,8 @@ public final class Trends {
   public void refresh() throws SQLException {
     Map<String, Long> counts =
         posts.search("", Long.MAX_VALUE, 300).stream()
-            .flatMap(post -> TAG.matcher(post.text()).results())
+            .flatMap(post -> LINK.matcher(post.text()).results())
+            .filter(link -> link.group().startsWith("#"))
             .map(tag -> tag.group().substring(1).toLowerCase(Locale.ROOT))
             .collect(Collectors.groupingBy(tag -> tag, TreeMap::new, Collectors.counting()));
     List<String> top =

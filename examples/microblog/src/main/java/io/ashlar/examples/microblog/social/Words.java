@@ -13,11 +13,16 @@ final class Words {
   /** In scripts without spaces, and among emoji, each character is a term. */
   private static final String SINGLE = "\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}\\p{So}";
 
-  private static final Pattern TERM = Pattern.compile("[" + SINGLE + "]|[\\p{L}\\p{M}\\p{N}&&[^" + SINGLE + "]]+");
+  private static final Pattern TERM =
+      Pattern.compile("[" + SINGLE + "]|[\\p{L}\\p{M}\\p{N}&&[^" + SINGLE + "]]+");
 
   private Words() {}
 
   static List<String> of(String text) {
-    return TERM.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group).distinct().toList();
+    return TERM.matcher(text.toLowerCase(Locale.ROOT))
+        .results()
+        .map(MatchResult::group)
+        .distinct()
+        .toList();
   }
 }

@@ -23,7 +23,8 @@ final class Actions {
     UploadedFile upload = visit.http.uploadedFile("image");
     String image = "";
     if (!visit.field("image").isEmpty()) {
-      throw new RequestException(400, "The field image must be a file. With curl, use image=@FILE.");
+      throw new RequestException(
+          400, "The field image must be a file. With curl, use -F image=@FILE instead of -d.");
     } else if (upload != null && (upload.size() > 0 || !upload.filename().isEmpty())) {
       try (InputStream file = upload.content()) {
         image = services.images().store(file);

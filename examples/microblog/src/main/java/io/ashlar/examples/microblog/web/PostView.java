@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A post or a comment, as a client gets it. The components are its JSON, and the other methods are
@@ -30,9 +29,6 @@ record PostView(
     int comments,
     boolean liked,
     boolean own) {
-  private static final Pattern LINK =
-      Pattern.compile(Trends.TAG.pattern() + "|(?<!\\w)@\\w{3,20}\\b");
-
   /** A part of a text, and its link or an empty string. Templates escape both. */
   record Segment(String words, String link) {}
 
@@ -77,14 +73,20 @@ record PostView(
   List<Segment> segments() {
     List<Segment> segments = new ArrayList<>();
     int end = 0;
-    for (Matcher link = LINK.matcher(text); link.find(); end = link.end()) {
-      String word = URLEncoder.encode(link.group().substring(1), UTF_8);
+    for (Matcher link = Trends.LINK.matcher(text); link.find(); end = link.end()) {
       segments.add(new Segment(text.substring(end, link.start()), ""));
-      segments.add(
-          new Segment(
-              link.group(), (link.group().startsWith("#") ? "/search?q=" : "/users/") + word));
+      segments.add(new Segment(link.group(), targetOf(link.group())));
     }
     segments.add(new Segment(text.substring(end), ""));
     return segments;
+  }
+
+  private static String targetOf(String link) {
+    String word = URLEncoder.encode(link.substring(1), UTF_8);
+    return switch (link.charAt(0)) {
+      case '#' -> "/search?q=" + word;
+      case '@' -> "/users/" + word;
+      default -> link;
+    };
   }
 }

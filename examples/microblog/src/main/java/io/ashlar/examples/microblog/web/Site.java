@@ -1,6 +1,5 @@
 package io.ashlar.examples.microblog.web;
 
-import io.ashlar.resilience.bulkhead.Bulkhead;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.cache.CacheLoadException;
@@ -12,6 +11,7 @@ import io.ashlar.examples.microblog.platform.Servers;
 import io.ashlar.examples.microblog.platform.Telemetry;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.resilience.ResilienceException;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.keyed.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
@@ -217,6 +217,9 @@ public final class Site implements AutoCloseable {
 
   private void fail(Visit visit, int status, String message) throws IOException {
     visit.http.status(status);
+    if (status == 401) {
+      visit.http.header("WWW-Authenticate", "Bearer");
+    }
     views.show(visit, "error", Map.of("error", message), Map.of("title", "Error " + status));
   }
 

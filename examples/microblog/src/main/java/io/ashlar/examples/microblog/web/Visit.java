@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ final class Visit {
   private static final String GUEST = "guest-";
   private static final String BEARER = "Bearer ";
   private static final Pattern TOKEN = Pattern.compile("(guest-)?[0-9a-f]{48}");
+  private static final Pattern QUALITY = Pattern.compile("; *q=([01](?:\\.\\d{1,3})?)");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
   final Context http;
@@ -45,7 +47,8 @@ final class Visit {
     this.http = http;
     String authorization = header("Authorization");
     hasBearer = authorization.startsWith(BEARER);
-    String given = hasBearer ? authorization.substring(BEARER.length()) : http.cookie(COOKIE);
+    String given =
+        hasBearer ? authorization.substring(BEARER.length()).strip() : http.cookie(COOKIE);
     token = given != null && TOKEN.matcher(given).matches() ? given : "";
   }
 
@@ -143,12 +146,23 @@ final class Visit {
   }
 
   boolean wantsJson() {
-    return header("Accept").contains("application/json");
+    return qualityOf("application/json") > qualityOf("text/html");
+  }
+
+  private double qualityOf(String type) {
+    for (String range : header("Accept").split(",", -1)) {
+      if (range.strip().startsWith(type)) {
+        Matcher quality = QUALITY.matcher(range);
+        return quality.find() ? Double.parseDouble(quality.group(1)) : 1;
+      }
+    }
+    return 0;
   }
 
   /** Returns the text and the idempotency key of a form. Without a key, a retry posts again. */
   Draft draft() {
-    String key = field("key").isEmpty() ? header("Idempotency-Key").replace("\"", "") : field("key");
+    String key =
+        field("key").isEmpty() ? header("Idempotency-Key").replace("\"", "") : field("key");
     return new Draft(field("text"), key.isEmpty() ? UUID.randomUUID().toString() : key);
   }
 

@@ -56,9 +56,7 @@ class TimelineTest {
             .build()) {
       Timelines timelines = new Timelines(store, new Timeouts(Duration.ofMinutes(9)), () -> 7L);
       List<PostId> posts =
-          LongStream.range(8, 8 + Timeline.CAPACITY)
-              .mapToObj(id -> new PostId("ada", id))
-              .toList();
+          LongStream.range(8, 8 + Timeline.CAPACITY).mapToObj(id -> new PostId("ada", id)).toList();
 
       posts.stream()
           .map(post -> timelines.push("bob", Timeline.of(post)))
