@@ -268,9 +268,21 @@ final class Deployment implements AutoCloseable {
     try (RaftClient group = RaftClient.connect(cluster);
         KvClient store = KvClient.connect(cluster)) {
       group.add(memberOf(name));
-      store.join(memberOf(name));
+      Waits.until(name + " has joined the store", () -> tryToJoin(store, name));
     }
     launcher.awaitReady();
+  }
+
+  /** A call that has timed out may have taken effect, so the members are read first. */
+  private boolean tryToJoin(KvClient store, String name) {
+    try {
+      if (store.status().nodes().stream().noneMatch(node -> node.name().equals(name))) {
+        store.join(memberOf(name));
+      }
+      return true;
+    } catch (ResilienceException busy) {
+      return false;
+    }
   }
 
   private static boolean accepts(int port) {
