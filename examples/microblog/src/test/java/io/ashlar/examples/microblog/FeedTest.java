@@ -56,7 +56,7 @@ class FeedTest {
         .values()
         .forEach(sibling -> pushed.addAll(sibling.posts()));
     assertThat(pushed).as("pulled posts are in no follower's timeline").hasSizeLessThan(count);
-    assertThat(operations.status().pullThreshold()).isEqualTo(3);
+    eventually(() -> assertThat(operations.status().pullThreshold()).isEqualTo(3));
   }
 
   @Test

@@ -23,7 +23,7 @@ class BrowserTest {
   @Test
   void imageArrivesInAnotherFeedAndEachButtonWorks() throws IOException {
     Chromium.find();
-    Settings settings = Settings.none().with("PORT", Ports.findFree(Lab.PORTS));
+    Settings settings = Settings.ofEnvironment().with("PORT", Ports.findFree(Lab.PORTS));
     try (Launcher launcher = new Launcher(settings);
         Lab lab = new Lab(launcher, settings, line -> {});
         Chromium author = new Chromium(folder.resolve("author"));

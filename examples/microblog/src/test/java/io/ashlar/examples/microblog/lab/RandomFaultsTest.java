@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Thirty minutes of random faults. The first ten are the availability row of the benchmark. */
+/** Thirty minutes of random faults. The last ten are the availability row of the benchmark. */
 @Tag("soak")
 class RandomFaultsTest {
   @Test
@@ -17,8 +17,8 @@ class RandomFaultsTest {
     Settings settings = Settings.ofEnvironment().with("PORT", Ports.findFree(Lab.PORTS));
     try (Launcher launcher = new Launcher(settings);
         Lab lab = new Lab(launcher, settings, System.out::println)) {
-      System.out.println(lab.breakAtRandom(List.of("10", "instances")));
       System.out.println(lab.breakAtRandom(List.of("20")));
+      System.out.println(lab.breakAtRandom(List.of("10", "instances")));
 
       Ledger.Verdict verdict = lab.audit();
       assertThat(verdict.acknowledged()).isGreaterThan(1_000);
