@@ -10,6 +10,7 @@ import io.ashlar.examples.microblog.node.Firewall;
 import io.ashlar.examples.microblog.node.Gateway;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.node.Operations;
+import io.ashlar.examples.microblog.platform.Events;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.KvClient;
 import io.ashlar.network.Cluster;
@@ -194,6 +195,24 @@ final class Deployment implements AutoCloseable {
                       .filter(status -> status.isSettled() && !status.leader().isEmpty())
                       .isPresent());
         });
+  }
+
+  /**
+   * Waits until the events that an outage has held up are handled. Consumers need some seconds to
+   * reconnect, and a further fault within those would prolong the same outage.
+   */
+  void awaitDelivery() {
+    String instance = leader();
+    for (String shard : DATABASES) {
+      Waits.until(
+          "the events of " + shard + " are handled",
+          () -> {
+            Waits.sleep(Duration.ofMillis(200));
+            return ask(instance, remote -> remote.lag(shard))
+                .filter(new Events.Lag(shard, 0, 0, 0)::equals)
+                .isPresent();
+          });
+    }
   }
 
   boolean isAlive(String instance) {

@@ -141,6 +141,7 @@ final class Faults {
             experiment == Experiment.BROKER ? Deployment.KAFKA : target.isEmpty() ? "db1" : target;
         stop(server);
         restart(server);
+        deployment.awaitDelivery();
         yield "Stopped " + server;
       }
       case CELEBRITY -> letCelebrityPost();
