@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -87,6 +87,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   private static final Duration MAX_RENEWAL = Duration.ofSeconds(10);
 
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+  private static final long NEVER = Long.MIN_VALUE;
 
   /** A load in the background; compared by identity. */
   private static final class Renewal {
@@ -117,7 +118,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   /** The keys that are being loaded in the background. */
   private final ConcurrentMap<K, Renewal> renewals = new ConcurrentHashMap<>();
 
-  private final AtomicReference<@Nullable Long> lastWarning = new AtomicReference<>();
+  private final AtomicLong lastWarning = new AtomicLong(NEVER);
   private final LongAdder fresh = new LongAdder();
   private final LongAdder stale = new LongAdder();
   private final LongAdder staleOnError = new LongAdder();
@@ -229,8 +230,8 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
 
   /** While a store is down, every key fails. A stack trace for each would flood the log. */
   private boolean isTimeToWarn(long now) {
-    Long last = lastWarning.get();
-    return (last == null || now - last >= WARNING_INTERVAL.toNanos())
+    long last = lastWarning.get();
+    return (last == NEVER || now - last >= WARNING_INTERVAL.toNanos())
         && lastWarning.compareAndSet(last, now);
   }
 
