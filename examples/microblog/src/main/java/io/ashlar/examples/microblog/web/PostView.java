@@ -54,6 +54,11 @@ record PostView(
     return new Name(author);
   }
 
+  /** The counter follows by an event, but the viewer's own like shows immediately. */
+  int shownLikes() {
+    return liked ? Math.max(1, likes) : likes;
+  }
+
   String path() {
     return "/users/" + author + "/posts/" + id;
   }

@@ -57,6 +57,7 @@ class BrowserTest {
     assertThat(reader.evaluate("window.isSamePage")).isEqualTo("true");
     reader.click(post + " .like");
     author.await("document.querySelector('.like')?.innerText.trim() == '1'");
+    reader.await("document.querySelector('" + post + " .like').innerText.trim() == '1'");
     look(reader, "feed");
     reader.click(post + " [title=Comments]");
     reader.await("document.readyState == 'complete' && document.querySelector('#comment') != null");
@@ -64,7 +65,7 @@ class BrowserTest {
     reader.click("#comment");
     reader.awaitText("Beautiful");
     look(reader, "thread");
-    reader.open(site.resolve("/users/celebrity"), "100,000");
+    reader.open(site.resolve("/users/celebrity"), "100,0"); // the fans, and some sample users
     look(reader, "profile");
     reader.open(site.resolve("/?size=3"), "Newest");
     reader.click("#more a");
