@@ -70,7 +70,7 @@ public final class MicroblogSuite {
                 "timelines",
                 "first pages of feeds at a p99 of 50 ms",
                 rate,
-                site -> timelines(site, "5000", 70)),
+                site -> timelines(site, "5000", 100)),
             suite
             .new SiteCase(
                 "timelines-c1",
