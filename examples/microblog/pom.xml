@@ -18,10 +18,37 @@
     <bcrypt.version>0.10.2</bcrypt.version>
     <jmustache.version>1.16</jmustache.version>
     <micrometer-tracing.version>1.7.3</micrometer-tracing.version>
+    <scala.version>2.13.16</scala.version>
     <thumbnailator.version>0.4.20</thumbnailator.version>
     <zipkin.version>3.5.1</zipkin.version>
     <zipkin-reporter.version>3.5.3</zipkin-reporter.version>
   </properties>
+
+  <dependencyManagement>
+    <!-- Each is requested in two versions. -->
+    <dependencies>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-observation</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zipkin.zipkin2</groupId>
+        <artifactId>zipkin</artifactId>
+        <version>${zipkin.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -135,7 +162,6 @@
     <dependency>
       <groupId>io.zipkin.zipkin2</groupId>
       <artifactId>zipkin</artifactId>
-      <version>${zipkin.version}</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
