@@ -33,6 +33,10 @@ class ProcessesTest {
             .with("FANS", 500)
             .with("PULL_THRESHOLD", 50)
             .with("FAULT_SECONDS", 1)
+            // The children would otherwise find the logging configuration of the tests.
+            .with(
+                "JAVA_OPTIONS",
+                "-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dlogback.configurationFile=logback.xml")
             .with("LOAD", 5);
     try (Launcher launcher = new Launcher(settings);
         Lab lab = new Lab(launcher, settings, line -> {})) {
