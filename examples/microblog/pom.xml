@@ -215,6 +215,8 @@
           <excludes>
             <!-- The main method, which ends its process. -->
             <exclude>io/ashlar/examples/microblog/Demo.class</exclude>
+            <!-- The control room. Half of its experiments take minutes, and run only with -Psoak. -->
+            <exclude>io/ashlar/examples/microblog/lab/**</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -15,10 +15,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class KafkaServerTest {
   @Test
-  void dataInADirectoryOutlivesItsBroker(@TempDir Path directory) {
-    KafkaServer.startIn(directory).close();
+  void dataInADirectoryOutlivesItsBroker(@TempDir Path directory) throws Exception {
+    try (KafkaServer first = KafkaServer.startIn(directory);
+        Admin admin = Admin.create(Map.of("bootstrap.servers", first.bootstrapServers()))) {
+      admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+    }
 
-    assertThat(directory.resolve("__cluster_metadata-0")).isNotEmptyDirectory();
+    try (KafkaServer second = KafkaServer.startIn(directory);
+        Admin admin = Admin.create(Map.of("bootstrap.servers", second.bootstrapServers()))) {
+      assertThat(admin.listTopics().names().get()).containsExactly("orders");
+    }
   }
 
   @Test
