@@ -19,8 +19,10 @@ import org.springframework.stereotype.Component;
  */
 @Component
 class SaleGate {
+  /** By default a resource keeps the thread's class loader, which stops with its Tomcat. */
   private static final RedisScript<Long> SCRIPT =
-      RedisScript.of(new ClassPathResource("sale.lua"), Long.class);
+      RedisScript.of(new ClassPathResource("/sale.lua", SaleGate.class), Long.class);
+
   private static final long STALE = -1;
 
   private final StringRedisTemplate redis;
