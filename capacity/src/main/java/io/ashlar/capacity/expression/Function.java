@@ -16,24 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The functions of a model. Most have two bodies that compute the same: one for Java, and one as a
- * formula for spreadsheets, in English names with commas, whose arguments are cells or formulas in
- * base units. Functions that iterate have no such formula.
- */
+/** The functions of a model, which compute in base units. */
 public enum Function {
   CEIL("x:any step:same?", "rounds up to a whole number, or to a multiple of the step") {
     @Override
     double value(double[] a) {
       return Fleet.whole(a[0] / step(a, 1)) * step(a, 1);
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return inSteps(a, 1, Function::whole);
     }
   },
   FLOOR("x:any step:same?", "rounds down to a whole number, or to a multiple of the step") {
@@ -41,21 +31,11 @@ public enum Function {
     double value(double[] a) {
       return (0 - Fleet.whole(-a[0] / step(a, 1))) * step(a, 1);
     }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return inSteps(a, 1, x -> "INT((" + x + ")+" + noise(x) + ")");
-    }
   },
   ROUND("x:any step:same?", "rounds to the nearest whole number, or multiple of the step") {
     @Override
     double value(double[] a) {
       return (0 - Fleet.whole(-a[0] / step(a, 1) - 0.5)) * step(a, 1);
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return inSteps(a, 1, x -> "ROUND((" + x + ")+" + noise(x) + ",0)");
     }
   },
   SIGNIFICANT("x:any digits:plain unit:same?", "rounds to a number of significant digits") {
@@ -67,12 +47,6 @@ public enum Function {
       MathContext digits = new MathContext((int) a[1], RoundingMode.HALF_UP);
       return BigDecimal.valueOf(a[0] / step(a, 2)).round(digits).doubleValue() * step(a, 2);
     }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return inSteps(
-          a, 2, x -> "ROUND(%1$s,%2$s-1-INT(LOG10((%1$s)+((%1$s)=0))))".formatted(x, a.get(1)));
-    }
   },
   MIN("x:any y:same...", "returns the smallest") {
     @Override
@@ -82,11 +56,6 @@ public enum Function {
         min = Math.min(min, value);
       }
       return min;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return "MIN(" + String.join(",", a) + ")";
     }
   },
   MAX("x:any y:same...", "returns the largest") {
@@ -98,26 +67,11 @@ public enum Function {
       }
       return max;
     }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return "MAX(" + String.join(",", a) + ")";
-    }
   },
   AVERAGE_RATE("users:plain requests_per_day:plain", "load over a day: users x requests / 86,400") {
     @Override
     double value(double[] a) {
       return a[0] * a[1] / 86_400;
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return REQUESTS;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "*" + factor(a, 1) + "/86400";
     }
   },
   PEAK_RATE(
@@ -130,31 +84,11 @@ public enum Function {
       }
       return a[0] * a[1] / 86_400 * a[2];
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return REQUESTS;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "*" + factor(a, 1) + "/86400*" + factor(a, 2);
-    }
   },
   TRANSACTIONS("queries:rate queries_per_transaction:plain", "transactions per second (TPS)") {
     @Override
     double value(double[] a) {
       return a[0] / notZero("queries_per_transaction", a[1]);
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.count("transaction").over(Dimension.TIME);
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "/" + factor(a, 1);
     }
   },
   IN_FLIGHT("rate:rate time:time", "requests in flight, by Little's law") {
@@ -162,31 +96,11 @@ public enum Function {
     double value(double[] a) {
       return a[0] * a[1];
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.NONE;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "*" + factor(a, 1);
-    }
   },
   THROUGHPUT("in_flight:plain time:time", "rate that requests in flight allow, by Little's law") {
     @Override
     double value(double[] a) {
       return a[0] / notZero("time", a[1]);
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return REQUESTS;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "/" + factor(a, 1);
     }
   },
   RESPONSE_TIME("in_flight:plain rate:rate", "mean time of a request, by Little's law") {
@@ -194,31 +108,11 @@ public enum Function {
     double value(double[] a) {
       return a[0] / notZero("rate", a[1]);
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.TIME;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "/" + factor(a, 1);
-    }
   },
   BANDWIDTH("rate:rate size:size", "traffic of transfers of a size") {
     @Override
     double value(double[] a) {
       return a[0] * a[1];
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.BANDWIDTH;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "*" + factor(a, 1);
     }
   },
   STORAGE(
@@ -244,28 +138,6 @@ public enum Function {
       }
       return Dimension.BYTES;
     }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      String years = factor(a, 1) + "/31536000";
-      String sum = years;
-      if (a.size() > 3) {
-        String growth = a.get(3);
-        sum =
-            "IF(("
-                + growth
-                + ")=0,"
-                + years
-                + ",((1+"
-                + growth
-                + ")^("
-                + years
-                + ")-1)/MAX("
-                + growth
-                + ",1E-300))";
-      }
-      return factor(a, 0) + "*31536000*" + sum + "*" + factor(a, 2);
-    }
   },
   SERVERS(
       "load:any limit:same target_utilization:share?",
@@ -273,16 +145,6 @@ public enum Function {
     @Override
     double value(double[] a) {
       return Fleet.whole(a[0] / notZero("limit", a[1]) / target(a, 2));
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.count("server");
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return whole(factor(a, 0) + "/" + factor(a, 1) + over(a, 2));
     }
   },
   DATABASE_REPLICAS(
@@ -292,16 +154,6 @@ public enum Function {
     double value(double[] a) {
       return Fleet.whole(a[0] * (1 - a[1]) / notZero("limit", a[2]) / target(a, 3));
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.count("replica");
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return whole(factor(a, 0) + "*(1-" + factor(a, 1) + ")/" + factor(a, 2) + over(a, 3));
-    }
   },
   DATABASE_PRIMARIES(
       "writes:rate limit:rate target_utilization:share?",
@@ -310,31 +162,11 @@ public enum Function {
     double value(double[] a) {
       return Fleet.whole(a[0] / notZero("limit", a[1]) / target(a, 2));
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.count("primary");
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return whole(factor(a, 0) + "/" + factor(a, 1) + over(a, 2));
-    }
   },
   CACHE_SIZE("data:size hot_share:share", "memory for the working set") {
     @Override
     double value(double[] a) {
       return a[0] * a[1];
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.BYTES;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return factor(a, 0) + "*" + factor(a, 1);
     }
   },
   CACHE_NODES("data:size hot_share:share node:size", "cache nodes that hold the working set") {
@@ -342,27 +174,12 @@ public enum Function {
     double value(double[] a) {
       return Fleet.whole(a[0] * a[1] / notZero("node", a[2]));
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.count("node");
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return whole(factor(a, 0) + "*" + factor(a, 1) + "/" + factor(a, 2));
-    }
   },
   WITH_SPARE_ZONE(
       "machines:plain zones:count", "machines in equal zones, enough after the loss of one zone") {
     @Override
     double value(double[] a) {
       return Fleet.withSpareZone((long) Fleet.whole(a[0]), (int) a[1]);
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return whole(whole(a.get(0)) + "/(" + a.get(1) + "-1)") + "*" + factor(a, 1);
     }
   },
   ACCUMULATED(
@@ -390,32 +207,12 @@ public enum Function {
     double value(double[] a) {
       return Erlang.waiting((int) a[2], a[0] * a[1]);
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.NONE;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return Queues.waitingInSheet(factor(a, 0), factor(a, 1), factor(a, 2));
-    }
   },
   QUEUE_WAIT(
       "rate:rate service_time:time servers:count", "mean time in an M/M/c queue, before service") {
     @Override
     double value(double[] a) {
       return Queues.meanWait(a[0], a[1], (int) a[2]);
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.TIME;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return Queues.meanWaitInSheet(factor(a, 0), factor(a, 1), factor(a, 2));
     }
   },
   QUEUE_RESPONSE(
@@ -425,11 +222,6 @@ public enum Function {
     double value(double[] a) {
       return Queues.response(a[0], a[1], (int) a[2], a[3]);
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.TIME;
-    }
   },
   QUEUE_SERVERS(
       "rate:rate service_time:time limit:time percentile:share",
@@ -437,11 +229,6 @@ public enum Function {
     @Override
     double value(double[] a) {
       return Queues.servers(a[0], a[1], a[2], a[3]);
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.count("server");
     }
   },
   SERIES("availability:share others:share...", "availability of parts that are all needed") {
@@ -453,11 +240,6 @@ public enum Function {
       }
       return product;
     }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return "PRODUCT(" + String.join(",", a) + ")";
-    }
   },
   PARALLEL(
       "replicas:count each:share shared:share",
@@ -465,16 +247,6 @@ public enum Function {
     @Override
     double value(double[] a) {
       return atLeast(1, a[0], a[1], a[2]);
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.NONE;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return "(1-(1-" + factor(a, 1) + ")^" + factor(a, 0) + ")*" + factor(a, 2);
     }
   },
   AT_LEAST(
@@ -484,33 +256,12 @@ public enum Function {
     double value(double[] a) {
       return atLeast(a[0], a[1], a[2], a[3]);
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.NONE;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return "(1-BINOMDIST(%s-1,%s,%s,TRUE))*%s"
-          .formatted(a.get(0), a.get(1), a.get(2), factor(a, 3));
-    }
   },
   DOWNTIME(
       "availability:share window:time", "expected downtime, or the error budget of an objective") {
     @Override
     double value(double[] a) {
       return (1 - a[0]) * a[1];
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.TIME;
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      return "(1-" + factor(a, 0) + ")*" + factor(a, 1);
     }
   },
   LRU_HIT_RATIO(
@@ -526,11 +277,6 @@ public enum Function {
           ? traffic.lruHitRatio(a[2]).fraction()
           : traffic.lruHitRatio(a[2], Rate.perSecond(a[3]), Seconds.toDuration(a[4])).fraction();
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.NONE;
-    }
   },
   TTL_HIT_RATIO(
       "objects:plain exponent:plain rate:rate ttl:time",
@@ -541,11 +287,6 @@ public enum Function {
           .ttlHitRatio(Rate.perSecond(a[2]), Seconds.toDuration(a[3]))
           .fraction();
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.NONE;
-    }
   },
   TOP_SHARE(
       "objects:plain exponent:plain top:plain",
@@ -554,28 +295,11 @@ public enum Function {
     double value(double[] a) {
       return new ZipfTraffic(a[0], a[1]).shareOfTop(a[2]).fraction();
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return Dimension.NONE;
-    }
   },
   PERCENTILE_NEAREST_RANK("share:share value:any values:any...", "a percentile of the values") {
     @Override
     double value(double[] a) {
       return percentile(PercentileEstimator.NEAREST_RANK, a);
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return ofValues(arguments);
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      List<String> values = a.subList(1, a.size());
-      String rank = whole(values.size() + "*" + factor(a, 0));
-      return "SMALL(" + sample.range(values) + ",MAX(1," + rank + "))";
     }
   },
   PERCENTILE_R6("share:share value:any values:any...", "the same, interpolated at (n + 1) p") {
@@ -583,33 +307,11 @@ public enum Function {
     double value(double[] a) {
       return percentile(PercentileEstimator.R6, a);
     }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return ofValues(arguments);
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      List<String> values = a.subList(1, a.size());
-      return interpolated(values, sample, (values.size() + 1) + "*" + factor(a, 0));
-    }
   },
   PERCENTILE_R7("share:share value:any values:any...", "the same, interpolated at (n - 1) p + 1") {
     @Override
     double value(double[] a) {
       return percentile(PercentileEstimator.R7, a);
-    }
-
-    @Override
-    Dimension dimension(List<Quantity> arguments) {
-      return ofValues(arguments);
-    }
-
-    @Override
-    String sheet(List<String> a, Sample sample) {
-      List<String> values = a.subList(1, a.size());
-      return interpolated(values, sample, (values.size() - 1) + "*" + factor(a, 0) + "+1");
     }
   };
 
@@ -630,12 +332,6 @@ public enum Function {
     this.isVariadic = signature.endsWith("...");
     this.parameters = Parameter.parse(signature.replace("...", ""));
     this.purpose = purpose;
-  }
-
-  /** Puts values side by side into cells of a spreadsheet and returns their range. */
-  @FunctionalInterface
-  public interface Sample {
-    String range(List<String> formulas);
   }
 
   /** {@return the function of a name as written in a model, or null} */
@@ -802,11 +498,6 @@ public enum Function {
     }
   }
 
-  /** {@return the formula for spreadsheets, or an empty string if they cannot compute it} */
-  public String toSheet(List<String> arguments, Sample sample) {
-    return sheet(arguments, sample);
-  }
-
   void checkCount(int count, int index) {
     long required = parameters.stream().filter(parameter -> !parameter.isOptional()).count();
     boolean isTooMany = !isVariadic && count > parameters.size();
@@ -819,22 +510,32 @@ public enum Function {
 
   abstract double value(double[] a);
 
-  String sheet(List<String> a, Sample sample) {
-    return "";
-  }
-
   Dimension dimension(List<Quantity> arguments) {
-    return arguments.get(0).dimension();
+    return switch (this) {
+      case AVERAGE_RATE, PEAK_RATE, THROUGHPUT -> REQUESTS;
+      case TRANSACTIONS -> Dimension.count("transaction").over(Dimension.TIME);
+      case RESPONSE_TIME, QUEUE_WAIT, QUEUE_RESPONSE, DOWNTIME -> Dimension.TIME;
+      case BANDWIDTH -> Dimension.BANDWIDTH;
+      case CACHE_SIZE -> Dimension.BYTES;
+      case SERVERS, QUEUE_SERVERS -> Dimension.count("server");
+      case DATABASE_REPLICAS -> Dimension.count("replica");
+      case DATABASE_PRIMARIES -> Dimension.count("primary");
+      case CACHE_NODES -> Dimension.count("node");
+      case IN_FLIGHT,
+          WAITING_PROBABILITY,
+          PARALLEL,
+          AT_LEAST,
+          LRU_HIT_RATIO,
+          TTL_HIT_RATIO,
+          TOP_SHARE ->
+          Dimension.NONE;
+      case PERCENTILE_NEAREST_RANK, PERCENTILE_R6, PERCENTILE_R7 -> ofValues(arguments);
+      default -> arguments.get(0).dimension();
+    };
   }
 
   private static double step(double[] a, int index) {
     return a.length > index ? notZero("step", a[index]) : 1;
-  }
-
-  private static String inSteps(List<String> a, int index, UnaryOperator<String> rounding) {
-    return a.size() > index
-        ? rounding.apply(factor(a, 0) + over(a, index)) + "*" + factor(a, index)
-        : rounding.apply(a.get(0));
   }
 
   private static double target(double[] a, int index) {
@@ -849,11 +550,6 @@ public enum Function {
               + " server grows without bound");
     }
     return a[index];
-  }
-
-  /** {@return the division by an optional argument, or an empty string} */
-  private static String over(List<String> a, int index) {
-    return a.size() > index ? "/" + factor(a, index) : "";
   }
 
   private static double atLeast(double needed, double members, double each, double shared) {
@@ -888,29 +584,6 @@ public enum Function {
     double[] sample = new double[a.length - 1];
     System.arraycopy(a, 1, sample, 0, sample.length);
     return estimator.percentile(sample, new Percent(a[0]));
-  }
-
-  private static String interpolated(List<String> values, Sample sample, String position) {
-    String range = sample.range(values);
-    int count = values.size();
-    String rank = "MIN(MAX(" + position + ",1)," + count + ")";
-    String below = "SMALL(" + range + ",INT(" + rank + "))";
-    String above = "SMALL(" + range + ",MIN(INT(" + rank + ")+1," + count + "))";
-    return below + "+(" + rank + "-INT(" + rank + "))*(" + above + "-" + below + ")";
-  }
-
-  private static String whole(String formula) {
-    return "ROUNDUP((" + formula + ")-" + noise(formula) + ",0)";
-  }
-
-  /** {@return the tolerance of {@link Fleet#whole} as a formula} */
-  private static String noise(String formula) {
-    return "MIN((" + formula + ")*1E-9,0.001)";
-  }
-
-  private static String factor(List<String> arguments, int index) {
-    String text = arguments.get(index);
-    return text.matches("[A-Za-z_][A-Za-z0-9_]*|[0-9.]+") ? text : "(" + text + ")";
   }
 
   /** {@return the functions with their signatures, for messages} */

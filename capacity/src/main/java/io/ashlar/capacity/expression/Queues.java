@@ -60,18 +60,4 @@ final class Queues {
     }
     return Rate.perSecond(load / UNIT);
   }
-
-  /** Returns Erlang C as a formula. Erlang B is a Poisson probability over its cumulative sum. */
-  static String waitingInSheet(String rate, String time, String servers) {
-    String load = rate + "*" + time;
-    String cumulative = "POISSON(%1$s,%2$s,TRUE)".formatted(servers, load);
-    String busy = "POISSON(%1$s,%2$s,FALSE)".formatted(servers, load);
-    return "IF(%1$s>=%2$s,1,%3$s/(%4$s-%1$s/%2$s*(%4$s-%3$s)))"
-        .formatted(load, servers, busy, cumulative);
-  }
-
-  static String meanWaitInSheet(String rate, String time, String servers) {
-    return "%s*%s/(%s-%s*%s)"
-        .formatted(waitingInSheet(rate, time, servers), time, servers, rate, time);
-  }
 }

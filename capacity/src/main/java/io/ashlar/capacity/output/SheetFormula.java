@@ -186,13 +186,13 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
       String name = ((Reference) call.arguments().get(0)).name();
       return cells.accumulated(name, arguments.size() > 1 ? arguments.get(1) : "");
     }
-    Function.Sample sample =
+    SheetFunctions.Sample sample =
         last -> {
           List<Expression> sampled =
               call.arguments().subList(arguments.size() - last.size(), arguments.size());
           return cells.range(last, sampled.stream().map(cells::value).toList());
         };
-    String text = function.toSheet(arguments, sample);
+    String text = new SheetFunctions(arguments, sample).call(function);
     if (function.iterates()) {
       return Scaled.atom(number(cells.value(call)), 1);
     }
