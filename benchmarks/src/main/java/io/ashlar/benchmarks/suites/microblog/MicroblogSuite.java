@@ -1,14 +1,13 @@
 package io.ashlar.benchmarks.suites.microblog;
 
 import io.ashlar.benchmarks.harness.Case;
-import io.ashlar.benchmarks.harness.Measurement;
-import io.ashlar.benchmarks.harness.MeasurementException;
 import io.ashlar.benchmarks.harness.Metric;
-import io.ashlar.benchmarks.harness.Round;
-import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Session;
 import io.ashlar.benchmarks.harness.Suite;
 import io.ashlar.benchmarks.suites.microblog.Microblog.Author;
 import io.ashlar.benchmarks.suites.shop.Ladder;
+import io.ashlar.benchmarks.suites.shop.WarmCase;
+import io.ashlar.benchmarks.suites.shop.WarmCase.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,24 +19,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The example microblog under an open-loop load. All rounds of a case use one start of its
- * processes, so the intervals show the noise of the machine, but not the differences between
- * starts.
- */
+/** The example microblog under an open-loop load, as {@code examples/microblog/start} runs it. */
 public final class MicroblogSuite {
   private static final String NAME = "microblog";
   private static final Duration SECOND = Duration.ofSeconds(1);
-
-  /** One round of a case. */
-  interface Workload {
-    Map<String, Double> measure() throws IOException, InterruptedException;
-  }
-
-  /** Prepares a case. */
-  private interface Setup {
-    Workload prepare(Microblog site) throws IOException, InterruptedException;
-  }
 
   private final Path start;
 
@@ -65,48 +50,60 @@ public final class MicroblogSuite {
             Metric.lowerIsBetter("celebrity", "ms"));
     List<Case> cases =
         List.of(
-            suite
-            .new SiteCase(
+            new WarmCase(
+                NAME,
                 "timelines",
                 "first pages of feeds at a p99 of 50 ms",
                 rate,
-                site -> timelines(site, "5000", 100)),
-            suite
-            .new SiteCase(
-                "timelines-c1",
-                "the same without the optimizing compiler",
-                rate,
-                site -> timelines(site, "5000", 40)),
-            suite
-            .new SiteCase(
+                session -> timelines(suite.site(session, false), "5000", 40)),
+            new WarmCase(
+                NAME,
                 "fan-out",
                 "a post in the feeds of 1,000 followers",
                 List.of(p99, Metric.lowerIsBetter("p50", "ms")),
-                MicroblogSuite::fanOut),
-            suite
-            .new SiteCase(
+                session -> fanOut(suite.site(session, false))),
+            new WarmCase(
+                NAME,
                 "celebrity",
                 "other posts while the celebrity posts",
                 ofCelebrity,
-                site -> celebrity(site, "5000", 20, 20)),
-            suite
-            .new SiteCase(
+                session -> celebrity(suite.site(session, false), "5000", 20, 20)),
+            new WarmCase(
+                NAME,
                 "pure-push",
                 "the same if all posts are pushed",
                 ofCelebrity,
-                site -> celebrity(site, "infinity", 5, 1)),
-            suite
-            .new SiteCase(
+                session -> celebrity(suite.site(session, false), "infinity", 5, 1)),
+            new WarmCase(
+                NAME,
                 "pure-pull",
                 "first pages if all posts are pulled",
                 rate,
-                site -> timelines(site, "0", 10)));
+                session -> timelines(suite.site(session, false), "0", 10)),
+            new WarmCase(
+                NAME,
+                "timelines-c2",
+                "first pages with the optimizing compiler, which is not the default",
+                rate,
+                session -> timelines(suite.site(session, true), "5000", 150)));
     return new Suite(
         NAME,
         "the example microblog with all its processes and its load on one machine",
         cases,
         "timelines",
         Set.of());
+  }
+
+  /** Cases share the running system, unless they need another compiler. */
+  private Microblog site(Session session, boolean optimizes)
+      throws IOException, InterruptedException {
+    if (running == null || running.optimizes != optimizes) {
+      if (running != null) {
+        running.stop();
+      }
+      running = new Microblog(start, session.jdk(), session.scratch(), optimizes);
+    }
+    return running;
   }
 
   static Workload timelines(Microblog site, String threshold, int warmUpSeconds)
@@ -158,65 +155,5 @@ public final class MicroblogSuite {
   private static double percentile(List<double[]> millis, int percent) {
     double[] sorted = millis.stream().flatMapToDouble(Arrays::stream).sorted().toArray();
     return sorted[(int) Math.ceil(sorted.length * percent / 100.0) - 1];
-  }
-
-  private final class SiteCase implements Case {
-    private final String name;
-    private final String title;
-    private final List<Metric> metrics;
-    private final Setup setup;
-    private @Nullable Workload workload;
-
-    SiteCase(String name, String title, List<Metric> metrics, Setup setup) {
-      this.name = name;
-      this.title = title;
-      this.metrics = metrics;
-      this.setup = setup;
-    }
-
-    @Override
-    public String suite() {
-      return NAME;
-    }
-
-    @Override
-    public String name() {
-      return name;
-    }
-
-    @Override
-    public String title() {
-      return title;
-    }
-
-    @Override
-    public List<Subject> subjects() {
-      return List.of(Subject.ours("ashlar", "the microblog", "this checkout"));
-    }
-
-    @Override
-    public List<Metric> metrics() {
-      return metrics;
-    }
-
-    @Override
-    public Measurement measure(Subject subject, Round round) throws InterruptedException {
-      try {
-        boolean optimizes = name.equals("timelines");
-        if (running == null || running.optimizes != optimizes) {
-          if (running != null) {
-            running.stop();
-          }
-          running =
-              new Microblog(start, round.session().jdk(), round.session().scratch(), optimizes);
-        }
-        if (workload == null) {
-          workload = setup.prepare(running);
-        }
-        return Measurement.of(workload.measure());
-      } catch (IOException e) {
-        throw new MeasurementException("the microblog has failed: " + e, e);
-      }
-    }
   }
 }

@@ -1,12 +1,11 @@
 package io.ashlar.benchmarks.suites.shop;
 
 import io.ashlar.benchmarks.harness.Case;
-import io.ashlar.benchmarks.harness.Measurement;
 import io.ashlar.benchmarks.harness.MeasurementException;
 import io.ashlar.benchmarks.harness.Metric;
-import io.ashlar.benchmarks.harness.Round;
-import io.ashlar.benchmarks.harness.Subject;
+import io.ashlar.benchmarks.harness.Session;
 import io.ashlar.benchmarks.harness.Suite;
+import io.ashlar.benchmarks.suites.shop.WarmCase.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The example shop under an open-loop load, as {@code examples/shop/start} runs it.
- *
- * <p>A start and its warm-up take a minute, so all rounds of a case use the same processes. The
- * intervals therefore show the noise of the machine, but not the differences between starts.
- */
+/** The example shop under an open-loop load, as {@code examples/shop/start} runs it. */
 public final class ShopSuite {
   private static final String NAME = "shop";
   private static final int BUYERS = 10_000;
@@ -46,49 +40,48 @@ public final class ShopSuite {
     List<Metric> ofOrders = List.of(rate, p50, p99, Metric.lowerIsBetter("memory", "MiB"));
     List<Case> cases =
         List.of(
-            suite
-            .new ShopCase(
+            onLinux(
                 "pages",
                 "product pages at a p99 of 50 ms",
                 List.of(rate),
-                false,
-                0,
-                ShopSuite::pages),
-            suite
-            .new ShopCase(
+                session -> pages(suite.restart(session, false, 0))),
+            onLinux(
                 "sale",
                 "100 phones for 10,000 buyers",
                 List.of(rate, p99),
-                false,
-                BUYERS,
-                ShopSuite::sale),
-            suite
-            .new ShopCase(
+                session -> sale(suite.restart(session, false, BUYERS))),
+            onLinux(
                 "orders",
                 "confirmed orders, one process",
                 ofOrders,
-                false,
-                CUSTOMERS,
-                ShopSuite::orders),
-            suite
-            .new ShopCase(
+                session -> orders(suite.restart(session, false, CUSTOMERS))),
+            onLinux(
                 "orders-split",
                 "confirmed orders, microservices",
                 ofOrders,
-                true,
-                CUSTOMERS,
-                ShopSuite::orders));
+                session -> orders(suite.restart(session, true, CUSTOMERS))));
     return new Suite(NAME, "the example shop on Spring Boot", cases, "pages", Set.of());
   }
 
-  /** One round of a case. */
-  private interface Workload {
-    Map<String, Double> measure() throws IOException, InterruptedException;
+  private static Case onLinux(
+      String name, String title, List<Metric> metrics, WarmCase.Setup setup) {
+    return new WarmCase(NAME, name, title, metrics, setup) {
+      @Override
+      public Optional<String> missing() {
+        return Files.exists(Path.of("/proc/self/smaps_rollup"))
+            ? Optional.empty()
+            : Optional.of("it needs Linux");
+      }
+    };
   }
 
-  /** Prepares the data of a case, and warms the shop up. */
-  private interface Setup {
-    Workload prepare(ShopProcess shop) throws IOException, InterruptedException;
+  private ShopProcess restart(Session session, boolean isSplit, int customers)
+      throws IOException, InterruptedException {
+    if (running != null) {
+      running.close();
+    }
+    running = new ShopProcess(session, isSplit, customers);
+    return running;
   }
 
   private static Workload pages(ShopProcess shop) throws IOException, InterruptedException {
@@ -182,78 +175,5 @@ public final class ShopSuite {
           "memory",
           shop.mebibytes());
     };
-  }
-
-  private final class ShopCase implements Case {
-    private final String name;
-    private final String title;
-    private final List<Metric> metrics;
-    private final boolean isSplit;
-    private final int customers;
-    private final Setup setup;
-    private @Nullable Workload workload;
-
-    ShopCase(
-        String name,
-        String title,
-        List<Metric> metrics,
-        boolean isSplit,
-        int customers,
-        Setup setup) {
-      this.name = name;
-      this.title = title;
-      this.metrics = metrics;
-      this.isSplit = isSplit;
-      this.customers = customers;
-      this.setup = setup;
-    }
-
-    @Override
-    public String suite() {
-      return NAME;
-    }
-
-    @Override
-    public String name() {
-      return name;
-    }
-
-    @Override
-    public String title() {
-      return title;
-    }
-
-    @Override
-    public List<Subject> subjects() {
-      return List.of(Subject.ours("ashlar", "the shop", "this checkout"));
-    }
-
-    @Override
-    public List<Metric> metrics() {
-      return metrics;
-    }
-
-    @Override
-    public Optional<String> missing() {
-      return Files.exists(Path.of("/proc/self/smaps_rollup"))
-          ? Optional.empty()
-          : Optional.of("it needs Linux");
-    }
-
-    @Override
-    public Measurement measure(Subject subject, Round round) throws InterruptedException {
-      try {
-        if (workload == null) {
-          if (running != null) {
-            running.close();
-          }
-          running = new ShopProcess(round.session(), isSplit, customers);
-          workload = setup.prepare(running);
-        }
-        return Measurement.of(workload.measure());
-      } catch (IOException e) {
-        throw new MeasurementException("the shop has failed: " + e, e);
-      }
-    }
   }
 }
