@@ -512,12 +512,8 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <id>harness</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
+            <id>app</id>
+            <configuration combine.self="override">
               <outputFile>${project.build.directory}/benchmarks.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>

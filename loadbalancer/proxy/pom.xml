@@ -16,6 +16,7 @@
   <description>An HTTP reverse proxy that uses the load balancer.</description>
 
   <properties>
+    <ashlar.mainClass>io.ashlar.loadbalancer.proxy.ProxyApp</ashlar.mainClass>
     <ashlar.coverage.line>0.85</ashlar.coverage.line>
     <ashlar.coverage.branch>0.70</ashlar.coverage.branch>
   </properties>
@@ -148,42 +149,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Everything that java -jar needs. -->
-            <id>app</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <outputFile>${project.build.directory}/${project.artifactId}-${project.version}-app.jar</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.ashlar.loadbalancer.proxy.ProxyApp</mainClass>
-                  <manifestEntries>
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/LICENSE*</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/NOTICE*</exclude>
-                    <exclude>META-INF/io.netty.versions.properties</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
