@@ -47,7 +47,7 @@ final class City implements Node {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
   City(Launcher launcher, Settings settings) {
-    port = Ports.requireFree(settings.port(8200), PORTS);
+    port = Ports.requireFree(settings.port(8400), PORTS);
     String members =
         IntStream.range(0, NAMES.size())
             .mapToObj(i -> NAMES.get(i) + "=127.0.0.1:" + (port + 4 + i))

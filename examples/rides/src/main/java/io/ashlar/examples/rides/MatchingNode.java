@@ -57,7 +57,7 @@ final class MatchingNode implements Node, Dispatch {
     ledger = ReplicatedMap.of(raft, state);
     phones =
         RpcClient.builder()
-            .address("127.0.0.1", settings.number("PHONES_PORT", 8207, 65_535))
+            .address("127.0.0.1", settings.number("PHONES_PORT", 8407, 65_535))
             .timeout(Duration.ofMinutes(1))
             .build();
     Duration lease = settings.seconds("LEASE_SECONDS", 3);
@@ -66,7 +66,7 @@ final class MatchingNode implements Node, Dispatch {
     server =
         RpcServer.builder()
             .listenAddress(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(8201)))
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port(8401)))
             .service(Dispatch.class, this)
             // A search takes less time than a hand-off to another thread.
             .nonBlocking()
