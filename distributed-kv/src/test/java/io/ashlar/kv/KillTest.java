@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is lost as well. Node b is stopped by a signal during every third incarnation of node a, and
  * continues afterwards. Node c, in this JVM, must then find all that was acknowledged.
  */
-@Tag("soak")
+@Tag("ci")
 class KillTest {
   private static final int CYCLES = Integer.getInteger("ashlar.kv.kills", Tier.select(1, 10, 50));
 
