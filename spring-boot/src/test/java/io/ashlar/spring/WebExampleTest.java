@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import example.Catalog;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.breaker.CircuitBreaker;
@@ -26,11 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.cache.annotation.Cacheable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
-import org.springframework.stereotype.Service;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -38,30 +37,11 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.server.ResponseStatusException;
 
-/** A web application with YAML and annotations, in front of two servers. Begin reading here. */
+/**
+ * A web application with YAML and the annotations of {@link Catalog}, in front of two servers.
+ * Begin reading here.
+ */
 class WebExampleTest {
-  // snippet: catalog
-  @Service
-  static class Catalog {
-    private final RestClient prices;
-
-    Catalog(RestClient.Builder builder) {
-      prices = builder.baseUrl("lb://prices").build();
-    }
-
-    @Cacheable(cacheNames = "prices", sync = true)
-    public String price(String item) {
-      return prices.get().uri("/{item}", item).retrieve().body(String.class);
-    }
-
-    @Guarded(value = "search", key = "#user")
-    public String search(String user) {
-      return "tea";
-    }
-  }
-
-  // end
-
   @RestController
   record Shop(Catalog catalog) {
     @GetMapping("/search/{user}")

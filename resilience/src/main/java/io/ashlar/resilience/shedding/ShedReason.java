@@ -8,6 +8,6 @@ public enum ShedReason {
   /** The request waited longer than is allowed while the queue does not empty (CoDel). */
   QUEUED_TOO_LONG,
 
-  /** The request waited as long as its caller allows. */
+  /** The request waited until its deadline, or for the {@code maxWait} of the shedder. */
   DEADLINE_PASSED
 }

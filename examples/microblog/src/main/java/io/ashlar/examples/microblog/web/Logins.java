@@ -46,7 +46,7 @@ final class Logins {
 
   String logIn(Visit visit) throws SQLException {
     addresses.acquire(visit.address());
-    // With the address in the key, a stranger cannot lock a user out.
+    // With the address in the key, an attacker cannot cause an account lockout.
     guesses.acquire(visit.address() + " " + nameOf(visit));
     accounts.verify(nameOf(visit), visit.field("password"));
     return nameOf(visit);
