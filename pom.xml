@@ -847,6 +847,10 @@
                 <configuration>
                   <!-- Data of an earlier build belongs to other classes. -->
                   <append>false</append>
+                  <!-- Instrumenting Spring, Kafka and Netty would only cost time. -->
+                  <includes>
+                    <include>io.ashlar.*</include>
+                  </includes>
                 </configuration>
               </execution>
               <execution>

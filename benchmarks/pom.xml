@@ -22,6 +22,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- LMDB for Java writes the addresses of its pages into buffers of the JDK. -->
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
+    <!-- In all tiers: these tests start servers and processes, and have no loop that would repay the optimizing compiler. -->
+    <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
 
     <!-- Libraries that only this module uses. peers.txt refers to these versions, too. -->
     <jmh.version>1.37</jmh.version>
