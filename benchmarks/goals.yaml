@@ -295,6 +295,11 @@ btree-store:
     file:
       - {kind: absolute, floor: 4.5, target: 3}
       - {kind: ratio, peer: lmdb, floor: 25, target: 38} # the same, if LMDB's file is 114 times the data
+  mvcc:
+    commits:
+      - {kind: experiment, peer: locked}
+    reports:
+      - {kind: experiment, peer: locked}
   rows:
     primary-key:
       - {kind: ratio, peer: sqlite, floor: 2.0, target: 4.0}

@@ -26,6 +26,7 @@ public final class BTreeStoreSuite {
     Subject sqlite = Subject.peer("sqlite", "SQLite", versions.of(NAME, "sqlite", "sqlite-jdbc"));
     Subject h2 = Subject.peer("h2", "H2", versions.of(NAME, "h2", "h2"));
     Subject lsm = Subject.mode("lsm", "LsmStore", versions.of(NAME, "lsm", "ashlar-storage-lsm"));
+    Subject locked = Subject.mode("locked", "one read-write lock", ashlar.version());
     Contender ours = contender(ashlar, "AshlarTree");
     Contender lmdb =
         new Contender(
@@ -67,6 +68,13 @@ public final class BTreeStoreSuite {
                 sizes,
                 ours,
                 lmdb),
+            measure(
+                "mvcc",
+                "commits beside long reads, with snapshots or with a read-write lock",
+                "Reports",
+                rates("commits", "reports"),
+                ours,
+                new Contender(locked, PREFIX + "LockedTree", "ashlar")),
             measure(
                 "rows",
                 "one of a million rows of a table",

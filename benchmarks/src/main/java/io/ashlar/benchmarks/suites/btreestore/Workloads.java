@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -78,6 +80,41 @@ public final class Workloads {
     private static long bytes(Path folder, int depth) throws IOException {
       try (Stream<Path> files = Files.walk(folder, depth)) {
         return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
+      }
+    }
+  }
+
+  /** One thread commits without fsync, while another reads a tenth of the entries in a loop. */
+  public static final class Reports extends Workload {
+    @Override
+    Map<String, Double> measure(String adapter, Path folder) throws IOException {
+      try (Store store = filled(adapter, folder, false, Store.AMPLE_BYTES)) {
+        Runnable commit = () -> put(store, random(entries), 1);
+        Runnable report =
+            () -> {
+              try (Store.Reader reader = store.reader()) {
+                expect(entries / 10, reader.scan(key(random(entries / 2)), entries / 10));
+              }
+            };
+        return Map.of("commits", rateBeside(report, commit), "reports", rateBeside(commit, report));
+      }
+    }
+
+    private double rateBeside(Runnable background, Runnable measured) {
+      AtomicBoolean isDone = new AtomicBoolean();
+      CompletableFuture<Void> other =
+          CompletableFuture.runAsync(
+              () -> {
+                while (!isDone.get()) {
+                  background.run();
+                }
+              },
+              task -> new Thread(task).start());
+      try {
+        return rate(1, 6, measured);
+      } finally {
+        isDone.set(true);
+        other.join();
       }
     }
   }
